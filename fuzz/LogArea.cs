@@ -4,7 +4,7 @@ using Wetware.Tooling;
 
 namespace Wetware.Fuzz;
 
-/// <summary>The command of the log's fuzzer. Separate from it, because tests run the fuzzer too.</summary>
+/// <summary>The command of the log's fuzzer. It is separate from <c>LogFuzz</c>, because tests run that class too.</summary>
 internal static class LogArea
 {
     public static Command Command()

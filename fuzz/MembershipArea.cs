@@ -4,7 +4,7 @@ using Wetware.Tooling;
 
 namespace Wetware.Fuzz;
 
-/// <summary>The command of the simulated clusters. Separate from them, because tests and benchmarks run them too.</summary>
+/// <summary>The command that runs the gossip simulations. It is separate from them, because tests and benchmarks run them too.</summary>
 internal static class MembershipArea
 {
     private const int NodesDefault = 100;

@@ -9,8 +9,8 @@ using Wetware.Tooling;
 namespace Wetware.Fuzz;
 
 /// <summary>
-/// Runs simulated clusters: some seeds, a smoke run, or as many seeds as possible within a time. Separate from them, because benchmarks run
-/// them too.
+/// Runs simulated clusters: some seeds, a smoke run, or as many seeds as possible within a time. This command is separate from the
+/// simulations, because benchmarks run them too.
 /// </summary>
 internal static class RaftArea
 {
@@ -153,7 +153,7 @@ internal static class RaftArea
         );
     }
 
-    /// <summary>Runs several seeds, the first of them twice. The same seed must give the same run.</summary>
+    /// <summary>Runs several seeds, and then the first of them two more times. Those two runs must be identical.</summary>
     private static int Smoke(ulong seed)
     {
         Console.WriteLine($"seeds {seed} to {seed + SmokeSeeds - 1}, {SmokeSteps} steps each");

@@ -16,7 +16,7 @@ namespace Wetware.Fuzz.Capnp;
 /// </summary>
 internal static class CapnpFuzz
 {
-    // A message may be read up to 64 Ki words, several times, and then copied. This bounds the allocations of a case.
+    // A case fails if it allocates more than this. It reads at most 64 Ki words of a message, but does so several times, and copies them.
     private const long CaseBytesMax = 64 * 1024 * 1024;
 
     private static readonly ReaderLimits ReadLimits = new() { TraversalWordsMax = 64 * 1024 };

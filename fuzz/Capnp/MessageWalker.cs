@@ -5,13 +5,13 @@ namespace Wetware.Fuzz.Capnp;
 /// <summary>Reads all reachable objects of a message without a schema.</summary>
 internal static class MessageWalker
 {
-    /// <summary>A number that depends on all values.</summary>
+    /// <summary>Hashes all values that are reachable from the pointer, except capabilities.</summary>
     public static ulong Digest(PointerReader pointer) =>
         pointer.Kind switch
         {
             PointerKind.Struct => Mix(1, Digest(pointer.GetStruct())),
             PointerKind.List => Mix(2, Digest(pointer.GetList())),
-            // A copy renumbers its capabilities, and drops those that are missing in the table.
+            // Capabilities are not hashed, because a copy of a message renumbers them, and drops those that its capability table lacks.
             _ => 0,
         };
 

@@ -3,7 +3,7 @@ using Wetware.Core;
 
 namespace Wetware.Fuzz.Capnp;
 
-/// <summary>Damages bytes in effective ways: bits, complete pointers, lengths.</summary>
+/// <summary>Damages input at random: it flips bits, overwrites bytes or whole Cap'n Proto pointers, and truncates.</summary>
 internal sealed class Mutator(ulong seed)
 {
     private Prng _random = new(seed);

@@ -13,7 +13,7 @@ namespace Wetware.Fuzz.Crawler;
 
 /// <summary>
 /// Feeds the crawler's pure parts with pages, robots.txt files and URLs that typically break parsers. Nothing may throw, take long or
-/// exceed its limit. Canonical URLs must stay the same.
+/// exceed its limit. A canonical URL must not change when it is parsed again.
 /// </summary>
 internal static class CrawlerFuzz
 {

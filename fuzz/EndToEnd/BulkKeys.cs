@@ -4,12 +4,12 @@ using Wetware.Core;
 namespace Wetware.Fuzz.EndToEnd;
 
 /// <summary>
-/// Writes enough keys for a snapshot to store them as parts, and changes one range of them at a time. The value of a key follows from its
-/// number and its version, so each copy can be checked.
+/// Writes so many keys that a snapshot stores them in separate files (parts), and changes one range of the keys at a time. The value of a
+/// key follows from its number and its version, so each replica can be checked.
 /// </summary>
 internal sealed class BulkKeys
 {
-    /// <summary>The number of ranges. Each fills about one part of a node with small chunks.</summary>
+    /// <summary>The number of ranges. On a node with <c>HasSmallChunks</c>, each range fills about one part.</summary>
     public const int Ranges = 6;
 
     private const string Prefix = "bulk/";
@@ -20,7 +20,7 @@ internal sealed class BulkKeys
     private readonly int[] _versions = new int[Ranges * RangeKeys];
     private int _version;
 
-    /// <summary>Whether a file is a snapshot's part with these keys: after a checksum and a length, it has the name of one.</summary>
+    /// <summary>Whether a file is a part with this class's keys: after a checksum and a length, it starts with their prefix.</summary>
     public static bool IsPart(ReadOnlySpan<byte> file) => file.Length > 8 && file[8..].StartsWith("bulk/"u8);
 
     /// <summary>Gives the keys of a range new values, and deletes about a tenth of them.</summary>
@@ -43,8 +43,8 @@ internal sealed class BulkKeys
         );
     }
 
-    /// <summary>Reads all keys from the replica of a session's node.</summary>
-    /// <returns>Their number.</returns>
+    /// <summary>Reads all keys from the replica of a session's node, and checks their values.</summary>
+    /// <returns>The number of keys.</returns>
     public async Task<int> AuditAsync(WetwareSession session)
     {
         var found = await session.Keys.ListAsync(Prefix).ToListAsync();

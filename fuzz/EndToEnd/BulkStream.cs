@@ -4,8 +4,9 @@ using Wetware.Core;
 namespace Wetware.Fuzz.EndToEnd;
 
 /// <summary>
-/// Publishes batches that are large enough to stay in the log's segments, and consumes some. The content of a message follows from its
-/// number, so each copy can be checked. Invariant: a message that was acknowledged and not acked is in the queue, once.
+/// Publishes batches so large that the nodes keep the payloads in the Raft log's segment files, and consumes some of the messages. The
+/// content of a message follows from its number, so each replica can be checked. Invariant: a message whose publish has succeeded, and that
+/// no consumer has tried to ack, is in the queue exactly once.
 /// </summary>
 internal sealed class BulkStream
 {
@@ -27,7 +28,7 @@ internal sealed class BulkStream
         _expected.UnionWith(numbers);
     }
 
-    /// <summary>Acks some messages together, so that their acks form ranges.</summary>
+    /// <summary>Acks consecutive messages concurrently, so that the acks can be merged into ranges.</summary>
     public async Task ConsumeAsync(MessageQueue queue, CancellationToken stop)
     {
         var acks = new List<Task>();
@@ -44,7 +45,7 @@ internal sealed class BulkStream
         }
     }
 
-    /// <summary>Publishes and consumes in turns for some time, through faults.</summary>
+    /// <summary>Publishes and consumes in turns for the duration, and ignores calls that fail.</summary>
     public async Task RunAsync(MessageQueue queue, TimeSpan duration)
     {
         using var stop = new CancellationTokenSource(duration);
@@ -57,13 +58,13 @@ internal sealed class BulkStream
             }
             catch (Exception failure) when (failure is WetwareException or OperationCanceledException)
             {
-                // Its outcome is unknown, so the audit accepts either.
+                // The call may or may not have taken effect. The audit accepts both outcomes.
             }
         }
     }
 
     /// <summary>Reads all messages from the replica of a session's node.</summary>
-    /// <returns>Their number.</returns>
+    /// <returns>The number of messages.</returns>
     public async Task<int> AuditAsync(WetwareSession session)
     {
         var found = new HashSet<int>();

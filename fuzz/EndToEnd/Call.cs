@@ -3,8 +3,10 @@ using FsCheck.Fluent;
 
 namespace Wetware.Fuzz.EndToEnd;
 
-/// <summary>A generated call.</summary>
-/// <param name="AtMilliseconds">Its start. Calls come in bursts, so that they overlap and are batched.</param>
+/// <summary>A randomly generated client call in a simulated run.</summary>
+/// <param name="AtMilliseconds">
+/// When it starts, counted from the start of the workload. Calls come in bursts, so that they overlap and are batched.
+/// </param>
 /// <param name="Kind">What it does.</param>
 /// <param name="Entry">How it reaches the cluster.</param>
 /// <param name="Number">Picks its node and its key.</param>

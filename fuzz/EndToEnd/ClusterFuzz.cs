@@ -109,7 +109,8 @@ internal static class ClusterFuzz
                 ? await SurveyAsync(scenario, options, passed.Select(static run => run.Seed).Reverse(), null, stop)
                 : passed;
 
-            // Only ClusterSimulator lists the static fields that it has not reset, so the gaps of equal runs can differ.
+            // Ignore each run's list of unchecked behaviour (its gaps). ClusterSimulator adds the static fields that it has not reset to
+            // that list, and SurveyAsync does not, so the lists of equal runs can differ.
             var different = passed.Select(WithoutGaps).Except(again.Select(WithoutGaps)).ToList();
             different.ForEach(static run => Console.WriteLine($"FAILED: seed {run.Seed} had another schedule in the second process"));
             Console.WriteLine($"{passed.Count} runs passed, with {passed.Sum(static run => run.Elapsed.TotalMinutes):F0} virtual minutes");
@@ -135,7 +136,7 @@ internal static class ClusterFuzz
     private static IEnumerable<ulong> SeedsOf(ClusterSimulatorOptions options) =>
         Enumerable.Range(0, options.Runs).Select(number => options.Seed!.Value + (ulong)number);
 
-    /// <summary>Returns the runs that have passed.</summary>
+    /// <summary>Runs every seed, even after a failure, and returns the runs that have passed.</summary>
     private static async Task<IReadOnlyList<ClusterRun>> SurveyAsync(
         Func<SimulatedCluster, Task> scenario,
         ClusterSimulatorOptions options,

@@ -24,7 +24,7 @@ internal sealed class ClusterScenario(SimulatedCluster cluster, Setup setup)
     private int _version = 1;
     private int _level = setup.Level;
 
-    /// <summary>A usual run has a tenth of these steps.</summary>
+    /// <summary>The simulator's options. A typical run takes a tenth of <c>StepsMax</c>.</summary>
     public static ClusterSimulatorOptions Options { get; } = new() { StepsMax = 500_000 };
 
     public async Task RunAsync()
@@ -130,7 +130,10 @@ internal sealed class ClusterScenario(SimulatedCluster cluster, Setup setup)
         await EventuallyAsync(async () => await CountNumbersAsync(session) > numbers ? null : "the singleton does not run");
     }
 
-    /// <summary>Each kind of call works again, at each node. The reads show what has survived.</summary>
+    /// <summary>
+    /// Waits until each kind of call succeeds again through <c>entry</c>; for embedded calls, on each node. The reads enter the checked
+    /// history, and so reveal lost writes.
+    /// </summary>
     private async Task ServeAsync(Workload workload, Entry entry)
     {
         foreach (var kind in Enum.GetValues<CallKind>())
@@ -143,7 +146,7 @@ internal sealed class ClusterScenario(SimulatedCluster cluster, Setup setup)
         }
     }
 
-    /// <summary>Each replica has its own files, so each is read.</summary>
+    /// <summary>Audits the bulk queue on every node, because each replica has its own files.</summary>
     private async Task<string?> AuditBulkAsync()
     {
         foreach (var host in setup.HasBulk ? cluster.Nodes : [])

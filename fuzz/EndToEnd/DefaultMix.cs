@@ -5,8 +5,8 @@ using Wetware.Testing;
 namespace Wetware.Fuzz.EndToEnd;
 
 /// <summary>
-/// Every third seed runs web hosts under generated faults. Each other seed runs one trial (a component among stubs) and one drill (an
-/// operator's procedure on a cluster), in rotation.
+/// Every third seed runs web hosts under generated faults. Each of the remaining seeds runs one trial (a component among stubs) and one
+/// drill (an operator's procedure on a cluster), in rotation.
 /// </summary>
 internal static class DefaultMix
 {
@@ -175,8 +175,8 @@ internal static class DefaultMix
 
     public static Task RunAsync(SimulatedCluster cluster) => RunOnlyAsync(cluster, cluster.Argument);
 
-    /// <param name="cluster">The run.</param>
-    /// <param name="only">The names of some trials, drills or faults, with commas; empty for all.</param>
+    /// <param name="cluster">The simulated cluster of this run.</param>
+    /// <param name="only">The comma-separated names of the only trials, drills or faults to run; empty for all.</param>
     public static async Task RunOnlyAsync(SimulatedCluster cluster, string only)
     {
         var name = InTurn(only.Split(','), cluster.Seed);

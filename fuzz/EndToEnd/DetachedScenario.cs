@@ -5,7 +5,10 @@ using Wetware.Testing;
 
 namespace Wetware.Fuzz.EndToEnd;
 
-/// <summary>One run: detached programs on the managed engine, under faults, updates and a restore.</summary>
+/// <summary>
+/// One run: detached programs (which the cluster keeps running without a client) on the managed WebAssembly engine, under faults, updates
+/// and a restore.
+/// </summary>
 internal sealed class DetachedScenario(SimulatedCluster cluster)
 {
     private const string Singleton = "singleton";

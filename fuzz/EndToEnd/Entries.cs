@@ -6,7 +6,7 @@ using Wetware.Testing;
 
 namespace Wetware.Fuzz.EndToEnd;
 
-/// <summary>The ways into the cluster.</summary>
+/// <summary>Sends calls to the cluster through each kind of <c>Entry</c>: a client, a node's own session, or HTTP.</summary>
 internal sealed class Entries(SimulatedCluster cluster, WetwareClient client, WetwareClient impatient, HttpClient http)
 {
     private const int HttpAttemptsMax = 6;
@@ -21,7 +21,7 @@ internal sealed class Entries(SimulatedCluster cluster, WetwareClient client, We
             _ => CallPatientlyAsync(work),
         };
 
-    /// <summary>Returns the body, or null for 404.</summary>
+    /// <summary>Sends a call over HTTP, with retries at other nodes. Returns the response's body, or null if a get finds no key.</summary>
     public async Task<byte[]?> SendAsync(Call call, long id, HttpMethod method, string route)
     {
         for (var attempt = 0; attempt < HttpAttemptsMax; attempt++)

@@ -11,6 +11,6 @@ internal enum Entry
     /// <summary>The session of a node, in its process.</summary>
     Embedded,
 
-    /// <summary>With an idempotency key, and retries at other nodes. Swaps and locks use the client.</summary>
+    /// <summary>The HTTP API, with an idempotency key and retries at other nodes. Swaps and locks use the default client instead.</summary>
     Http,
 }

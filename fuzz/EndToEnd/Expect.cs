@@ -29,7 +29,10 @@ internal static class Expect
             $"{what} is '{text}', and must say '{part}'"
         );
 
-    /// <summary>Expects an action that the first applicable rule allows, or an empty action if no rule applies.</summary>
+    /// <summary>
+    /// Each rule lists the actions that it allows, and applies if that list is not empty. Expects an action of the first rule that applies,
+    /// or an empty string if none does.
+    /// </summary>
     public static void FirstOf(IEnumerable<IEnumerable<string>> rules, string action)
     {
         var allowed = rules.Select(Enumerable.ToList).FirstOrDefault(static actions => actions.Count > 0, [""]);

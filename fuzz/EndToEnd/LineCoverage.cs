@@ -6,8 +6,9 @@ using Wetware.Testing;
 namespace Wetware.Fuzz.EndToEnd;
 
 /// <summary>
-/// The lines of <c>Node/</c> that runs reach. The usual tools report through files or sockets, or at an orderly exit, and the worker
-/// has none of these. So copies of the libraries set a flag at each statement, and each run returns the flags.
+/// Measures which lines of <c>Node/</c> the simulated runs execute. The usual tools report through files or sockets, or at an orderly exit,
+/// and the simulator's worker process has none of these. So copies of the libraries set a flag at each statement, and each run returns the
+/// flags.
 /// </summary>
 internal sealed class LineCoverage
 {

@@ -3,7 +3,9 @@ using Wetware.Host;
 
 namespace Wetware.Fuzz.EndToEnd;
 
-/// <summary>Runs in each copy, and fails if its node stays ready while it cannot serve a read.</summary>
+/// <summary>
+/// Runs in each instance of the simulated web application, and fails if its node stays ready while it cannot serve a read.
+/// </summary>
 internal sealed class ReadinessAudit(WetwareNode node) : BackgroundService
 {
     /// <summary>The limit is a number of probes and not a time, so that a pause of the process does not count against it.</summary>

@@ -13,7 +13,7 @@ internal sealed record Setup(int Nodes, SimulatedFaults Faults, bool HasSteps)
 
     public ulong SnapshotEntries { get; init; }
 
-    /// <summary>Makes the snapshot of the machine take time to arrive.</summary>
+    /// <summary>The padding in the state machine's snapshot, which makes its transfer to another node take time.</summary>
     public int PaddingBytes { get; init; }
 
     public TimeSpan ReplaceDeadAfter { get; init; }
@@ -30,7 +30,10 @@ internal sealed record Setup(int Nodes, SimulatedFaults Faults, bool HasSteps)
 
     public bool Restores { get; init; }
 
-    /// <summary>Whether a <see cref="BulkStream"/> runs, on nodes that store its backlog like a large one.</summary>
+    /// <summary>
+    /// Whether a <see cref="BulkStream"/> runs, on nodes with tiny storage chunks, so that its small backlog takes the code paths of a
+    /// large one.
+    /// </summary>
     public bool HasBulk { get; init; }
 
     /// <param name="seed">The seed of the run.</param>

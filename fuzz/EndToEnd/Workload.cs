@@ -5,7 +5,7 @@ using Wetware.Testing;
 
 namespace Wetware.Fuzz.EndToEnd;
 
-/// <summary>Makes the generated calls, and keeps their histories. Each call writes its own id.</summary>
+/// <summary>Makes the generated calls, and keeps their histories. Each write has its call's id as its value.</summary>
 internal sealed class Workload(SimulatedCluster cluster, Entries entries, Watchers watchers)
 {
     private const string LockName = "turn";
@@ -92,7 +92,10 @@ internal sealed class Workload(SimulatedCluster cluster, Entries entries, Watche
         Model.Counter().Check(_tally.ToHistory()).EnsureLinearizable();
     }
 
-    /// <summary>What the manual says that an error means; null if these calls must not get it.</summary>
+    /// <summary>
+    /// Whether a call with this error has failed or has an unknown outcome, according to the manual; null if the call must not get this
+    /// error.
+    /// </summary>
     private static CallOutcome? OutcomeOf(Call call, WetwareException failure) =>
         failure.Reason switch
         {

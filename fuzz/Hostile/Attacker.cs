@@ -7,14 +7,14 @@ using Wetware.Fuzz.Processes;
 namespace Wetware.Fuzz.Hostile;
 
 /// <summary>
-/// The process that runs the attacks over the network. A real attacker has a machine of its own. So this one shares no threads and no heap
+/// The process that runs the attacks over the network. A real attacker has a host of its own. So this one shares no threads and no heap
 /// with the honest clients, and on Linux it gets only the processor time that they and the nodes leave.
 /// </summary>
 internal sealed class Attacker : IDisposable
 {
     private const string Word = "attacker";
 
-    /// <summary>The time in which an attack must end after its own time is over.</summary>
+    /// <summary>How long an attack may overrun its duration before the process counts as hung.</summary>
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(60);
 
     private readonly Process _process;

@@ -10,8 +10,8 @@ internal static class ClockAttacks
     private static readonly string[] s_offsets = ["+40m", "-40m", "+3d", "-3d", "+400d", "+0"];
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
 
-    /// <summary>The attacks that are possible on this machine.</summary>
-    /// <param name="member">A machine whose clock can be set.</param>
+    /// <summary>The clock attacks; none if this computer cannot give a process its own clock.</summary>
+    /// <param name="member">A member's host, whose clock can be set.</param>
     public static IEnumerable<Attack> All(RealHost member) =>
         !RealHost.HasClocks
             ? []
@@ -28,7 +28,7 @@ internal static class ClockAttacks
         member.SetClock("+0");
     }
 
-    /// <summary>Publishes, and waits for messages, with clocks of their own.</summary>
+    /// <summary>Runs <c>ww</c> clients that publish, consume and list nodes, each with a random clock offset.</summary>
     private static async Task ConsumeAsync(string address, Prng random, CancellationToken end)
     {
         string[][] commands =

@@ -57,7 +57,9 @@ internal static class ForgedMessages
         await SpeakAsync(speaker, address, random, say, end).ConfigureAwait(false);
     }
 
-    /// <summary>Speaks as a node until the end, and connects again when the node refuses to listen.</summary>
+    /// <summary>
+    /// Poses as a node and repeats <c>say</c> until it is cancelled. Connects again whenever the attacked node refuses a call.
+    /// </summary>
     public static async Task SpeakAsync(
         Speaker speaker,
         string address,
@@ -85,7 +87,7 @@ internal static class ForgedMessages
             }
             catch (Exception failure) when (failure is WetwareException || RawPeer.IsLost(failure))
             {
-                // The node refuses it.
+                // The attacked node has refused the connection or a call.
             }
         }
     }
@@ -155,11 +157,11 @@ internal static class ForgedMessages
 
     /// <summary>A node that sends forged messages.</summary>
     /// <param name="Key">Its key.</param>
-    /// <param name="Node">Its number in the consensus.</param>
-    /// <param name="Process">The number of its process.</param>
+    /// <param name="Node">Its Raft node id.</param>
+    /// <param name="Process">The id of its running process.</param>
     internal sealed record Speaker(PeerKey Key, NodeId Node, ServerId Process)
     {
-        /// <summary>The service of the attacked node.</summary>
+        /// <summary>The consensus service of the attacked node.</summary>
         public Wire.Consensus.Client Consensus { get; set; }
 
         /// <summary>The attacked member, its term, and the last index that it knows to be committed.</summary>

@@ -10,7 +10,7 @@ internal static class GossipAttacks
     private const int DatagramBytesMax = 1_400;
     private const int Liars = 20;
 
-    /// <summary>Frames of one kind between two ticks of an attacker.</summary>
+    /// <summary>The number of frames that a flooding attacker sends between two of its ticks.</summary>
     private const int FloodFrames = 50;
 
     public static IEnumerable<Attack> All =>
@@ -33,7 +33,7 @@ internal static class GossipAttacks
         while (!end.IsCancellationRequested)
         {
             random.Fill(bytes);
-            // The kinds of sealed frames, and others.
+            // The first byte is the kind of frame. Draw both valid and invalid kinds.
             bytes[0] = (byte)random.Below(5);
             try
             {
@@ -59,7 +59,9 @@ internal static class GossipAttacks
         }
     }
 
-    /// <summary>Also publishes without end, and claims a life of weeks.</summary>
+    /// <summary>
+    /// Joins as a member and repeats its own frames, like <c>ReplayAsync</c>. It also publishes to a topic in every tick.
+    /// </summary>
     private static async Task LieAsync(string address, Prng random, CancellationToken end)
     {
         var name = random.Next();

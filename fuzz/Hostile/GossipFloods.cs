@@ -38,6 +38,6 @@ internal static class GossipFloods
 
     private static IEnumerable<T> Many<T>(Func<T> make) => Enumerable.Range(0, Items).Select(_ => make());
 
-    /// <summary>Names of peers that do not exist, and of one that does.</summary>
+    /// <summary>Returns the short name by which gossip refers to a peer: usually a random one, and sometimes the attacker's own.</summary>
     private static ulong Name(Func<ulong> next, SignedRecord own) => next() % 4 == 0 ? own.Tail : next();
 }

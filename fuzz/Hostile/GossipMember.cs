@@ -28,7 +28,7 @@ internal sealed class GossipMember : IDisposable
     private ulong _now;
 
     /// <param name="address">The node that it joins.</param>
-    /// <param name="seed">Makes its names different from those of others.</param>
+    /// <param name="seed">Its server id, and the seed of its random choices.</param>
     /// <param name="labels">The labels in its record.</param>
     public GossipMember(string address, ulong seed, params string[] labels)
     {
@@ -49,7 +49,7 @@ internal sealed class GossipMember : IDisposable
         _dialer = new Dialer(_key, RawPeer.Namespace, _security, TimeSpan.FromSeconds(10)) { IsPeer = true };
     }
 
-    /// <summary>Its membership.</summary>
+    /// <summary>Its instance of the real gossip protocol.</summary>
     public GossipEndpoint Endpoint { get; }
 
     /// <summary>The frames that it has sent lately.</summary>
@@ -58,7 +58,9 @@ internal sealed class GossipMember : IDisposable
     /// <summary>The time on its clock in milliseconds.</summary>
     public ulong Now => _now;
 
-    /// <summary>Does what a member does in one tick. Its clock runs fast, because it has no patience.</summary>
+    /// <summary>
+    /// Does what a member does in one tick. Its clock advances by a whole tick on each call, however little real time has passed.
+    /// </summary>
     public async Task TickAsync(CancellationToken end)
     {
         _now += (ulong)GossipOptions.Default.TickMs;
@@ -143,7 +145,7 @@ internal sealed class GossipMember : IDisposable
         }
         catch (Exception failure) when (failure is WetwareException || RawPeer.IsLost(failure))
         {
-            // The node refuses it.
+            // The attacked node has refused the connection or the frame.
         }
     }
 }

@@ -18,7 +18,7 @@ internal static class HostileFuzz
     private const int Publishers = 2;
     private const int AttacksAtOnceMax = 3;
 
-    /// <summary>The limit of file descriptors of one node, of which attackers can use up all.</summary>
+    /// <summary>One of the nodes may open only this many file descriptors, so that attackers can exhaust them.</summary>
     private const int FewDescriptors = 300;
 
     /// <summary>
@@ -219,7 +219,7 @@ internal static class HostileFuzz
     )
     {
         await Task.Delay(s_quiet, end).ConfigureAwait(false);
-        // The first answers include the login and compilations, and would make the quiet node look slow.
+        // The first answers include the login and JIT compilation, and would make the quiet node look slow.
         Array.ForEach(watches, static watch => watch.Begin());
         await Task.Delay(TimeSpan.FromTicks(Math.Max(s_quiet.Ticks, rounds.FirstOrDefault()?.Time.Ticks ?? 0)), end).ConfigureAwait(false);
         Console.WriteLine("quiet: " + string.Join("; ", watches.AsEnumerable()));
@@ -261,7 +261,9 @@ internal static class HostileFuzz
 
     /// <summary>Some attacks at once.</summary>
     /// <param name="Attacks">The attacks.</param>
-    /// <param name="Rest">The pause before, in which the nodes return the memory of the last attack. So each is judged alone.</param>
+    /// <param name="Rest">
+    /// The pause before the round, in which the nodes release the memory of the previous round. So each round is judged alone.
+    /// </param>
     /// <param name="Time">How long they run.</param>
     private sealed record Round(Attack[] Attacks, TimeSpan Rest, TimeSpan Time);
 }

@@ -5,7 +5,9 @@ using Wetware.Fuzz.Processes;
 
 namespace Wetware.Fuzz.Hostile;
 
-/// <summary>An honest client that holds leases of a day for some seconds. No clock may end them.</summary>
+/// <summary>
+/// An honest client that leases messages for a day, and acks each after some seconds. No wrong clock may make such a lease expire.
+/// </summary>
 internal sealed class LeaseWatch(Func<string[]> addresses)
 {
     private const string Queue = "kept";

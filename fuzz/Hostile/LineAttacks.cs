@@ -56,7 +56,7 @@ internal static class LineAttacks
             }
             catch (Exception failure) when (RawPeer.IsLost(failure))
             {
-                // The node accepts none now.
+                // The node accepts no connections at the moment.
             }
         }
     }
@@ -76,7 +76,7 @@ internal static class LineAttacks
                 await use(socket, end).ConfigureAwait(false);
                 while (await socket.ReceiveAsync(buffer, end).ConfigureAwait(false) > 0)
                 {
-                    // A TLS alert, perhaps.
+                    // Discard what the node sends, such as a TLS alert.
                 }
 
                 await Task.Delay(s_pause, end).ConfigureAwait(false);

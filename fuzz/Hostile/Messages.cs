@@ -88,7 +88,7 @@ internal static class Messages
                     Fill(field, ref random, hosted, depth + 1);
                     break;
                 case 4:
-                    // A word on the wire, and half a billion elements for those who trust it.
+                    // A list of empty structs takes one word on the wire, but claims half a billion elements.
                     field.InitStructList(default, (1 << 29) - 1);
                     break;
                 default:

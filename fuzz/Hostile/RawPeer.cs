@@ -24,7 +24,7 @@ internal sealed class RawPeer : IDisposable
 {
     public const string Namespace = "ww";
 
-    /// <summary>The question of the login, whose answer is never finished.</summary>
+    /// <summary>The RPC question id of the login. No Finish message is sent for it, so later calls can address its result.</summary>
     public const uint LoginQuestion = 1;
 
     private const int BatchBytes = 64 * 1024;
@@ -36,10 +36,10 @@ internal sealed class RawPeer : IDisposable
     private SslStream? _stream;
     private byte[] _server = [];
 
-    /// <summary>The node. Valid after the login.</summary>
+    /// <summary>The peer id of the attacked node. Valid after the login.</summary>
     public PeerId Node { get; private set; }
 
-    /// <summary>The number of the node's relay. Valid after the login.</summary>
+    /// <summary>The RPC import id of the node's relay service. Valid after the login.</summary>
     public uint Relay { get; private set; }
 
     private RawPeer() =>
@@ -160,7 +160,7 @@ internal sealed class RawPeer : IDisposable
             ? Messages.FillCallOfImport(message, id, Relay, interfaceId, method)
             : Messages.FillCall(message, id, question, interfaceId, method, path);
 
-    /// <summary>Sends messages with the numbers from <paramref name="first"/> on.</summary>
+    /// <summary>Sends <c>count</c> messages. <c>fill</c> gets each with its number, counted from <paramref name="first"/>.</summary>
     public async Task SendAsync(uint first, int count, Action<Message.Builder, uint> fill, CancellationToken end)
     {
         using var message = new MessageBuilder();
@@ -195,7 +195,7 @@ internal sealed class RawPeer : IDisposable
         }
         catch (Exception failure) when (IsLost(failure))
         {
-            // The sender notices it too.
+            // The connection is lost. The task that sends will notice that too.
         }
 
         // A send would otherwise wait for a node that reads no more.

@@ -90,9 +90,9 @@ internal static class RpcAttacks
 
     /// <summary>Sends messages as fast as the node takes them, and connects again when it closes the connection.</summary>
     /// <param name="address">The node.</param>
-    /// <param name="way">The way to the attacked object; null for no login.</param>
+    /// <param name="way">The calls that lead from the login to the attacked object; null for no login.</param>
     /// <param name="reads">Whether the attacker reads the answers.</param>
-    /// <param name="fill">Fills in a message with a number.</param>
+    /// <param name="fill">Fills in a message, given a running number that it can use as the question id.</param>
     /// <param name="end">Ends the attack.</param>
     private static async Task FloodAsync(
         string address,
@@ -154,7 +154,7 @@ internal static class RpcAttacks
         }
     }
 
-    /// <summary>Calls that succeed and are finished. No limit applies to them.</summary>
+    /// <summary>Calls that succeed, each followed by its Finish message, so that no limit on open calls applies.</summary>
     private static void FillPermitted(RawPeer _, Message.Builder message, uint id)
     {
         const ushort Status = 2;

@@ -6,9 +6,9 @@ using Wetware.Fuzz.Processes;
 namespace Wetware.Fuzz.Hostile;
 
 /// <summary>
-/// A member of the consensus that has gone bad: forged messages come from its real key, number and process, while it also works as before.
-/// Such a member can lose and forge what the queues contain. But no node may end, grow or stop answering, and clients get an answer or a
-/// clear error.
+/// A member of the consensus that has gone bad: forged messages come from its real key, node id and process id, while it also works as
+/// before. Such a member can lose and forge what the queues contain. But no node may end, grow or stop answering, and clients get an answer
+/// or a clear error.
 /// </summary>
 internal static class Traitor
 {
@@ -77,7 +77,7 @@ internal static class Traitor
     }
 
     /// <summary>Writes a message as a client would.</summary>
-    /// <returns>Null, or the error.</returns>
+    /// <returns>Null on success, and otherwise the first line of the error message.</returns>
     /// <exception cref="ProcessFailure">There was neither an answer nor an error in time.</exception>
     private static async Task<string?> WriteAsync(Cluster cluster, CancellationToken cancellationToken)
     {

@@ -14,13 +14,17 @@ internal sealed class Watch(RealHost machine)
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
     private static readonly WetwareClientOptions s_options = WetwareClientOptions.Default with { Timeout = s_patience };
 
-    /// <summary>A latency up to this many milliseconds always passes. The attackers run on the same machine, and take most of it.</summary>
+    /// <summary>
+    /// A latency up to this many milliseconds always passes. The attackers run on the same host, and take most of its processor time.
+    /// </summary>
     private const double SlowMillisecondsMin = 500;
 
-    /// <summary>What a node may need besides the quota of its peers, in MB: answers, and garbage between two collections.</summary>
+    /// <summary>
+    /// The memory that a node may need in addition to its budget for peers, in MB: answers, and garbage between two collections.
+    /// </summary>
     private const long MegabytesBesides = 64;
 
-    /// <summary>What a node may keep after all attacks, in MB: compiled code and buffers.</summary>
+    /// <summary>The memory that a node may keep after all attacks, in MB: compiled code and buffers.</summary>
     private const long MegabytesKept = 48;
 
     /// <summary>What attackers may store for good, in MB, by the limits of a node with this heap: bytecode, anchors and paths.</summary>
@@ -53,7 +57,7 @@ internal sealed class Watch(RealHost machine)
         }
     }
 
-    /// <summary>Starts new figures.</summary>
+    /// <summary>Resets the peak memory and the latencies, and notes the node's current memory.</summary>
     public void Begin()
     {
         _before = machine.MemoryBytes >> MegabyteShift;
@@ -68,7 +72,8 @@ internal sealed class Watch(RealHost machine)
     public void IsQuiet() => _quiet = (PeakMegabytes, SlowMilliseconds);
 
     /// <summary>
-    /// Compares the memory with that before the attack. If the node has kept too much of earlier attacks, it may take less now.
+    /// Compares the peak memory with the memory before the attack. That baseline is capped, so a node that has kept too much memory from
+    /// earlier attacks is allowed less growth in this one.
     /// </summary>
     /// <param name="quotaBytes">The memory that attackers may take.</param>
     /// <returns>What is wrong if the node takes more; null otherwise.</returns>
@@ -98,7 +103,7 @@ internal sealed class Watch(RealHost machine)
     }
 
     /// <summary>Asks and measures until it is cancelled.</summary>
-    /// <exception cref="ProcessFailure">The node ended, or has not answered for long.</exception>
+    /// <exception cref="ProcessFailure">The node ended, or has not answered for 20 seconds.</exception>
     public async Task RunAsync(CancellationToken end)
     {
         WetwareClient? client = null;
@@ -123,7 +128,7 @@ internal sealed class Watch(RealHost machine)
             }
             catch (Exception failure) when (failure is WetwareException or OperationCanceledException)
             {
-                // A client leaves a node that has no leader, and its question fails. The next one must succeed in time.
+                // A client leaves a node that has no leader, and its status request fails. A later request must succeed in time.
                 if (since.Elapsed > s_patience)
                 {
                     throw new ProcessFailure($"node {machine.Number} does not answer an honest client: {failure.Message}");

@@ -6,7 +6,9 @@ namespace Wetware.Fuzz.Hostile;
 /// <summary>How an attacker reaches each interface that a node serves: from a login, through calls that return further objects.</summary>
 internal static class Ways
 {
-    /// <summary>A program that does nothing. One that calculates forever takes a processor, which is not prevented.</summary>
+    /// <summary>
+    /// A program that does nothing. An endless loop is not used, because it would occupy a processor, and a node does not prevent that.
+    /// </summary>
     private static readonly byte[] s_idle =
     [
         .. "\0asm\x01\0\0\0"u8,
@@ -38,7 +40,10 @@ internal static class Ways
         content.InitStruct(new StructSize(0, 2)).GetPointer(0).SetData(peer.Node.Bytes)
     );
 
-    /// <summary>The interfaces by name. The second field of a login's results holds those for nodes.</summary>
+    /// <summary>
+    /// The way to each interface, by name. A path lists the indexes of pointer fields. In a login's results, field 0 has the session, and
+    /// field 1 has the interfaces for other nodes.
+    /// </summary>
     private static readonly Dictionary<string, Way> s_all = new()
     {
         ["View"] = new([0, 1]),
@@ -80,8 +85,8 @@ internal static class Ways
     };
 
     /// <summary>
-    /// Interfaces that no session leads to: those that clients serve, the login, whose flood is that of calls, the environment of programs,
-    /// and the data of snapshots, which have attacks of their own.
+    /// Interfaces that no session leads to: those that clients serve; the login, which the attack <c>rpc.call</c> floods; those that only
+    /// programs get; and the sink of snapshot data, which <c>raft.snapshots</c> attacks.
     /// </summary>
     private static readonly string[] s_others =
     [
@@ -109,14 +114,17 @@ internal static class Ways
         new(interfaceId, method, path, fill ?? (static (_, _) => { }));
 
     /// <summary>The way to an object.</summary>
-    /// <param name="Path">Its place in the results of the last step, or of the login; null for the relay.</param>
-    /// <param name="Steps">The calls before.</param>
+    /// <param name="Path">
+    /// The pointer fields that lead to the object in the results of the last step, or of the login if there are no steps; null for the
+    /// relay.
+    /// </param>
+    /// <param name="Steps">The calls between the login and the object.</param>
     internal sealed record Way(ushort[]? Path, params Step[] Steps)
     {
-        /// <summary>Whether only nodes are let in.</summary>
+        /// <summary>Whether the attacker must log in as a node, and not as a client.</summary>
         public bool AsPeer { get; init; }
 
-        /// <summary>The question that returns the object. Those of the steps follow the login's.</summary>
+        /// <summary>The RPC question id of the call that returns the object. The steps' ids follow the login's id.</summary>
         public uint Question => RawPeer.LoginQuestion + (uint)Steps.Length;
     }
 

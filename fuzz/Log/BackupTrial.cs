@@ -38,7 +38,7 @@ internal sealed class BackupTrial(ulong seed)
 
     private static void Put(string path, ReadOnlySpan<byte> bytes)
     {
-        // Truncating a file to nothing would make the file system flush it.
+        // Overwrite in place. Truncating the file to zero length first would make the file system flush it, which is slow.
         using var file = File.OpenWrite(path);
         file.Write(bytes);
         file.SetLength(bytes.Length);

@@ -4,7 +4,10 @@ using Wetware.Testing.Disks;
 
 namespace Wetware.Fuzz.Log;
 
-/// <summary>Repairs a log with the copies of another member. It must take each copy that is provably its own entry, and no other.</summary>
+/// <summary>
+/// Repairs a log with the copies of another member. The log must accept a copy if and only if it is provably the same entry as the one that
+/// the log has lost.
+/// </summary>
 internal sealed class CopyTrial(ulong seed)
 {
     private const int Last = 8;

@@ -8,8 +8,8 @@ using static Wetware.Fuzz.Log.TrialFailure;
 namespace Wetware.Fuzz.Log;
 
 /// <summary>
-/// A random program that also damages and repairs entries, and either loses whole batches or frees segments. After each restart, the model
-/// is rebuilt from a list of all records.
+/// Runs random operations on a log, and also damages and repairs entries. It either loses whole batches (the records of one write) or frees
+/// segments. After each restart, the model is rebuilt from a list of all records.
 /// </summary>
 internal sealed class DamageTrial(ulong seed, bool losesBatches)
 {

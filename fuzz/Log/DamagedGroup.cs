@@ -105,7 +105,9 @@ internal sealed class DamagedGroup
         UnlessLive(Offset == default || log.Term(Offset.Previous, out _) == LogRead.Compacted);
     }
 
-    /// <summary>A record in a segment. One that is no entry uses only the term and the index of <see cref="Entry"/>.</summary>
+    /// <summary>
+    /// A record in a segment. A record of another type than an entry uses only the term and the index of <see cref="Entry"/>.
+    /// </summary>
     internal sealed record Written(RecordType Type, Entry Entry, ulong Batch, RecordFlags Flags)
     {
         public EntryState State { get; set; }

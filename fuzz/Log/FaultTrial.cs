@@ -6,8 +6,8 @@ using static Wetware.Fuzz.Log.TrialFailure;
 namespace Wetware.Fuzz.Log;
 
 /// <summary>
-/// Fails one disk operation in each life of a log, and cuts the power of a copy of the disk at others. Nothing acknowledged may be lost,
-/// and a log that has stopped must leave the disk alone.
+/// Opens a log ten times, and makes at most one fault occur each time. At other disk operations, it copies the disk, cuts the copy's power,
+/// and recovers the log from it. Nothing acknowledged may be lost, and a log that has failed must leave the disk alone.
 /// </summary>
 internal sealed class FaultTrial(ulong seed)
 {

@@ -7,15 +7,15 @@ using Wetware.Testing.Disks;
 namespace Wetware.Fuzz.Log;
 
 /// <summary>
-/// Changes a folder from outside, in each format and with each size of segments. The log must keep all its entries, report the loss, or
-/// refuse to open. It must close its files in every case.
+/// Changes the files in a log's folder from outside, for each format version and each segment size. The log must keep all its entries,
+/// report the loss, or refuse to open. It must close its files in every case.
 /// </summary>
 internal sealed class FolderTrial(ulong seed)
 {
     private const int Sector = 512;
     private const int BatchBytes = 2 * Sector;
 
-    // With smaller segments, the second one would be made at its full size before the format is raised.
+    // With a smaller SegmentBytes, the second segment would be made at its full size before the format is raised.
     private static readonly LogOptions s_options = Logs.Small with { SegmentBytes = 384 * Sector, StartsSmall = true, CacheBytes = 0 };
 
     private SimulatedDisk _disk = new(seed);
@@ -77,7 +77,7 @@ internal sealed class FolderTrial(ulong seed)
             .Select(name => (name, At: _disk.Contents(name).AsSpan().IndexOf(Logs.Payload(1, index, 16)) & -Sector))
             .Last(static found => found.At >= 0);
 
-    /// <summary>Each name differs from one of the log's by one character.</summary>
+    /// <summary>Adds files whose names differ from a valid name by one character. The log must neither use nor delete them.</summary>
     private void AddForeignFiles()
     {
         string[] own = [FileNames.Segment(99), FileNames.Part(99), FileNames.Snapshot(new(1), new(1), new(1))];
@@ -100,7 +100,7 @@ internal sealed class FolderTrial(ulong seed)
         Live(RequireWhole);
     }
 
-    /// <summary>Most of the lengths are those of small segments.</summary>
+    /// <summary>Truncates a segment, usually to a length that a small segment could validly have.</summary>
     private void Cut()
     {
         var name = BatchOf(_random.Chance(0.7) ? _last : 1 + _random.Below(_last)).Name;
@@ -169,7 +169,7 @@ internal sealed class FolderTrial(ulong seed)
         TrialFailure.Unless(Logs.Dump(group).Count == (int)(last - offset) && !log.IsDamaged);
     }
 
-    /// <summary>A start chooses the newest snapshot of the group that its log contains.</summary>
+    /// <summary>When the log is opened, it chooses the group's newest snapshot whose index and term match an entry in the log.</summary>
     private void KeepSnapshots()
     {
         (ulong Group, ulong Index, ulong Term)[] snapshots = [(1, 1, 1), (1, 2, 1), (1, 3, 2), (2, 3, 1), (1, _last + 1, 1)];

@@ -6,15 +6,19 @@ using Wetware.Testing.Disks;
 namespace Wetware.Fuzz.Log;
 
 /// <summary>
-/// Loses whole batches, which are zeroed or overwritten by an earlier one, also at the end of a segment. Each later start must treat as
-/// unknown everything that the lost batches could have changed, until a later record settles it.
+/// Loses whole batches (the records of one write), in the middle or at the end of a segment. A lost batch is zeroed, or overwritten by an
+/// earlier batch. Each later start must treat as unknown everything that the lost batches could have changed, until a later record settles
+/// it.
 /// </summary>
 internal sealed class HoleTrial(ulong seed)
 {
     private const int Sector = 512;
     private const int BatchBytes = 2 * Sector;
 
-    /// <summary>Each entry is written in its own batch. Together with the batch of the link record, they fill the first segment.</summary>
+    /// <summary>
+    /// Each entry is written in its own batch. Together with the batch of the link record, which starts every segment and names the
+    /// previous one, they fill the first segment.
+    /// </summary>
     private const int Entries = 6;
 
     private static readonly LogOptions s_options = Logs.Small with { SegmentBytes = 16 * Sector };
@@ -54,7 +58,10 @@ internal sealed class HoleTrial(ulong seed)
         }
     }
 
-    /// <summary>A restart remembers whether the entries behind a filled hole were doubted.</summary>
+    /// <summary>
+    /// Fills the hole, and restarts. The entries after the hole must stay marked as lost if <c>DoubtBehindLost</c> was called, and
+    /// otherwise be readable.
+    /// </summary>
     private void Refill(ulong last, bool doubts)
     {
         using (var log = WriteAheadLog.Open(_disk, s_options))

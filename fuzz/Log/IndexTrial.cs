@@ -7,7 +7,8 @@ using static Wetware.Fuzz.Log.TrialFailure;
 namespace Wetware.Fuzz.Log;
 
 /// <summary>
-/// Compares the cache of entries, the index of positions and the table of segments with lists, at the borders of their rings.
+/// Compares the cache of entries, the index of positions and the table of segments with plain lists, especially where their ring buffers
+/// wrap around or grow.
 /// </summary>
 internal sealed class IndexTrial(ulong seed)
 {

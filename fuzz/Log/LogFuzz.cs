@@ -15,7 +15,7 @@ internal static class LogFuzz
     // Reads and writes on the simulated disk take microseconds, so a case that takes this long is stuck.
     private static readonly TimeSpan CaseTimeMax = TimeSpan.FromSeconds(10);
 
-    // Small segments need a multiple of 16, from 128 on.
+    // Full segment sizes, in sectors. The log starts with smaller segments only if the size is a multiple of 16, and at least 128.
     private static readonly int[] s_segmentSectors = [16, 24, 128, 136, 256, 320];
 
     public static (string Name, Action<ulong> Run)[] Trials { get; } =
@@ -111,7 +111,7 @@ internal static class LogFuzz
             }
             catch (SimulatedCrashException)
             {
-                // The next run checks the result.
+                // The next iteration opens the log again, and checks what has survived.
             }
         }
 
@@ -220,7 +220,7 @@ internal static class LogFuzz
                 disk.Replace(name, bytes);
                 break;
             case 4:
-                // Copies a sector to another position.
+                // Copies a range of bytes to another position in the file.
                 var target = (int)prng.Below((ulong)(bytes.Length - run) + 1);
                 bytes.AsSpan(at, run).ToArray().CopyTo(bytes, target);
                 disk.Replace(name, bytes);

@@ -7,8 +7,8 @@ using Wetware.Testing.Simulations;
 namespace Wetware.Fuzz.Log;
 
 /// <summary>
-/// Runs a random program on a log and on the model. Stores all states that a crash may leave: the last acknowledged one, and the state
-/// after each unacknowledged change since.
+/// Runs a random sequence of operations (a program) on a log and on its model. Stores all states that a crash may leave: the last
+/// acknowledged one, and the state after each unacknowledged change since.
 /// </summary>
 internal sealed class LogProgram
 {

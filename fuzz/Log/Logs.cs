@@ -47,7 +47,10 @@ internal static class Logs
     public static (string Name, int At) Find(SimulatedDisk disk, ReadOnlyMemory<byte> bytes) =>
         Segments(disk).Select(name => (name, At: disk.Contents(name).AsSpan().IndexOf(bytes.Span))).Last(static found => found.At >= 0);
 
-    /// <summary>Zeroes a batch, unless it has the link of its segment.</summary>
+    /// <summary>
+    /// Zeroes a batch (the records of one write). Returns false if it is not found, or is the first of its segment, which has the link to
+    /// the previous segment.
+    /// </summary>
     public static bool TryLose(SimulatedDisk disk, ulong batch)
     {
         foreach (var name in Enumerable.Reverse(Segments(disk)))

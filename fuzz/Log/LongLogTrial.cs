@@ -7,8 +7,8 @@ using Wetware.Testing.Disks;
 namespace Wetware.Fuzz.Log;
 
 /// <summary>
-/// Compares a log with a list while it outgrows its cache, its pages of positions and its first small segments. Changes overlap with
-/// flushes, as on a node.
+/// Compares a log with a plain list while the log outgrows its cache, the pages of its index and its first small segments. Changes overlap
+/// with flushes, as on a node.
 /// </summary>
 internal sealed class LongLogTrial(ulong seed)
 {
@@ -61,7 +61,7 @@ internal sealed class LongLogTrial(ulong seed)
         }
 
         Change(group);
-        // The first, small segments stay for the next start.
+        // In a fresh log, move no entries, so that the next start still finds the first, small segments.
         _ = !log.Recovery.IsFresh && (log.Room.IsSparse || _random.Chance(0.5)) && log.Room.MoveOldest();
         var flushes = log.BeginFlush();
         _flushing = Last;
@@ -120,8 +120,8 @@ internal sealed class LongLogTrial(ulong seed)
 
     private void CompareRange(GroupLog group, int from, int until)
     {
-        // Reads from disk do not count length prefixes toward the size limit. With at most three entries, the difference is too small to
-        // admit another entry.
+        // Reads from disk do not count length prefixes toward the size limit. With at most three entries, the difference is too small for
+        // another entry to fit.
         var (read, wanted) = (new EntryBuffer(), _entries[from.._random.Between(from + 1, Math.Min(from + 3, until))]);
         var limit = wanted.Count == 1 ? 0 : (ulong)wanted.Sum(static entry => (long)entry.EncodedBytes);
         TrialFailure.Unless(group.Entries(At(from), At(until), limit, read) == LogRead.Ok && read.Count == wanted.Count);

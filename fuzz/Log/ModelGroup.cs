@@ -81,7 +81,7 @@ internal sealed record ModelGroup
 
             if (index > log.LastIndex.Value)
             {
-                // After an unknown entry: stored, but not visible.
+                // An entry after an unreadable one is stored, but the log does not show it.
                 if (log.HasUnknown && index <= log.StoredLast.Value)
                 {
                     continue;

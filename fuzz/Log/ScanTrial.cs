@@ -7,7 +7,10 @@ using static Wetware.Fuzz.Log.TrialFailure;
 
 namespace Wetware.Fuzz.Log;
 
-/// <summary>Damages any records and frames of a segment. A model that knows the damage says what a scan must report.</summary>
+/// <summary>
+/// Damages random records and frames of a segment. A batch is the records of one write, followed by a frame that has the batch's number and
+/// a copy of each record's header. A model that knows the damage says what a scan must report.
+/// </summary>
 internal sealed class ScanTrial(ulong seed) : IRecordSink
 {
     private const int Sector = 512;
@@ -20,7 +23,9 @@ internal sealed class ScanTrial(ulong seed) : IRecordSink
     private byte[] _written = [];
     private byte[] _bytes = [];
 
-    /// <summary>The last of its records is the end record.</summary>
+    /// <summary>
+    /// The byte ranges of a written batch. The last range in <c>Records</c> is the record that marks the end of the batch's records.
+    /// </summary>
     private sealed record Batch(ulong Sequence, Range[] Records, Range Frame, int End)
     {
         public int Start => Records[0].Start.Value;
@@ -136,7 +141,9 @@ internal sealed class ScanTrial(ulong seed) : IRecordSink
         static int Align(int bytes) => (bytes + Sector - 1) / Sector * Sector;
     }
 
-    /// <summary>Writes a batch one sector after its place. Returns whether its frame is one that this segment can have.</summary>
+    /// <summary>
+    /// Writes a stray batch: one sector later than where it belongs. Returns whether its frame is plausible for this segment.
+    /// </summary>
     private bool WriteAstray(Segment segment, ulong sequence, int start)
     {
         var place = Write(segment, sequence, start).Frame;
@@ -211,7 +218,9 @@ internal sealed class ScanTrial(ulong seed) : IRecordSink
             .Any(static sector => !sector.AsSpan().ContainsAnyExcept((byte)0));
 
     /// <param name="first">The number of the first batch; zero if the scan is not told.</param>
-    /// <param name="proven">The last batch that a stray frame or the next segment proves; zero if there is none.</param>
+    /// <param name="proven">
+    /// The last batch that must have been written, as a stray frame or the next segment shows; zero if there is none.
+    /// </param>
     /// <param name="isLast">Whether no segment follows.</param>
     private ScanResult Expect(ulong first, ulong proven, bool isLast)
     {

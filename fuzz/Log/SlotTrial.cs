@@ -7,7 +7,8 @@ using static Wetware.Fuzz.Log.TrialFailure;
 namespace Wetware.Fuzz.Log;
 
 /// <summary>
-/// Each slot of a pair is blank, damaged, older or newer. A start must use the newest whole one, and overwrite that one last.
+/// The state file has a pair of slots for each group's hard state. This trial makes each slot blank, damaged, older or newer. A start must
+/// use the newest intact slot, and overwrite that slot last.
 /// </summary>
 internal sealed class SlotTrial(ulong seed)
 {

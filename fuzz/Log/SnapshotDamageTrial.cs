@@ -7,7 +7,9 @@ using static Wetware.Fuzz.Log.TrialFailure;
 
 namespace Wetware.Fuzz.Log;
 
-/// <summary>Damages the files of a snapshot beyond repair. No reader gets wrong data, and a start keeps the remains.</summary>
+/// <summary>
+/// Damages the files of a snapshot beyond repair. No reader gets wrong data, and opening the log again does not delete the damaged files.
+/// </summary>
 internal sealed class SnapshotDamageTrial(ulong seed)
 {
     private const int Piece = 64;
@@ -82,7 +84,10 @@ internal sealed class SnapshotDamageTrial(ulong seed)
         return chunk;
     }
 
-    /// <summary>The list of the parts crosses the end of a chunk.</summary>
+    /// <summary>
+    /// Damages a part (a separate file with some of the snapshot's data). The snapshot is padded so that its list of parts reaches or
+    /// crosses the end of a checksummed chunk.
+    /// </summary>
     private void DamagePart(WriteAheadLog log, WatchedDisk files)
     {
         using var writer = log.Snapshots.Begin(s_group, s_metadata);

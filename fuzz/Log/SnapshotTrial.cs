@@ -8,7 +8,8 @@ using Wetware.Testing.Disks;
 namespace Wetware.Fuzz.Log;
 
 /// <summary>
-/// A snapshot of own bytes and shared parts, after a power failure. Every way to read it gives its data, or reports damage.
+/// Checks a snapshot after a power failure. Some of its data is in its own file, and some in parts: separate files that snapshots can
+/// share. Every way to read it gives its data, or reports damage.
 /// </summary>
 internal sealed class SnapshotTrial(ulong seed)
 {
@@ -97,7 +98,7 @@ internal sealed class SnapshotTrial(ulong seed)
         _disk.Crash();
     }
 
-    /// <summary>The whole, its last byte, and some random ranges.</summary>
+    /// <summary>Returns some random ranges, the whole length, and the last byte.</summary>
     private IEnumerable<(int At, int Bytes)> Ranges(int length) =>
         Enumerable
             .Range(0, 3)
@@ -127,7 +128,10 @@ internal sealed class SnapshotTrial(ulong seed)
         }
     }
 
-    /// <summary>A backup has the file that the snapshot would have without parts. An attachment has the same form.</summary>
+    /// <summary>
+    /// A backup contains the file that the snapshot would be if it had no parts. A backup's attachment (extra data, such as blobs) has the
+    /// same format.
+    /// </summary>
     private void Export(SnapshotReader reader)
     {
         var (file, framed) = (FileOf(s_group, reader.Metadata), FileOf(BackupAttachment.Group, new(default, default, ConfState.Empty)));

@@ -8,7 +8,8 @@ using static Wetware.Fuzz.Log.TrialFailure;
 namespace Wetware.Fuzz.Log;
 
 /// <summary>
-/// Starts from a folder with a checkpoint that lacks a file, or has a foreign or damaged one. A refusal must change nothing.
+/// Opens a log whose folder lacks a file, or has a foreign or damaged one. The log has already deleted a segment, and has therefore saved
+/// each group's hard state in a pair of slots in the state file. If it refuses to open, it must change nothing.
 /// </summary>
 internal sealed class StartTrial(ulong seed)
 {
@@ -233,7 +234,8 @@ internal sealed class StartTrial(ulong seed)
     }
 
     /// <summary>
-    /// A torn batch proves that the one before it was acknowledged, even if its segment has no other, and there is no seal.
+    /// A torn batch proves that the batch before it was acknowledged. That holds even if the torn batch is the only one left in its
+    /// segment, and no segment has a seal (the mark that a later segment has data).
     /// </summary>
     private void LoseNewestBatches()
     {
@@ -251,7 +253,7 @@ internal sealed class StartTrial(ulong seed)
         Unless(IsRefused());
     }
 
-    /// <summary>The slots include the ninth batch.</summary>
+    /// <summary>The slots were saved after batch 9, so only the loss of a later batch makes a vote unknown.</summary>
     private void LoseOldBatch()
     {
         var batch = (ulong)_random.Between(8, 10);

@@ -7,7 +7,8 @@ using static Wetware.Fuzz.Log.TrialFailure;
 namespace Wetware.Fuzz.Log;
 
 /// <summary>
-/// Snapshots whose names differ in one number are written, used, dropped and pruned in any order. A model says which files exist.
+/// Snapshots that differ only in their group, index or term are written, used, dropped and pruned in any order. A model says which files
+/// exist.
 /// </summary>
 internal sealed class StoreTrial(ulong seed)
 {
@@ -63,7 +64,7 @@ internal sealed class StoreTrial(ulong seed)
         }
     }
 
-    /// <summary>A reader outlives the snapshot.</summary>
+    /// <summary>Drops a snapshot while a reader has it open. The reader must still work.</summary>
     private static void Drop(WriteAheadLog log, Item item)
     {
         if (item.Stored is { } snapshot)
@@ -143,7 +144,9 @@ internal sealed class StoreTrial(ulong seed)
         /// <summary>The complete file; null if there is none.</summary>
         public Snapshot? Stored { get; set; }
 
-        /// <summary>Whether the store remembers the last writer.</summary>
+        /// <summary>
+        /// Whether the store remembers this snapshot's last writer. Only then can a new writer resume the incomplete file.
+        /// </summary>
         public bool IsBegun { get; set; }
 
         public bool IsListed { get; set; }

@@ -6,7 +6,10 @@ using Wetware.Testing.Disks;
 
 namespace Wetware.Fuzz.Log;
 
-/// <summary>A snapshot that is interrupted and resumed must have its own data, and nothing of a file that only has its name.</summary>
+/// <summary>
+/// A snapshot whose writing is interrupted and resumed must end with the right data. It must take nothing from another snapshot's file that
+/// has been given its name.
+/// </summary>
 internal sealed class TransferTrial(ulong seed)
 {
     private const int Chunk = LogLimits.SnapshotChunkBytes;
@@ -99,7 +102,9 @@ internal sealed class TransferTrial(ulong seed)
         writer.Complete();
     }
 
-    /// <summary>A snapshot without data has no chunk that would show the cut.</summary>
+    /// <summary>
+    /// Truncates the header of an empty snapshot. The reader must notice that, although there is no data whose checksum could fail.
+    /// </summary>
     private void CutHeader(SnapshotStore store)
     {
         using var writer = store.Begin(s_group, s_metadata);

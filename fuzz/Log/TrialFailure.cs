@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Wetware.Fuzz.Log;
 
-/// <summary>A log or a member has broken a promise in a trial.</summary>
+/// <summary>A log or a Raft member has broken a guarantee in a trial.</summary>
 internal sealed class TrialFailure(string message) : Exception(message)
 {
     public static void Unless(bool holds, [CallerArgumentExpression(nameof(holds))] string what = "", [CallerMemberName] string where = "")
@@ -14,7 +14,8 @@ internal sealed class TrialFailure(string message) : Exception(message)
     }
 
     /// <summary>
-    /// For a rule that protects progress or resources. The words of its message keep a mutant out of the score for safety.
+    /// Checks a rule about progress or resources, not safety. The failure's message contains "no progress", so a mutant that it kills does
+    /// not count towards the mutation score for safety.
     /// </summary>
     public static void UnlessLive(
         bool holds,

@@ -240,7 +240,10 @@ internal sealed class UpkeepTrial(ulong seed)
         RequireDurable(log);
     }
 
-    /// <summary>After a failed sync, a copy can look right without being on the disk.</summary>
+    /// <summary>
+    /// Raises the format again after a failed sync. The identity file can then read as raised without being on the disk, so the second
+    /// attempt must still make it durable.
+    /// </summary>
     private void FailRaise(WriteAheadLog log, WatchedDisk files)
     {
         _disk.Faults = new() { SyncFailChance = 1 };

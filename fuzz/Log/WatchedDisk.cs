@@ -6,8 +6,8 @@ using static Wetware.Fuzz.Log.TrialFailure;
 namespace Wetware.Fuzz.Log;
 
 /// <summary>
-/// Adds to a simulated disk what a real folder has: any order of names, deleted files that are still open, and handles that can leak. It
-/// checks the order of writes and syncs, so a missing sync shows without a crash at the right moment.
+/// Adds to a simulated disk what a real folder has: listings in random order, deleted files that are still open, and handles that can leak.
+/// It checks the order of writes and syncs, so a missing sync shows without a crash at the right moment.
 /// </summary>
 internal sealed class WatchedDisk(SimulatedDisk disk, ulong seed) : IFileSystem
 {

@@ -4,15 +4,19 @@ using Wetware.Membership.Gossip.Wire;
 
 namespace Wetware.Fuzz.Membership;
 
-/// <summary>Computes the size of a frame on the wire, including its seal, by encoding it.</summary>
+/// <summary>Computes the size of a gossip frame on the wire by encoding it, and adds the overhead of its encryption.</summary>
 internal sealed class FrameSize : IDisposable
 {
     /// <summary>
-    /// The bytes of a frame's header: its kind, keys, short name, and its number at the size that it has after some hours.
+    /// The bytes of a frame's header: its kind, keys, short name, and its frame number, at the encoded size that this number reaches after
+    /// some hours.
     /// </summary>
     private const int HeaderBytes = 14;
 
-    /// <summary>The session key in a frame that introduces its sender, at most: once two members know each other it is left out.</summary>
+    /// <summary>
+    /// The most bytes that the sender's session key adds to a frame that introduces the sender. Once two members know each other, the key
+    /// is left out.
+    /// </summary>
     private const int SessionBytes = FrameSeal.SessionBytes - 1;
 
     private readonly FrameCodec _codec = new();

@@ -1,9 +1,10 @@
 namespace Wetware.Fuzz.Membership;
 
 /// <summary>
-/// Measures the randomness of a simulated sampling with three numbers. They are about one if views are independent uniform samples, and
-/// grow with any bias: the spread of in-degrees divided by that of a random graph; the chi-square of samples divided by its degrees of
-/// freedom; and the same for the samples of each node over time, which detects nodes that always see the same few peers.
+/// Measures the randomness of simulated peer sampling, in which each node keeps a small sample of its peers, called its view. Three numbers
+/// matter. They are about one if views are independent uniform samples, and grow with any bias: the spread of in-degrees divided by that of
+/// a random graph; the chi-square of samples divided by its degrees of freedom; and the same for the samples of each node over time, which
+/// detects nodes that always see the same few peers.
 /// </summary>
 /// <param name="InDegreeMean">The average number of views that contain a node.</param>
 /// <param name="InDegreeSpread">The standard deviation of this number at one moment, averaged over moments.</param>

@@ -13,7 +13,7 @@ internal sealed class PexScenarios(ulong seed, int nodes, List<string> failures,
     internal void Run()
     {
         Random("", new PexSimulation(seed, Options), spreadMax: 1);
-        // If an answer is lost each time, its records remain in two views or in none.
+        // Allow more spread under loss: whenever an answer is lost, the exchanged records end up in two views or in none.
         Random(" at 30 % loss", new PexSimulation(seed, Options) { Loss = 0.3 }, spreadMax: 1.2);
         Partition(5);
         Partition(60);
@@ -104,8 +104,8 @@ internal sealed class PexScenarios(ulong seed, int nodes, List<string> failures,
             )
         );
         Check("the remaining nodes are split when half of all die", components == 1 && sim.Components() == 1);
-        // On average, a view may keep at most one dead peer besides its protected records. Compare the count and not the share, which is
-        // larger in a view that is not full.
+        // On average, a view may keep at most one dead peer besides its protected records (the oldest, which exchanges do not replace).
+        // Compare the count and not the share, which is larger in a view that is not full.
         Check("the dead stay in views", late * sim.Links().Count() / sim.Running.Count() <= Options.Protect + 1);
     }
 

@@ -74,7 +74,7 @@ internal sealed class PexSimulation
         }
     }
 
-    /// <summary>For each running node, by number: the number of views of running nodes that contain it.</summary>
+    /// <summary>For each node, by number: the number of views of running nodes that contain it.</summary>
     internal int[] InDegrees()
     {
         var degrees = new int[Nodes.Count];
@@ -86,7 +86,7 @@ internal sealed class PexSimulation
         return degrees;
     }
 
-    /// <summary>All pairs of running nodes of which the first has the second in its view.</summary>
+    /// <summary>All pairs of a running node and a peer in its view (its sample of peers). The peer may be dead.</summary>
     internal IEnumerable<(PexNode From, PexNode To)> Links()
     {
         foreach (var node in Running)
@@ -105,7 +105,9 @@ internal sealed class PexSimulation
         return view.Count == 0 ? -1 : _byTail[view[(int)_prng.Below((ulong)view.Count)].Record.Tail].Number;
     }
 
-    /// <summary>The number of connected components of the running nodes. The direction of knowledge does not matter.</summary>
+    /// <summary>
+    /// The number of connected components of the running nodes. Two nodes are linked if either has the other in its view.
+    /// </summary>
     internal int Components()
     {
         var part = Enumerable.Range(0, Nodes.Count).ToArray();

@@ -6,11 +6,12 @@ namespace Wetware.Fuzz.Membership;
 internal sealed class Scenarios(ulong seed, int nodes, GossipOptions options)
 {
     /// <summary>
-    /// Larger clusters start with complete views, because forming a cluster takes time in proportion to the square of its size.
+    /// Clusters with more nodes than this start with complete views (each node knows all others), because forming a cluster takes time in
+    /// proportion to the square of its size.
     /// </summary>
     private const int WarmAbove = 1_000;
 
-    /// <summary>How long the machine of <see cref="Crowd()"/> is overloaded.</summary>
+    /// <summary>How long the shared host in <see cref="Crowd()"/> is overloaded.</summary>
     private const ulong CrowdedMs = 40_000;
 
     private readonly List<string> _failures = [];
@@ -88,7 +89,7 @@ internal sealed class Scenarios(ulong seed, int nodes, GossipOptions options)
     }
 
     /// <summary>
-    /// All nodes start together on a machine that is much too small: every process runs for moments, and waits between them.
+    /// All nodes start together on one host that is much too small: every process runs for moments, and waits between them.
     /// </summary>
     private void Crowd()
     {
@@ -123,7 +124,7 @@ internal sealed class Scenarios(ulong seed, int nodes, GossipOptions options)
     {
         foreach (var node in sim.Nodes)
         {
-            // It runs for some milliseconds on average, and then waits for all the others, and sometimes also for the disk.
+            // A process runs for some milliseconds on average, and then waits for all the others, and sometimes also for the disk.
             if (node.IsUp(sim.Now) && sim.Random.Chance(0.1))
             {
                 var turn = sim.Random.Below(1_000);
@@ -238,7 +239,7 @@ internal sealed class Scenarios(ulong seed, int nodes, GossipOptions options)
     private void Partition()
     {
         Part(60, "a minute");
-        // Longer than dead nodes are remembered. So the halves find each other only through their samples.
+        // Longer than dead nodes are remembered. So the halves find each other only through the addresses that peer sampling has kept.
         Part((options.TombstoneMs / 1_000) + 300, $"{(options.TombstoneMs / 60_000) + 5} minutes");
     }
 

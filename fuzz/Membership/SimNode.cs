@@ -7,17 +7,17 @@ internal sealed class SimNode(int number, GossipNode node, ulong tail)
 {
     internal int Number { get; } = number;
 
-    /// <summary>Its protocol. Released when the node ends.</summary>
+    /// <summary>Its instance of the gossip protocol. Released when the node ends.</summary>
     internal GossipNode Node { get; private set; } = node;
 
     internal ulong Tail { get; } = tail;
 
     internal bool IsRunning { get; set; } = true;
 
-    /// <summary>The intervals since its last tick.</summary>
+    /// <summary>The number of tick intervals (<c>TickMs</c>) since its last tick.</summary>
     internal int Intervals { get; set; }
 
-    /// <summary>The end of a pause of the process.</summary>
+    /// <summary>The simulated time, in milliseconds, until which its process is paused.</summary>
     internal ulong BlockedUntil { get; set; }
 
     /// <summary>Its side of a partition. Nodes on different sides cannot reach each other.</summary>

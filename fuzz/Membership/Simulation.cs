@@ -12,7 +12,9 @@ internal sealed class Simulation : IDisposable
     /// <summary>The highest latency in milliseconds. The lowest is 1.</summary>
     internal const int LatencyMs = 8;
 
-    /// <summary>Without the overhead of IP and UDP, as in the measurements of other systems.</summary>
+    /// <summary>
+    /// The largest frame that fits into a datagram. Sizes exclude the IP and UDP headers, as in the measurements of other systems.
+    /// </summary>
     private const int DatagramBytes = 1_400;
 
     private const int Horizon = 8_192;
@@ -44,11 +46,12 @@ internal sealed class Simulation : IDisposable
     /// <summary>The probability that a datagram is lost, from 0 to 1.</summary>
     internal double Loss { get; set; }
 
-    /// <summary>Whether frames from the first node do not reach the second one; null if all do.</summary>
+    /// <summary>Says for a sender and a receiver whether frames between them are dropped; null if no link is cut.</summary>
     internal Func<SimNode, SimNode, bool>? IsLinkCut { get; set; }
 
     /// <summary>
-    /// Whether a process that is paused, or was until recently, may be declared dead. After a long pause, the others cannot know better.
+    /// Whether a process that is paused, or was until recently, may be declared dead without counting as a false death. After a long pause,
+    /// the others cannot know better.
     /// </summary>
     internal bool MayMistakeStopped { get; set; } = true;
 
@@ -91,7 +94,7 @@ internal sealed class Simulation : IDisposable
     }
 
     /// <summary>Starts a cluster in which all nodes know each other.</summary>
-    /// <param name="count">How many.</param>
+    /// <param name="count">The number of nodes.</param>
     /// <param name="isSeeded">Whether all nodes know the first node's address permanently.</param>
     internal void StartWarm(int count, bool isSeeded = true)
     {

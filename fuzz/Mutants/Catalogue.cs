@@ -2,13 +2,13 @@ using Wetware.Fuzz.Raft;
 
 namespace Wetware.Fuzz.Mutants;
 
-/// <summary>All mutants: bugs that other systems had, or that this one had.</summary>
+/// <summary>The handwritten mutants that the Raft simulator must kill: bugs that other systems had, or that this one had.</summary>
 internal static class Catalogue
 {
     public static readonly Mutant[] All =
     [
         .. GroupMutants.All,
-        // The core.
+        // The Raft core.
         new(
             "commit-of-prior-term",
             "Raft/Consensus/RaftLog.cs",
@@ -219,7 +219,7 @@ internal static class Catalogue
                 + "{ _files.Delete(FileNames.Segment(segment.Number)); } _checkpoint.Write();",
             World.Reclaims
         ),
-        // The host.
+        // The node's runtime around the Raft core.
         new(
             "ack-before-sync",
             "Node/Runtime/Consensus/RaftGroup.cs",
@@ -311,7 +311,7 @@ internal static class Catalogue
             "public bool MayBeRepeated => Kind is OutcomeKind.Dropped or OutcomeKind.Refused;",
             "public bool MayBeRepeated => Kind != OutcomeKind.Committed;"
         ),
-        // The sessions.
+        // Command sessions, which recognize retries.
         new(
             "session-replies-lost-in-snapshot",
             "Queue/Snapshots/QueueSnapshot.cs",

@@ -5,7 +5,10 @@ using Wetware.Tooling;
 
 namespace Wetware.Fuzz.Mutants;
 
-/// <summary>Bugs around the cores, which the default mix of <c>fuzz cluster</c> must find. Changes with one name are planted together.</summary>
+/// <summary>
+/// Bugs in a node's runtime and in its clients, which the default mix of <c>fuzz cluster</c> must find. Changes with the same name are
+/// planted together.
+/// </summary>
 internal static class ClusterMutants
 {
     private static readonly Mutant[] s_all =

@@ -2,7 +2,7 @@ namespace Wetware.Fuzz.Mutants;
 
 /// <summary>
 /// Bugs in when a node's leader sends and appends. A cluster still gives the right answers with them, only later or with more packets. So
-/// the tests on <c>MemberLab</c> must find them, which count ticks and requests.
+/// they must be found by <c>BusyLeaderTests</c>, which count ticks and requests on the <c>MemberLab</c> harness.
 /// </summary>
 internal static class LeaderMutants
 {

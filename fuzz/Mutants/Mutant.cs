@@ -12,7 +12,9 @@ namespace Wetware.Fuzz.Mutants;
 /// <param name="World">The kind of world in which it can be found.</param>
 internal sealed record Mutant(string Name, string File, string Before, string After, World World = World.Any)
 {
-    /// <summary>Whether it is searched for among placement groups that move, and not in a kind of world.</summary>
+    /// <summary>
+    /// Whether the simulation of moving placement groups (<c>fuzz groups</c>) must find it. If so, <c>World</c> is ignored.
+    /// </summary>
     public bool IsPlaced { get; init; }
 
     /// <summary>The name of the project that contains the file.</summary>

@@ -20,7 +20,7 @@ internal static class MutantCompiler
         return Emit(Create(mutant.Project, trees), mutant.Name);
     }
 
-    /// <summary>An unchanged library of the sources.</summary>
+    /// <summary>Creates the compilation of a project's unchanged sources.</summary>
     public static Compilation Load(string folder) =>
         Create(Path.GetFileName(folder), FilesOf(Path.Combine(Sources.Root(), folder)).Select(Tree));
 

@@ -12,7 +12,7 @@ namespace Wetware.Fuzz.Mutants;
 /// </summary>
 internal static class MutantFuzz
 {
-    /// <summary>How many seeds are tried for a mutant, and the events of each.</summary>
+    /// <summary>How many seeds are tried for a mutant by default. Each runs <c>Steps</c> events.</summary>
     private const int SeedsDefault = 400;
 
     private const ulong SeedDefault = 1;
@@ -43,7 +43,7 @@ internal static class MutantFuzz
         return command;
     }
 
-    /// <summary>Plants all of them.</summary>
+    /// <summary>Plants each bug of the <c>Catalogue</c> in turn, and returns the exit code.</summary>
     public static int RunAll() => Run([], SeedDefault, SeedsDefault, isTable: false);
 
     private static int Run(string[] names, ulong seed, ulong seeds, bool isTable)

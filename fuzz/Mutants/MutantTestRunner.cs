@@ -15,7 +15,7 @@ internal static class MutantTestRunner
     /// <exception cref="MutantException">The tests are not built, or fail without a bug.</exception>
     public static int Hunt((Mutant Bug, string Test)[] all, ulong seed)
     {
-        // A passage that has changed should not be noticed only after minutes.
+        // Fail at once, and not after minutes, if the source no longer contains a passage that a bug replaces.
         Array.ForEach(all, static one => one.Bug.Apply(Sources.Root()));
         var survivors = 0;
         foreach (var bugs in all.GroupBy(static one => one.Test, static one => one.Bug))

@@ -1,8 +1,8 @@
 namespace Wetware.Fuzz.Mutants;
 
 /// <summary>
-/// Bugs in queues, keys and their files. Most are the same on all replicas, so the generated programs of the tests must find them: they
-/// compare the machine with a model.
+/// Bugs in queues, keys and their files. Most affect all replicas alike, so comparing replicas cannot reveal them. Tests must find them by
+/// running random commands against <c>QueueMachine</c> and a model.
 /// </summary>
 internal static class QueueMutants
 {

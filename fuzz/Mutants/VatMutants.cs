@@ -3,7 +3,10 @@ using Wetware.Fuzz.Rpc;
 
 namespace Wetware.Fuzz.Mutants;
 
-/// <summary>Bugs in relays, deferred writes and connections without a thread. The model of vats must find them.</summary>
+/// <summary>
+/// Bugs in the RPC layer's relays, deferred writes and connections without a thread. <c>VatFuzz</c>, which compares RPC endpoints (vats)
+/// with a model, must find them.
+/// </summary>
 internal static class VatMutants
 {
     private static readonly Mutant[] s_all =

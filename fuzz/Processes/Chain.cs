@@ -4,8 +4,8 @@ using Wetware.Client;
 namespace Wetware.Fuzz.Processes;
 
 /// <summary>
-/// Writes links to a key and a queue together, each of which names the one before. So a watch and a reader can tell a gap, a duplicate, and
-/// a restore that they were not told of.
+/// Writes a chain of links, each to a key and a queue in one transaction. Each link has the id of the previous link. So a watch of the key
+/// and a reader of the queue can detect a gap, a duplicate, and a restore that they were not told of.
 /// </summary>
 internal sealed class Chain(WetwareSession session, MessageQueue queue, CancellationToken end)
 {

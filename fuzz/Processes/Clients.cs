@@ -16,7 +16,7 @@ internal sealed class Clients(Ledger ledger, Gaps gaps, Func<string[]> addresses
     /// <summary>The pause between two writes of a client. This is not a benchmark.</summary>
     private const int PauseMillisecondsMax = 20;
 
-    /// <summary>Keys of a client: enough that most values stay unchanged while a machine restarts.</summary>
+    /// <summary>The number of keys in which a client counts: enough that most values stay unchanged while a host restarts.</summary>
     private const int CountersMax = 200;
 
     /// <summary>The timeouts of calls. The first one is shorter than an election.</summary>
@@ -79,7 +79,10 @@ internal sealed class Clients(Ledger ledger, Gaps gaps, Func<string[]> addresses
         }
     }
 
-    /// <summary>Counts in large values. A read must return a whole value, and no older one than was read or written before.</summary>
+    /// <summary>
+    /// Increments counters that are stored as 1,000-byte values. A read must return an intact value, which must not be older than one that
+    /// was read or written before.
+    /// </summary>
     public async Task CountAsync(GroupId group, Prng random, CancellationToken end)
     {
         var client = await ConnectAsync(end).ConfigureAwait(false);

@@ -7,13 +7,13 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Fuzz.Processes;
 
-/// <summary>The machines of a cluster, including those added later, and the state that the cluster reports.</summary>
+/// <summary>The hosts of a cluster, including those added later, and the state that the cluster reports.</summary>
 internal sealed class Cluster : IDisposable
 {
     private static readonly TimeSpan s_dial = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>How long the members may take to recover after all machines have started. Allows for a busy machine.</summary>
+    /// <summary>How long the members may take to recover after all hosts have started. Allows for a busy computer.</summary>
     private static readonly TimeSpan s_recovery = TimeSpan.FromSeconds(90);
 
     private readonly string _folder = Directory.CreateTempSubdirectory("ww-fuzz-").FullName;
@@ -22,21 +22,21 @@ internal sealed class Cluster : IDisposable
     private readonly List<RealHost> _all = [];
 
     /// <param name="options">Further options of every node.</param>
-    /// <param name="hasSmallDisks">Whether each machine has a small disk in memory, which can be filled, if the system allows it.</param>
-    /// <param name="hasLan">Whether each machine has a network of its own, if the system allows it.</param>
+    /// <param name="hasSmallDisks">Whether each host has a small disk in memory, which can be filled, if the system allows it.</param>
+    /// <param name="hasLan">Whether each host has a network of its own, if the system allows it.</param>
     public Cluster(string[] options, bool hasSmallDisks = true, bool hasLan = true)
     {
         (_options, _hasSmallDisks) = (options, hasSmallDisks);
         Network = hasLan && Lan.IsPossible ? new Lan() : null;
     }
 
-    /// <summary>Null if machines cannot be disconnected here.</summary>
+    /// <summary>Null if hosts cannot be disconnected here.</summary>
     public Lan? Network { get; }
 
-    /// <summary>The build that new machines run.</summary>
+    /// <summary>The build that new hosts run.</summary>
     public string[] Program { get; init; } = WwCommand.Program;
 
-    /// <summary>The current machines, in the order in which they were added.</summary>
+    /// <summary>The current hosts, in the order in which they were added.</summary>
     public List<RealHost> Machines { get; } = [];
 
     /// <summary>The number of groups.</summary>
@@ -45,7 +45,7 @@ internal sealed class Cluster : IDisposable
     /// <summary>Where clients find the nodes.</summary>
     public string[] Addresses => [.. Machines.Select(static machine => machine.Address)];
 
-    /// <summary>Adds a machine and starts its node.</summary>
+    /// <summary>Adds a host and starts its node.</summary>
     /// <param name="hasClock">Whether its clock can be set.</param>
     /// <param name="descriptorsMax">The number of file descriptors of its node; 0 for the usual limit.</param>
     public RealHost Add(bool hasClock = false, int descriptorsMax = 0)
@@ -56,7 +56,7 @@ internal sealed class Cluster : IDisposable
         return machine;
     }
 
-    /// <summary>Adds a machine whose node does not run, and which is not expected to be a member.</summary>
+    /// <summary>Adds a host whose node does not run, and which is not expected to be a member.</summary>
     public RealHost AddSpare(int descriptorsMax = 0)
     {
         var machine = new RealHost(_all.Count, _folder, Network, _options, _hasSmallDisks)
@@ -72,11 +72,11 @@ internal sealed class Cluster : IDisposable
 
     public string[] Others(RealHost machine) => [.. Addresses.Where(address => address != machine.Address)];
 
-    /// <summary>The state of the group with the queues, as each machine reports it.</summary>
-    /// <exception cref="WetwareException">A machine does not answer.</exception>
+    /// <summary>The status of group 1, as each host reports it.</summary>
+    /// <exception cref="WetwareException">A host does not answer.</exception>
     private Task<GroupStatus[]> ViewsAsync() => Task.WhenAll(Machines.Select(ViewAsync));
 
-    /// <summary>Returns the machine with the leader.</summary>
+    /// <summary>Returns the host with the leader.</summary>
     public async Task<RealHost> LeaderAsync(CancellationToken cancellationToken)
     {
         var views = await SettledAsync(cancellationToken).ConfigureAwait(false);
@@ -84,11 +84,11 @@ internal sealed class Cluster : IDisposable
     }
 
     /// <summary>
-    /// Waits until all nodes have the same leader, every machine is a healthy member, every voter is one of them, and the number of voters
-    /// is right.
+    /// Waits until all nodes have the same leader, every host is a healthy member, there are no other members, and there are enough
+    /// voters.
     /// </summary>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <param name="voters">The smallest right number of voters; 0 for the usual one: three, or all of less than three machines.</param>
+    /// <param name="voters">The minimum number of voters; 0 means three, or the number of hosts if that is smaller.</param>
     public Task<GroupStatus[]> SettledAsync(CancellationToken cancellationToken, int voters = 0) =>
         UntilAsync(
             views =>
@@ -130,7 +130,10 @@ internal sealed class Cluster : IDisposable
         return (await client.Session.Queues.FindAsync(queue, stop)).Group;
     }
 
-    /// <summary>Waits until the outboxes for a queue are empty: a last message goes through each, and then expires.</summary>
+    /// <summary>
+    /// Waits until all messages that transactions in other groups have published to a queue have arrived. It sends a last message from each
+    /// group, which expires at once, and waits until the queue has dropped all of those.
+    /// </summary>
     public async Task DeliveredAsync(string to, CancellationToken stop)
     {
         if (Groups == 1)
@@ -232,7 +235,7 @@ internal sealed class Cluster : IDisposable
         throw new ProcessFailure($"all machines are running, but {s_recovery.TotalSeconds} s later {otherwise}:\n{seen}");
     }
 
-    /// <exception cref="WetwareException">A group does not have its sound replicas yet.</exception>
+    /// <exception cref="WetwareException">A group is still moving, or not all of its replicas are ready.</exception>
     private async Task RequirePlacedAsync(GroupStatus[] views, CancellationToken stop)
     {
         var replicas = new List<GroupStatus>();
@@ -242,7 +245,7 @@ internal sealed class Cluster : IDisposable
             replicas.AddRange((await client.Session.StatusAsync(stop)).Skip(1));
             var groups = await client.Session.Groups.ListAsync(stop);
 
-            // Each split adds one.
+            // Each split adds a group.
             Groups = Math.Max(Groups, groups.Count);
             if (groups.FirstOrDefault(static group => group.IsMoving || !group.Down.IsEmpty) is { } late)
             {

@@ -9,14 +9,14 @@ using Wetware.Tooling;
 namespace Wetware.Fuzz.Processes;
 
 /// <summary>
-/// Nodes are killed, added and removed during a crawl. Each page must have one result, the counts must add up at all times, and no host
-/// may see a gap below its Crawl-delay.
+/// Nodes are killed, added and removed during a crawl. Each page must have one result, the counts must add up at all times, and no web host
+/// may get two requests closer together than its Crawl-delay.
 /// </summary>
 internal sealed class CrawlChaos(Cluster cluster, uint partitions, Prng random, CancellationToken stop)
 {
     private const int Faults = 8;
 
-    /// <summary>At a delay of 100 ms, these take longer than the faults.</summary>
+    /// <summary>The number of pages of the host with a Crawl-delay of 100 ms. They make the crawl outlast the faults.</summary>
     private const int SlowPages = 800;
     private static readonly TimeSpan s_stuck = TimeSpan.FromSeconds(90);
     private Prng _random = random;

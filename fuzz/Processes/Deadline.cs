@@ -5,7 +5,7 @@ namespace Wetware.Fuzz.Processes;
 /// <summary>Runs calls of clients with a deadline. If a call continues after it, the test fails.</summary>
 internal static class Deadline
 {
-    /// <summary>The longest time between the deadline of a call and its return, on a busy machine.</summary>
+    /// <summary>The longest time between the deadline of a call and its return, on a busy computer.</summary>
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(5);
 
     /// <summary>Makes a call.</summary>

@@ -3,8 +3,9 @@ using System.Globalization;
 namespace Wetware.Fuzz.Processes;
 
 /// <summary>
-/// The network of the machines. Each has its own namespace and a cable to one switch, so that any two can be disconnected while clients at
-/// the switch reach all. The switch is in the namespace of this process, which must not be that of the host.
+/// The network of the hosts. Each is a Linux network namespace with a virtual cable to one bridge (the switch), so that any two can be
+/// disconnected while clients at the switch reach all. The switch is in the namespace of this process, which must not be the computer's
+/// default namespace.
 /// </summary>
 internal sealed class Lan : IDisposable
 {
@@ -12,7 +13,9 @@ internal sealed class Lan : IDisposable
 
     private static int s_count;
 
-    /// <summary>Each network has names of its own, because the system removes those of the last one with a delay.</summary>
+    /// <summary>
+    /// The name of the bridge. Each network gets a new name, because the system deletes the previous network's devices with a delay.
+    /// </summary>
     private readonly string _switch = string.Create(
         CultureInfo.InvariantCulture,
         $"wf{Environment.ProcessId % 1_000_000}{(char)('a' + (Interlocked.Increment(ref s_count) % 26))}"
@@ -34,7 +37,7 @@ internal sealed class Lan : IDisposable
 
     public static bool IsPossible => Tooling.OwnNetwork.IsEntered;
 
-    /// <summary>Connects another machine.</summary>
+    /// <summary>Connects another host.</summary>
     /// <returns>Its IP address, and the command that starts a program on it.</returns>
     public (string Ip, string[] Launcher) Attach()
     {
@@ -50,7 +53,7 @@ internal sealed class Lan : IDisposable
         return (ip, ["ip", "netns", "exec", space]);
     }
 
-    /// <summary>Drops all packets between two machines from now on. The machines are not notified.</summary>
+    /// <summary>Drops all packets between two hosts from now on. The hosts are not notified.</summary>
     public void Cut(int one, int other)
     {
         Shell.Run("ip", "-n", _spaces[one], "neigh", "replace", IpOf(other), "lladdr", Nowhere, "dev", "eth0", "nud", "permanent");

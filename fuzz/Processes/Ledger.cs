@@ -43,7 +43,7 @@ internal sealed class Ledger
         }
     }
 
-    /// <summary>Its publication was answered.</summary>
+    /// <summary>Records the answer to the publish of a message.</summary>
     public void Answered(int number, Exception? failure, ulong offset)
     {
         lock (_gate)
@@ -85,7 +85,7 @@ internal sealed class Ledger
 
     /// <summary>Records the answer to an ack.</summary>
     /// <param name="number">The message.</param>
-    /// <param name="attempts">The number of the attempt.</param>
+    /// <param name="attempts">The number of the delivery attempt whose lease was acked.</param>
     /// <param name="failure">Null for success.</param>
     /// <param name="isMoved">Whether the same transaction moved the message to the other queue.</param>
     public void Settled(int number, uint attempts, Exception? failure, bool isMoved)
@@ -187,7 +187,7 @@ internal sealed class Ledger
 
         public Fate Ack { get; set; }
 
-        /// <summary>The number of the acked attempt.</summary>
+        /// <summary>The number of the delivery attempt that was acked.</summary>
         public uint AckedAttempts { get; set; }
 
         /// <summary>Whether an ack was sent, but not answered.</summary>

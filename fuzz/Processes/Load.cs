@@ -17,8 +17,8 @@ internal sealed class Load(Cluster cluster, Prng random)
     /// <summary>The number of groups.</summary>
     public int Groups { get; init; } = 1;
 
-    /// <summary>Starts machines and clients, runs the operations, and prints what the clients experienced.</summary>
-    /// <param name="machines">The number of machines at the start.</param>
+    /// <summary>Starts hosts and clients, runs the operations, and prints what the clients experienced.</summary>
+    /// <param name="machines">The number of hosts at the start.</param>
     /// <param name="operate">The operations. Returns their number.</param>
     /// <param name="stop">Cancels the run.</param>
     /// <exception cref="ProcessFailure">A client lost a message, received one twice or waited too long, or an operation failed.</exception>

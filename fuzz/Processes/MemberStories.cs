@@ -4,20 +4,20 @@ using Wetware.Core;
 
 namespace Wetware.Fuzz.Processes;
 
-/// <summary>An operator changes all members of a cluster with <c>ww member</c>, step by step. No order may be refused.</summary>
+/// <summary>An operator changes all members of a cluster with <c>ww member</c>, step by step. No such command may be refused.</summary>
 internal sealed class MemberStories(Cluster cluster, Gaps gaps, CancellationToken end)
 {
     /// <summary>How long every client may take to write after a step.</summary>
     private static readonly TimeSpan s_progress = TimeSpan.FromSeconds(30);
 
-    /// <summary>How long the cluster may take to notice a lost machine and to bring up its successor.</summary>
+    /// <summary>How long the cluster may take to notice a lost host and to bring up its successor.</summary>
     private static readonly TimeSpan s_replacement = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan s_insistence = TimeSpan.FromSeconds(1);
 
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private int _count;
 
-    /// <summary>Adds machines in pairs, and then removes all but the newest, oldest first.</summary>
+    /// <summary>Adds hosts in pairs, and then removes all but the newest, oldest first.</summary>
     /// <returns>The number of steps.</returns>
     public async Task<int> GrowAndShrinkAsync(int members)
     {
@@ -39,7 +39,7 @@ internal sealed class MemberStories(Cluster cluster, Gaps gaps, CancellationToke
         return _count;
     }
 
-    /// <summary>Replaces each machine by a new one: in turn one that still runs, and one that was lost with its disk.</summary>
+    /// <summary>Replaces each host by a new one: in turn one that still runs, and one that was lost with its disk.</summary>
     /// <returns>The number of steps.</returns>
     public async Task<int> ReplaceAllAsync(int members)
     {
@@ -92,7 +92,7 @@ internal sealed class MemberStories(Cluster cluster, Gaps gaps, CancellationToke
         machine.Kill();
     }
 
-    /// <summary>Repeats the order until the cluster has noticed the loss, and the successor has caught up.</summary>
+    /// <summary>Repeats <c>ww member replace --dead</c> until the cluster has noticed the loss, and the successor has caught up.</summary>
     private async Task ReplaceDeadAsync(NodeId lost)
     {
         for (var clock = Stopwatch.StartNew(); ; )

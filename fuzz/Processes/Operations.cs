@@ -6,14 +6,14 @@ using Wetware.Protocol.Members;
 namespace Wetware.Fuzz.Processes;
 
 /// <summary>
-/// Applies operations to a cluster, one after another, chosen by a seed. After each one, all machines run and all members are healthy. The
+/// Applies operations to a cluster, one after another, chosen by a seed. After each one, all hosts run and all members are healthy. The
 /// operations never destroy what a cluster needs, such as the disks of a majority.
 /// </summary>
 internal sealed class Operations
 {
     private const int PauseMillisecondsMax = 1_500;
 
-    /// <summary>Longer than any election takes.</summary>
+    /// <summary>The longest random duration of a fault. It is longer than any election takes.</summary>
     private const int AwayMillisecondsMax = 8_000;
 
     private const int MachinesMax = 5;
@@ -21,7 +21,7 @@ internal sealed class Operations
     /// <summary>How long every client may take to write again when a majority is healthy.</summary>
     private static readonly TimeSpan s_progress = TimeSpan.FromSeconds(30);
 
-    /// <summary>How long the cluster may take to notice a lost machine and replace it.</summary>
+    /// <summary>How long the cluster may take to notice a lost host and replace it.</summary>
     private static readonly TimeSpan s_replacement = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan s_insistence = TimeSpan.FromSeconds(1);
 
@@ -32,11 +32,11 @@ internal sealed class Operations
     private readonly CancellationToken _end;
     private Prng _random;
 
-    // The machine on which copies of others run.
+    // The spare host that runs copies of other hosts' data folders.
     private RealHost? _clone;
 
-    /// <param name="cluster">The cluster. All its machines must run.</param>
-    /// <param name="gaps">Knows how the clients fare.</param>
+    /// <param name="cluster">The cluster. All its hosts must run.</param>
+    /// <param name="gaps">Records how long the clients could not write.</param>
     /// <param name="seed">The seed for all random choices.</param>
     /// <param name="end">Cancels the run.</param>
     public Operations(Cluster cluster, Gaps gaps, ulong seed, CancellationToken end)
@@ -123,7 +123,7 @@ internal sealed class Operations
         leader.Continue();
     }
 
-    /// <summary>Pauses a machine, and kills it while it is paused.</summary>
+    /// <summary>Pauses a host, and kills it while it is paused.</summary>
     private async Task StopToDeathAsync()
     {
         var machine = Choose();
@@ -145,7 +145,7 @@ internal sealed class Operations
         Array.ForEach(others, other => _cluster.Network!.Mend(leader.Number, other.Number));
     }
 
-    /// <summary>A machine loses its disk, and restarts with an empty one.</summary>
+    /// <summary>A host loses its disk, and restarts with an empty one.</summary>
     private async Task WipeAsync()
     {
         var machine = Choose();
@@ -165,11 +165,11 @@ internal sealed class Operations
         _cluster.Start(machine);
     }
 
-    /// <summary>Copies the disk of a machine, or restores the older copies on a minority of the machines.</summary>
+    /// <summary>Copies the disk of a host, or restores the older copies on a minority of the hosts.</summary>
     private async Task PutBackAsync()
     {
         var copied = _cluster.Machines.FindAll(static machine => machine.HasCopy);
-        // A placement group has three voters, however many machines there are.
+        // A placement group has three voters, however many hosts there are.
         if (copied.Count < (_cluster.Groups > 1 ? 1 : (_cluster.Machines.Count - 1) / 2))
         {
             var machine = Choose(copied);
@@ -182,7 +182,7 @@ internal sealed class Operations
 
         Say($"put older copies of their disks back in {Names(copied)}", "an old copy put back");
         copied.ForEach(static machine => machine.Kill());
-        // Wait until the other machines have committed a write alone. Then they have everything that the killed machines acknowledged.
+        // Wait until the other hosts have committed a write alone. Then they have everything that the killed hosts acknowledged.
         await _gaps.ProgressAsync(s_progress, _end).ConfigureAwait(false);
         copied.ForEach(static machine => machine.PutCopyBack());
         if (_random.Chance(0.5))
@@ -195,8 +195,8 @@ internal sealed class Operations
     }
 
     /// <summary>
-    /// Starts a copy of a machine's disk beside it: later, or at the same time, and sometimes where the two cannot reach each other. One of
-    /// them must stop.
+    /// Starts a second node from a copy of a host's disk, at the same time as the original node or later. Sometimes the two cannot reach
+    /// each other. One of them must stop.
     /// </summary>
     private async Task CloneAsync()
     {
@@ -248,7 +248,7 @@ internal sealed class Operations
         Say($"  {(clone.HasEnded ? clone : machine).Number} has ended");
     }
 
-    /// <summary>A machine is lost permanently, and a new one replaces it. The operator does not wait until the cluster reacts.</summary>
+    /// <summary>A host is lost permanently, and a new one replaces it. The operator does not wait until the cluster reacts.</summary>
     private async Task ReplaceMachineAsync()
     {
         var views = await _cluster.SettledAsync(_end).ConfigureAwait(false);
@@ -301,7 +301,7 @@ internal sealed class Operations
         await OrderAsync("transfer", to.ToString()).ConfigureAwait(false);
     }
 
-    /// <summary>Moves or splits the group of one of the queues, and kills a machine meanwhile.</summary>
+    /// <summary>Moves or splits the group of one of the queues, and kills a host meanwhile.</summary>
     private async Task MoveGroupAsync()
     {
         var names = Array.ConvertAll(await _cluster.SettledAsync(_end).ConfigureAwait(false), static view => view.Node.ToString());
@@ -346,7 +346,7 @@ internal sealed class Operations
         _cluster.Start(machine);
     }
 
-    /// <summary>Gives an order to the cluster, like an operator. It may be refused.</summary>
+    /// <summary>Runs a <c>ww member</c> command, like an operator. The cluster is allowed to refuse it.</summary>
     private async Task OrderAsync(params string[] order)
     {
         var refusal = await WwCommand.RunAsync(_cluster.Addresses, ["member", .. order]).ConfigureAwait(false);
@@ -377,7 +377,7 @@ internal sealed class Operations
 
     private Task AwayAsync() => Task.Delay((int)_random.Below(AwayMillisecondsMax), _end);
 
-    /// <summary>Waits for a while, or until the other machines make progress without the affected one.</summary>
+    /// <summary>Chooses at random: either waits for a random time, or waits until every client has written despite the fault.</summary>
     private Task AwayOrProgressAsync() => _random.Chance(0.5) ? AwayAsync() : _gaps.ProgressAsync(s_progress, _end);
 
     private void Say(string what, string? fault = null)

@@ -7,7 +7,7 @@ namespace Wetware.Fuzz.Processes;
 
 /// <summary>
 /// A cluster of real nodes (<c>ww start</c>). An operator kills, pauses, wipes, damages, restores, replaces, disconnects and fills
-/// machines, while clients publish, lease and ack. No client may lose a message, receive one twice, or wait longer than its timeout.
+/// hosts, while clients publish, lease and ack. No client may lose a message, receive one twice, or wait longer than its timeout.
 /// </summary>
 internal static class OperatorFuzz
 {
@@ -80,7 +80,7 @@ internal static class OperatorFuzz
     {
         var random = new Prng(seed);
         var machines = random.Between(3, 5);
-        // With few log entries, returning nodes need snapshots.
+        // With frequent snapshots, the log keeps few entries, so returning nodes need snapshots.
         string[] options = random.Chance(0.5) ? ["--snapshot-entries", "500"] : [];
         Console.WriteLine(
             string.Create(CultureInfo.InvariantCulture, $"seed {seed}, {minutes} minutes, {machines} machines {string.Join(' ', options)}")

@@ -5,7 +5,7 @@ namespace Wetware.Fuzz.Processes;
 
 /// <summary>
 /// Free ports that a node can keep over its restarts. They are below the range for outgoing connections. Otherwise, such a connection could
-/// take the port while the node is down. For the same reason, each is reserved against other callers on this machine: by binding the UDP
+/// take the port while the node is down. For the same reason, each is reserved against other callers on this computer: by binding the UDP
 /// port <see cref="Count"/> above it.
 /// </summary>
 internal static class Ports

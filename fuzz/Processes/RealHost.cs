@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace Wetware.Fuzz.Processes;
 
-/// <summary>A machine that runs <c>ww start</c>, with its own disk and clock. Its methods cause faults.</summary>
+/// <summary>A host that runs <c>ww start</c>, with its own disk and clock. Its methods cause faults.</summary>
 internal sealed class RealHost : IDisposable
 {
     private const string Faketime = "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1";
@@ -21,8 +21,8 @@ internal sealed class RealHost : IDisposable
     private Process? _process;
 
     /// <param name="number">Its number, counted from 0 in the order of creation.</param>
-    /// <param name="folder">The folder for all machines.</param>
-    /// <param name="lan">The network; null if all machines share that of the host.</param>
+    /// <param name="folder">The folder for all hosts.</param>
+    /// <param name="lan">The network; null if all hosts use this computer's loopback interface.</param>
     /// <param name="options">Further options of its node.</param>
     /// <param name="hasSmallDisk">Whether it has a small disk in memory, if the system allows it.</param>
     public RealHost(int number, string folder, Lan? lan, string[] options, bool hasSmallDisk)
@@ -41,7 +41,7 @@ internal sealed class RealHost : IDisposable
                 is null;
     }
 
-    /// <summary>Whether the clocks of machines can be set, with faketime.</summary>
+    /// <summary>Whether the clocks of hosts can be set, with faketime.</summary>
     public static bool HasClocks => File.Exists(Faketime);
 
     public int Number { get; }
@@ -117,7 +117,7 @@ internal sealed class RealHost : IDisposable
 
     /// <summary>Gives a process a clock of its own.</summary>
     /// <param name="start">The process.</param>
-    /// <param name="offset">See <see cref="SetClock"/>; null if a file contains it.</param>
+    /// <param name="offset">See <see cref="SetClock"/>; null if the process reads the offset from a file.</param>
     public static void GiveClock(ProcessStartInfo start, string? offset)
     {
         start.Environment["LD_PRELOAD"] = Faketime;
@@ -171,10 +171,10 @@ internal sealed class RealHost : IDisposable
         Signal("CONT");
     }
 
-    /// <summary>Deletes everything on the machine's disk, including its identity. It must be stopped.</summary>
+    /// <summary>Deletes everything on the host's disk, including its identity. Its node must have ended.</summary>
     public void Wipe() => Directory.Delete(Data, recursive: true);
 
-    /// <summary>Copies its disk. It must be stopped.</summary>
+    /// <summary>Copies its disk. Its node must have ended.</summary>
     public void MakeCopy()
     {
         if (HasCopy)
@@ -185,14 +185,14 @@ internal sealed class RealHost : IDisposable
         Shell.Run("cp", "-a", "--sparse=always", Data, Copy);
     }
 
-    /// <summary>Replaces the content of its disk by the copy. It must be stopped.</summary>
+    /// <summary>Replaces the content of its disk by the copy. Its node must have ended.</summary>
     public void PutCopyBack()
     {
         Wipe();
         Shell.Run("mv", Copy, Data);
     }
 
-    /// <summary>Copies its disk to another machine. Both must be stopped.</summary>
+    /// <summary>Copies its disk to another host. The nodes of both must have ended.</summary>
     public void CloneTo(RealHost other) => Shell.Run("cp", "-a", "--sparse=always", Data, other.Data);
 
     /// <summary>Whether its node has ended by itself.</summary>
@@ -261,7 +261,10 @@ internal sealed class RealHost : IDisposable
         Shell.Run("sh", "-c", $"kill -s {name} {_process!.Id}");
     }
 
-    /// <summary>A refresh on another thread would make the process look as if it had exited.</summary>
+    /// <summary>
+    /// Reads a figure of the node's process. It takes a lock, because a concurrent <c>Refresh</c> would make the process look as if it had
+    /// exited.
+    /// </summary>
     private T Read<T>(Func<Process, T> figure)
         where T : struct
     {

@@ -10,8 +10,9 @@ using Wetware.Tooling;
 namespace Wetware.Fuzz.Processes;
 
 /// <summary>
-/// An operator restores any earlier backup again and again, while one client publishes, consumes and watches with the handles that it has.
-/// Each payload names its queue. No message may reach another queue, no ack may end another message, and nobody may go quiet.
+/// An operator repeatedly restores a random earlier backup, while one client publishes, consumes and watches without reopening its queues.
+/// Each payload names its queue. No message may reach another queue, no ack may end another message, and no publisher, consumer or watch
+/// may stall.
 /// </summary>
 internal sealed class RestoreStory(Cluster cluster, WetwareClient client, Chain chain, CancellationToken end)
 {

@@ -6,8 +6,8 @@ using Wetware.Tooling;
 namespace Wetware.Fuzz.Processes;
 
 /// <summary>
-/// A cluster of an older build is upgraded and rolled back node by node under clients, and then finalized. The replicas of both builds must
-/// have the same digests all along.
+/// A cluster of an older build is upgraded and rolled back node by node while clients use it, and then finalized. The replicas of both
+/// builds must have the same digests all along.
 /// </summary>
 internal sealed class RollingUpgrade(Cluster cluster, Gaps gaps, string[] old, ulong seed, CancellationToken end)
 {
@@ -39,7 +39,7 @@ internal sealed class RollingUpgrade(Cluster cluster, Gaps gaps, string[] old, u
                 var again = $"upgrade --old {path} --seed {chosen} --steps {parsed.GetValue(steps)} --groups {parsed.GetValue(groups)}";
                 Console.WriteLine(again);
                 string[] program = path.EndsWith(".dll", StringComparison.Ordinal) ? ["dotnet", path] : [path];
-                // With few log entries, each build loads snapshots that the other one wrote.
+                // With frequent snapshots, each build loads snapshots that the other one wrote.
                 using var cluster = new Cluster(["--snapshot-entries", "500"], hasSmallDisks: false, hasLan: false) { Program = program };
                 return await report(cluster, again, () =>
                     new Load(cluster, new Prng(chosen)) { Groups = parsed.GetValue(groups) }.RunAsync(

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Wetware.Fuzz.Processes;
 
-/// <summary>Short commands of the system.</summary>
+/// <summary>Runs short system commands, and waits for them.</summary>
 internal static class Shell
 {
     /// <exception cref="ProcessFailure">The program failed.</exception>

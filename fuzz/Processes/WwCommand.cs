@@ -2,12 +2,12 @@ using System.Diagnostics;
 
 namespace Wetware.Fuzz.Processes;
 
-/// <summary>Commands of an operator.</summary>
+/// <summary>Runs the <c>ww</c> command-line tool, as an operator would.</summary>
 internal static class WwCommand
 {
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(15);
 
-    /// <summary>The additional time after a command's own timeout, for its start and its end on a busy machine.</summary>
+    /// <summary>The additional time after a command's own timeout, for its start and its end on a busy computer.</summary>
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(15);
 
     /// <summary>The folder of ww: the one that <c>WETWARE_BIN</c> names, or else the build output of Cli.</summary>

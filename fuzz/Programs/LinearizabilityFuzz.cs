@@ -59,8 +59,8 @@ internal static class LinearizabilityFuzz
     }
 
     /// <summary>
-    /// Compares the fast queue monitor with the search, on all histories of the given length in which every dequeued value was enqueued
-    /// once.
+    /// Compares the fast linearizability check for queues (the monitor) with the general search, on all histories of the given length in
+    /// which every dequeued value was enqueued once.
     /// </summary>
     private static int Exhaust(int operations)
     {
@@ -106,7 +106,7 @@ internal static class LinearizabilityFuzz
             smallest = isRight ? smallest : program;
             return isRight;
         });
-        // The second number of the replay must be odd.
+        // FsCheck requires the second number of its replay seed to be odd.
         Check.One(
             Config.Quick.WithQuietOnSuccess(true).WithMaxTest(cases).WithReplay(seed, (seed << 1) | 1).WithRunner(new Silence()),
             property

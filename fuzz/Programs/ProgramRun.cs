@@ -6,15 +6,16 @@ using Wetware.Testing.Simulations;
 namespace Wetware.Fuzz.Programs;
 
 /// <summary>
-/// Runs a program on a simulated cluster with faults. Then checks the answers to the clients, first with the certificate and then without
-/// knowledge of the system.
+/// Runs a program on a simulated cluster with faults. Then checks the answers to the clients, first in the order of the Raft log, and then
+/// by a search that does not know that order.
 /// </summary>
 internal static class ProgramRun
 {
     private const long StepsMax = 100_000;
 
     /// <summary>
-    /// For a map or a register. Returns null, or a description of the fault. Then the history is written to <paramref name="timeline"/>.
+    /// Runs a program for a map or a register. Returns null if it passes. Otherwise, returns a description of the failure, and writes the
+    /// history to <paramref name="timeline"/>.
     /// </summary>
     public static string? OfMap(ConcurrentProgram<MapCall<string, string>> program, TextWriter? timeline = null)
     {
@@ -23,7 +24,7 @@ internal static class ProgramRun
         return Conclude(trouble, workload.Search(), timeline);
     }
 
-    /// <summary>For the keys of the queue machine.</summary>
+    /// <summary>Like <c>OfMap</c>, for the keys of the real <c>QueueMachine</c>.</summary>
     public static string? OfKeys(ConcurrentProgram<MapCall<string, string>> program, TextWriter? timeline = null)
     {
         var workload = new KeyWorkload(new FixedScript<MapCall<string, string>>(program.Clients));
@@ -31,7 +32,7 @@ internal static class ProgramRun
         return Conclude(trouble, workload.Search(), timeline);
     }
 
-    /// <summary>For a queue.</summary>
+    /// <summary>Like <c>OfMap</c>, for a queue.</summary>
     public static string? OfQueue(ConcurrentProgram<QueueCall<long>> program, TextWriter? timeline = null)
     {
         var workload = new QueueWorkload(new FixedScript<QueueCall<long>>(program.Clients));
@@ -39,10 +40,10 @@ internal static class ProgramRun
         return Conclude(trouble, workload.Search(), timeline);
     }
 
-    /// <summary>For a workload that checks its own answers.</summary>
+    /// <summary>Runs a workload that checks its own answers. Returns a description of the failure, or null.</summary>
     public static string? Live(ulong seed, int clients, IWorkload workload)
     {
-        // So many faults that some dozen calls meet many of them.
+        // Make faults so frequent that a program of a few dozen calls meets many of them.
         var random = new Prng(seed);
         var options = SimulationOptions.Draw(ref random) with
         {

@@ -5,8 +5,8 @@ namespace Wetware.Fuzz.Programs;
 
 /// <summary>
 /// Generates all histories of a FIFO queue with a given number of operations, up to renaming of values: all possible overlaps of the
-/// operations (interval orders as matrices: Dukes and Parviainen 2010), combined with all possible calls. Operations that nothing follows
-/// may be open.
+/// operations (interval orders as matrices: Dukes and Parviainen 2010), combined with all possible calls. An operation after whose end no
+/// other one starts may be open: its outcome is unknown.
 /// </summary>
 internal sealed class QueueHistories
 {

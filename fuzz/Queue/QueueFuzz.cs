@@ -6,7 +6,7 @@ using Wetware.Tooling;
 namespace Wetware.Fuzz.Queue;
 
 /// <summary>
-/// Three replicas of the queue machine receive the same commands, some of them damaged. Sometimes a replica is replaced by a snapshot of
+/// Three replicas of <c>QueueMachine</c> receive the same commands, some of them damaged. Sometimes a replica is replaced by a snapshot of
 /// another one. Their replies and digests must be equal, and their counts must be consistent. With --canary, one replica receives one
 /// different command, which must be detected.
 /// </summary>

@@ -6,7 +6,7 @@ using Wetware.Queue;
 
 namespace Wetware.Fuzz.Queue;
 
-/// <summary>A run that depends only on the seed. With an even seed, it soon raises the cluster level.</summary>
+/// <summary>One run of random commands on three replicas. It depends only on the seed.</summary>
 internal sealed class QueueRun(ulong seed, bool isCanary)
 {
     private const int Queues = 4;
@@ -24,7 +24,7 @@ internal sealed class QueueRun(ulong seed, bool isCanary)
     private ulong _index;
     private ulong _offset;
 
-    /// <summary>A third of the runs start at a lower level, which some raise later.</summary>
+    /// <summary>A third of the runs start below the highest cluster level, which some raise later.</summary>
     private int FirstLevel => seed % 3 == 0 ? 1 + (int)(seed / 3 % (ulong)(Protocol.ClusterLevel.Max - 1)) : Protocol.ClusterLevel.Max;
 
     /// <summary>Returns a description of the fault; null if there was none.</summary>
@@ -170,7 +170,9 @@ internal sealed class QueueRun(ulong seed, bool isCanary)
             _ => QueueCommand.Transact([.. Enumerable.Range(0, _prng.Between(0, 6)).Select(_ => Operation())]),
         };
 
-    /// <summary>The cluster restarts after a gap, or its members' clocks are set.</summary>
+    /// <summary>
+    /// Returns a command that sets the cluster's date, as after a long downtime, or after the members' clocks were changed.
+    /// </summary>
     private byte[] SetClocks()
     {
         const ulong Day = 24 * 60 * 60 * 1000;

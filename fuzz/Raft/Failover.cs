@@ -10,7 +10,7 @@ internal static class Failover
 {
     public const int Nodes = 5;
 
-    /// <summary>The limit for 99 of 100 failovers, in election timeouts.</summary>
+    /// <summary>The time within which 99 of 100 failovers must end, in election timeouts.</summary>
     public const double Goal = 2;
 
     private const long CrashMicros = 3_000_000;

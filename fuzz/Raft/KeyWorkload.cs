@@ -12,8 +12,8 @@ using Wetware.Testing.Simulations;
 namespace Wetware.Fuzz.Raft;
 
 /// <summary>
-/// Clients of the keys of the real queue machine. Every written value is unique, so a value stands for the revision that a swap expects.
-/// Commands have no session, so a command with an unknown outcome is not repeated.
+/// Clients of the keys of the real <c>QueueMachine</c>. Every written value is unique, so a value stands for the revision that a swap
+/// expects. Commands have no command session, which would recognize a retry, so a command with an unknown outcome is not repeated.
 /// </summary>
 internal sealed class KeyWorkload(IScript<MapCall<string, string>> script) : IWorkload
 {
@@ -89,7 +89,7 @@ internal sealed class KeyWorkload(IScript<MapCall<string, string>> script) : IWo
 
     public void Abandon(ulong number)
     {
-        // The operation stays open.
+        // The operation stays in the history with an unknown outcome.
     }
 
     public void End() => script.End();

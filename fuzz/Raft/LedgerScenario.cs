@@ -7,14 +7,14 @@ using Wetware.Testing;
 namespace Wetware.Fuzz.Raft;
 
 /// <summary>
-/// Money is conserved through crashes, partitions, snapshots, member changes and a version switch, and all balances are linearizable. It
-/// uses only what users can use.
+/// Money is conserved through crashes, partitions, snapshots, member changes and a version switch, and all balances are linearizable. The
+/// scenario uses only the public API.
 /// </summary>
 internal static class LedgerScenario
 {
     public static SimulationSummary Run(SimulatorOptions options)
     {
-        // Clients do not see the switch, so any transfer may be the first with a fee.
+        // Clients do not see the switch to version 2, which charges a fee, so any transfer may be the first with a fee.
         var opening = Enumerable.Repeat(LedgerMachine.Opening, LedgerMachine.Accounts).ToArray();
         var model = Model.Nondeterministic((Balances: opening, Fee: 0), ((int[] Balances, int Fee) state, Transfer call) =>
             Enumerable.Range(state.Fee, 2 - state.Fee).Select(fee => Step(state.Balances, call == Transfer.Audit ? state.Fee : fee, call))

@@ -11,8 +11,9 @@ using Wetware.Testing.Simulations;
 namespace Wetware.Fuzz.Raft;
 
 /// <summary>
-/// Clients of one lock, with the tickets of the real client on the real queue machine. They wait, renew, write under the lock, release, and
-/// die. They have no clock, so a client that has lost the lock keeps writing, like a paused process. No such write may be applied.
+/// Clients of one lock on the real <c>QueueMachine</c>. As in the real client, each stores a ticket: a key that is its place in the line
+/// for the lock. The clients wait, renew, write under the lock, release, and die. They have no clock, so a client that has lost the lock
+/// keeps writing, like a paused process. No such write may be applied.
 /// </summary>
 /// <param name="seed">Decides what the clients do.</param>
 /// <param name="calls">The number of their calls.</param>
@@ -106,7 +107,7 @@ internal sealed class LockWorkload(ulong seed, int calls, int permits = 1) : IWo
 
     public void Abandon(ulong number)
     {
-        // The real client withdraws a request with an unknown outcome. A later write shows whether a renewal has passed.
+        // The real client withdraws a request with an unknown outcome. A later write shows whether a renewal has succeeded.
         if (_begun[(int)number - 1] is (var client, Verb.Store, 0))
         {
             client.Ticket = null;
@@ -175,7 +176,7 @@ internal sealed class LockWorkload(ulong seed, int calls, int permits = 1) : IWo
         /// <summary>Whether it believes that it holds the lock.</summary>
         public bool Holds { get; set; }
 
-        /// <summary>Whether a condition has failed, so that it must read its ticket.</summary>
+        /// <summary>Whether one of its conditional commands has failed, so that it must read its ticket again.</summary>
         public bool IsInDoubt { get; set; }
     }
 }

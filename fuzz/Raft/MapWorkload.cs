@@ -6,8 +6,8 @@ using Wetware.Testing.Simulations;
 namespace Wetware.Fuzz.Raft;
 
 /// <summary>
-/// Clients of a map of numbers. With one key, it is a register. Commands have no session, so a command with an unknown outcome is not
-/// repeated.
+/// Clients of a map of numbers. With one key, it is a register. Commands have no command session, which would recognize a retry, so a
+/// command with an unknown outcome is not repeated.
 /// </summary>
 internal sealed class MapWorkload(IScript<MapCall<string, string>> script) : IWorkload
 {
@@ -78,7 +78,7 @@ internal sealed class MapWorkload(IScript<MapCall<string, string>> script) : IWo
 
     public void Abandon(ulong number)
     {
-        // The operation stays open.
+        // The operation stays in the history with an unknown outcome.
     }
 
     public void End() => script.End();

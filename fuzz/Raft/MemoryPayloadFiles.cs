@@ -23,7 +23,7 @@ internal sealed class MemoryPayloadFiles : IPayloadFiles
     /// <summary>The bytes of all writes so far.</summary>
     public long BytesWritten { get; private set; }
 
-    /// <summary>The reads that the machine has waited for.</summary>
+    /// <summary>The number of reads for which <c>QueueMachine</c> has had to wait.</summary>
     public int Waits { get; private set; }
 
     public void Write(long write, ReadOnlyMemory<byte> bytes)

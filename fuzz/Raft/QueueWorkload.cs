@@ -11,8 +11,9 @@ using Wetware.Testing.Simulations;
 namespace Wetware.Fuzz.Raft;
 
 /// <summary>
-/// Clients of the real queue machine, used as a FIFO queue. A dequeue is a lease that does not expire during the run, and the client's next
-/// command acks it. All commands use sessions, so a command with an unknown outcome can be repeated.
+/// Clients of the real <c>QueueMachine</c>, used as a FIFO queue. A dequeue is a lease that does not expire during the run, and the
+/// client's next command acks it. All commands use command sessions, which recognize retries, so a command with an unknown outcome can be
+/// repeated.
 /// </summary>
 internal sealed class QueueWorkload(IScript<QueueCall<long>> script) : IWorkload
 {
@@ -81,7 +82,7 @@ internal sealed class QueueWorkload(IScript<QueueCall<long>> script) : IWorkload
         var operation = _requests[(int)number - 1].Operation;
         if (operation >= 0 && QueueCodec.DecodeReply(reply.ToArray()).Status == QueueStatus.Ok)
         {
-            // The repeated command gets another entry, but the first one counts.
+            // A retried command gets a second log entry, but takes effect at its first one.
             _ = _testimony.Place(operation, index);
         }
     }

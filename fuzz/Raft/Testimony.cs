@@ -4,7 +4,10 @@ using Wetware.Linearizability;
 
 namespace Wetware.Fuzz.Raft;
 
-/// <summary>The operations of a group's clients, with their positions in the log. Checks them, first with the certificate.</summary>
+/// <summary>
+/// The operations of a group's clients, with their positions in the log. It checks that they are linearizable in that order, which serves
+/// as a certificate and makes a search unnecessary.
+/// </summary>
 internal sealed class Testimony<TState, TInput, TOutput>(Model<TState, TInput, TOutput> model)
 {
     private readonly List<Operation<TInput, TOutput>> _operations = [];
@@ -22,7 +25,7 @@ internal sealed class Testimony<TState, TInput, TOutput>(Model<TState, TInput, T
         return _operations.Count - 1;
     }
 
-    /// <summary>Records the operation's position in the log. Returns false if it has another one.</summary>
+    /// <summary>Records the operation's position in the log. Returns false if a different position is already recorded.</summary>
     public bool Place(int id, LogIndex index)
     {
         if (_indexes[id] == 0)
@@ -43,7 +46,7 @@ internal sealed class Testimony<TState, TInput, TOutput>(Model<TState, TInput, T
     /// <summary>Checks the answers without the positions in the log.</summary>
     public CheckResult Search() => model.Check(_operations, new() { Timeout = TimeSpan.FromSeconds(20) });
 
-    /// <summary>Null; or a description of the fault.</summary>
+    /// <summary>Checks the answers against the order in the log. Returns a description of the fault, or null.</summary>
     public string? Check()
     {
         var placed = new List<Certified<TInput, TOutput>>(_operations.Count);

@@ -23,7 +23,7 @@ internal enum World
     /// <summary>Nodes catch up by snapshots again and again, from several leaders at the same time.</summary>
     Transfers,
 
-    /// <summary>Clients are idle, groups sleep, and machines are damaged or lost permanently.</summary>
+    /// <summary>Clients are idle, groups stop their heartbeats (sleep), and nodes are damaged or lost permanently.</summary>
     Asleep,
 
     /// <summary>
@@ -60,9 +60,12 @@ internal enum World
     /// </summary>
     Swarm,
 
-    /// <summary>Successive seeds go through all other kinds. Each also tries a log alone, and some have early elections.</summary>
+    /// <summary>
+    /// Successive seeds go through all other kinds. Each also runs the trials of a log, a Raft member and a replica's storage alone. In
+    /// some seeds, followers detect a leader's crash, and campaign before their election timeout.
+    /// </summary>
     Mix,
 
-    /// <summary>All logs lose sectors and whole batches at once, so that no member can lead before it has repaired its own.</summary>
+    /// <summary>All logs lose sectors and whole batches at once, so that no member can lead before it has repaired its log.</summary>
     Holes,
 }

@@ -128,7 +128,7 @@ internal static class Worlds
             Faults = [FaultKind.Transfer, FaultKind.Transfer, FaultKind.FreezeLeader, FaultKind.Split, FaultKind.Mend, FaultKind.Mend],
         };
 
-    // Faults hide each other: a cluster that always crashes never fills its disk.
+    // Use only a few kinds of fault in each run, because faults hide each other: a cluster that always crashes never fills its disk.
     private static SimulationOptions Swarm(SimulationOptions drawn, ref Prng random)
     {
         FaultKind[] kinds = [.. drawn.Faults.Distinct(), FaultKind.FreezeLeader, FaultKind.Overlap, FaultKind.StayJoint, FaultKind.Isolate];
@@ -304,13 +304,13 @@ internal static class Worlds
             Spares = 3,
             HasMembershipChanges = true,
             Loss = 0.05 * random.NextDouble(),
-            // Sometimes later than an election timeout.
+            // In some runs, a message can take longer than an election timeout.
             DelayMicrosMax = random.Chance(0.2) ? 1_500_000 : random.Between(1, 100) * 1000L,
             SyncMicrosMax = random.Between(1, 30) * 1000L,
             FaultMicrosMean = random.Between(500, 8_000) * 1000L,
             ClientMicrosMean = random.Between(20, 200) * 1000L,
             SnapshotEntries = (ulong)random.Between(20, 300),
-            // Then newcomers are brought up by snapshots of many pieces.
+            // With padding, new members catch up by snapshots that arrive in many pieces.
             SnapshotPadding = random.Chance(0.3) ? random.Between(100, 600) * 1024 : 0,
             TransferPiecesMax = random.Between(4, 40),
             DeadTicks = random.Between(40, 200),

@@ -64,7 +64,7 @@ internal sealed class Audit(WetwareSession session, Traffic traffic, Cancellatio
         }
     }
 
-    /// <summary>Waits until a queue has some messages or the time is over, and returns all that it has.</summary>
+    /// <summary>Waits until a queue has <c>count</c> ready messages or the time is over, and returns all that it has.</summary>
     private async Task<List<T>> ReadAsync<T>(string name, int count, Func<ReadOnlyMemory<byte>, T> read)
     {
         var queue = await session.Queues.OpenAsync(name, default, stop);

@@ -9,7 +9,7 @@ internal sealed class Copy : IDisposable
 {
     private const int LinesKept = 400;
 
-    /// <summary>The host's shutdown timeout, and a grace period.</summary>
+    /// <summary>How long a stop may take: the .NET host's shutdown timeout, plus a grace period.</summary>
     private static readonly TimeSpan s_stopTimeout = TimeSpan.FromSeconds(50);
 
     private readonly Process _process;
@@ -68,7 +68,10 @@ internal sealed class Copy : IDisposable
 
     public bool WasReady { get; private set; }
 
-    /// <summary>Whether it has logged what is wrong with its machine. It tells a broken copy from a slow one, and decides no step.</summary>
+    /// <summary>
+    /// Whether it has logged a fault of its state machine. The test uses this only to tell a broken copy from a slow one. Whether a rollout
+    /// goes on depends on readiness alone.
+    /// </summary>
     public bool HasLoggedFault { get; private set; }
 
     public IEnumerable<string> Lines => _lines;

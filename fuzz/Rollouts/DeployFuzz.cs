@@ -8,8 +8,8 @@ using Wetware.Tooling;
 namespace Wetware.Fuzz.Rollouts;
 
 /// <summary>
-/// Copies of a web application go through deployments under load. None may crash, nothing that was acknowledged may be lost or doubled,
-/// and a broken build must not get past its first copy.
+/// Copies (running instances) of a web application go through deployments under load. None may crash, nothing that was acknowledged may be
+/// lost or doubled, and a broken build must not get past its first copy.
 /// </summary>
 internal static class DeployFuzz
 {

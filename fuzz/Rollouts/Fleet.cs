@@ -4,8 +4,10 @@ using Wetware.Fuzz.Processes;
 
 namespace Wetware.Fuzz.Rollouts;
 
-/// <summary>The copies of the application. One caller changes them, and any can read them.</summary>
-/// <param name="isEphemeral">Whether a disk ends with its copy.</param>
+/// <summary>
+/// The running instances (copies) of the application. Only one caller may start and stop them, but any thread can read the list.
+/// </summary>
+/// <param name="isEphemeral">Whether a copy's disk is lost when the copy stops.</param>
 /// <param name="settings">Further configuration of all copies.</param>
 internal sealed class Fleet(bool isEphemeral, string[] settings) : IDisposable
 {
@@ -22,7 +24,7 @@ internal sealed class Fleet(bool isEphemeral, string[] settings) : IDisposable
 
     public ImmutableList<Copy> Running => _running;
 
-    /// <summary>Starts a copy, with an empty disk unless it has the place of a former one.</summary>
+    /// <summary>Starts a copy, with an empty disk and new ports unless <c>place</c> gives it those of a former copy.</summary>
     public Copy Start(Build build, Copy.Slot? place = null)
     {
         var number = _started.Count + 1;

@@ -132,7 +132,10 @@ internal sealed class Orchestrator(Fleet fleet, Traffic traffic, ulong seed, Can
         await Fleet.UntilAsync(() => traffic.Version == _build.Version, () => $"the machine has not switched to {_build}", stop);
     }
 
-    /// <summary>Undoes a finished deployment whose version is held, or an unfinished one.</summary>
+    /// <summary>
+    /// Deploys a new version, and rolls it back before the state machine switches to it: either the switch is held for the operator, or
+    /// only some copies get the new build.
+    /// </summary>
     private async Task RollBackAsync()
     {
         var holds = fleet.Running.Count < 3 || _random.Chance(0.5);

@@ -6,8 +6,9 @@ using Wetware.Tooling;
 namespace Wetware.Fuzz.Rollouts;
 
 /// <summary>
-/// Three hosts stop and start together, again and again, while threads burn the processor. No process may end, and no node or connection
-/// may fail under its guard. Pin the run to one core with <c>taskset</c>.
+/// Three .NET hosts, each with a node, stop and start together, again and again, while threads burn the processor. No process may end, and
+/// no guard (the handler around each of the library's threads and callbacks) may catch an exception. Pin the run to one core with
+/// <c>taskset</c>.
 /// </summary>
 internal static class RestartFuzz
 {

@@ -12,7 +12,8 @@ using Wetware.Host.Hosting;
 namespace Wetware.Fuzz.Rollouts;
 
 /// <summary>
-/// A process that starts a .NET host with a node at one line of its input, and stops it at the next. It echoes each when done.
+/// A process that starts a .NET host with a node when it reads a line of input, and stops the host at the next line. It echoes each line
+/// when that step is done.
 /// </summary>
 internal sealed class RestartedHost : IDisposable
 {
@@ -116,7 +117,7 @@ internal sealed class RestartedHost : IDisposable
 
     private static async Task CountAsync(WetwareRuntime node, string key, int round)
     {
-        // All three have a vote before the first restart.
+        // In the first round, wait until all three nodes are voters.
         while (round == 0 && node.Groups is not [{ Voters.Length: 3 }, ..])
         {
             await Task.Delay(100);

@@ -95,6 +95,8 @@ internal sealed class Seats(Build build) : ReplicatedMachine<Seats.Booking, int,
     }
 
     /// <param name="Customer">Who books a seat.</param>
-    /// <param name="Feature">Makes it the command that this version has added, which books nothing.</param>
+    /// <param name="Feature">
+    /// A version number, or null for a real booking. If set, this is the command that the given version has added, and it books nothing.
+    /// </param>
     internal sealed record Booking(int Customer, int? Feature = null);
 }

@@ -16,13 +16,16 @@ internal sealed class Traffic(Fleet fleet)
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(40);
 
-    /// <summary>A single copy with a broken build is down until it is rolled back.</summary>
+    /// <summary>
+    /// How long a request may keep failing. It is long because, if the only copy gets a broken build, the application is down until the
+    /// rollback.
+    /// </summary>
     private static readonly TimeSpan s_outageMax = TimeSpan.FromMinutes(3);
 
     private volatile bool _isEnding;
     private uint _turn;
 
-    /// <summary>For each customer, the rounds of a booking, a transfer of one cent and an order.</summary>
+    /// <summary>For each customer, the number of completed rounds. A round is a booking, a transfer of one cent and an order.</summary>
     public long[] Rounds { get; } = new long[Customers];
 
     public ConcurrentBag<Guid> Orders { get; } = [];
@@ -36,7 +39,7 @@ internal sealed class Traffic(Fleet fleet)
 
     public static string AccountOf(int customer) => $"customer{customer}";
 
-    /// <summary>The customers. After <see cref="End"/>, each completes its round.</summary>
+    /// <summary>Starts the customers. After <see cref="End"/>, each completes its round.</summary>
     public Task[] Start(CancellationToken stop) =>
         [.. Enumerable.Range(0, Customers).Select(customer => ShopAsync(customer, stop)), TryFeaturesAsync(stop)];
 
@@ -62,7 +65,9 @@ internal sealed class Traffic(Fleet fleet)
         }
     }
 
-    /// <summary>Each copy sends the newest command of its build, which must not reach an older one.</summary>
+    /// <summary>
+    /// Makes the copies send the newest command of their builds. A replica that runs an older build must never have to apply it.
+    /// </summary>
     private async Task TryFeaturesAsync(CancellationToken stop)
     {
         while (!_isEnding)

@@ -6,8 +6,8 @@ using Wetware.Rpc.Vat.Generated;
 namespace Wetware.Fuzz.Rpc;
 
 /// <summary>
-/// Sends mutated RPC messages to a vat over memory. For any input, the connection must continue or end with a reason, and nothing may throw
-/// or hang.
+/// Sends mutated RPC messages to a vat (an RPC endpoint) over an in-memory pipe. For any input, the connection must continue or end with a
+/// reason, and nothing may throw or hang.
 /// </summary>
 internal static class FrameFuzz
 {

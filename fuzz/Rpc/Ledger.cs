@@ -22,13 +22,14 @@ internal sealed class Ledger
 
     public void Arrived() => _arrived++;
 
-    /// <summary>A later call through the same reference has arrived before this one.</summary>
+    /// <summary>Records that a call was skipped: a later call through the same reference has arrived before it.</summary>
     public void Missed(ulong through, ulong number) => _missed.Add((through, number));
 
     /// <summary>Lets go of an answer.</summary>
     public void Drop(int index)
     {
-        // Only answered calls count. A canceled call may or may not arrive, so it cannot define an order for later ones.
+        // Drop only a completed answer, because dropping an open one cancels its call. A canceled call may or may not arrive, so it cannot
+        // define an order for later ones.
         if (_answers[index].Answer.IsCompleted)
         {
             _answers[index].Answer.Dispose();
@@ -36,7 +37,9 @@ internal sealed class Ledger
         }
     }
 
-    /// <summary>Checks at the end of a run that every call has arrived, or that a line was cut and its caller knows.</summary>
+    /// <summary>
+    /// Checks at the end of a run that every call has arrived, or that a line (a connection) was cut and its caller knows.
+    /// </summary>
     public void Close(bool hasCut)
     {
         foreach (var sending in _answers)

@@ -4,10 +4,11 @@ using Wetware.Rpc;
 namespace Wetware.Fuzz.Rpc;
 
 /// <summary>
-/// Two to four connected vats in a random schedule of calls, pipelined calls, promises, resolutions, releases and deliveries. Calls
-/// through one reference must arrive in order (E-order), whatever its promise resolved to. No call may be lost unless its line was cut and
-/// its caller knows. At the end, all tables must be empty, and each object must have been disposed exactly once. A vat that
-/// passes on a reference of another one becomes a relay. Its deferred writes must have left when the event that caused them ends.
+/// Two to four vats (RPC endpoints), joined by simulated connections (lines), in a random schedule of calls, pipelined calls, promises,
+/// resolutions, releases and deliveries. Calls through one reference must arrive in order (E-order), whatever its promise resolved to. No
+/// call may be lost unless its line was cut and its caller knows. At the end, all tables must be empty, and each object must have been
+/// disposed exactly once. A vat that passes on a reference of another one becomes a relay. Its deferred writes must have left when the
+/// event that caused them ends.
 /// </summary>
 internal sealed class Model : IDisposable
 {
@@ -26,7 +27,7 @@ internal sealed class Model : IDisposable
 
     /// <summary>Connects the vats.</summary>
     /// <param name="seed">Decides everything.</param>
-    /// <param name="vats">How many.</param>
+    /// <param name="vats">The number of vats.</param>
     /// <param name="isCanary">Whether lines sometimes reorder messages, which must be detected.</param>
     public Model(ulong seed, int vats, bool isCanary = false)
     {
@@ -242,14 +243,15 @@ internal sealed class Model : IDisposable
                 return promise.Capability.AddRef();
             case 1:
             case 2:
-                // Only settled references. Otherwise, two vats could each wait for the other's answer forever.
+                // Pass on only references that are already resolved (settled). Otherwise, two vats could each wait for the other's answer
+                // forever.
                 return vat.AnySettled(ref _prng) ?? NewNode();
             default:
                 return NewNode();
         }
     }
 
-    // A promise may resolve to anything that does not wait for itself: a new object, or the result of a bootstrap.
+    // A promise may resolve to anything that does not wait for itself: a new object, or the target of a settled reference.
     private void Decide(ModelVat vat)
     {
         if (vat.Promises.Count == 0)

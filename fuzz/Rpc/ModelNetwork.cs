@@ -3,7 +3,10 @@ using Wetware.Rpc;
 
 namespace Wetware.Fuzz.Rpc;
 
-/// <summary>The lines between the vats of a model, one for each pair. Messages move only when the test moves them.</summary>
+/// <summary>
+/// The simulated connections (lines) between the RPC endpoints (vats) of a model, one for each pair. Messages move only when the test moves
+/// them.
+/// </summary>
 internal sealed class ModelNetwork : IDisposable
 {
     private readonly List<SimulatedTransport> _lines = [];
@@ -47,7 +50,9 @@ internal sealed class ModelNetwork : IDisposable
     /// <summary>Checks that no deferred write was forgotten.</summary>
     public void CheckWritten() => Invariant.Check(!_lines.Exists(static line => line.HasUnwritten), "a message waits for no write");
 
-    /// <summary>Checks that no connection has references of a peer that has none.</summary>
+    /// <summary>
+    /// Checks that every connection is idle. All vats have dropped their references by then, so anything that remains is a leak.
+    /// </summary>
     public void CheckIdle()
     {
         foreach (var connection in _connections)

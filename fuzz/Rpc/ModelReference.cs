@@ -3,7 +3,7 @@ using Wetware.Rpc;
 namespace Wetware.Fuzz.Rpc;
 
 /// <summary>A reference that is stored in a vat of the model.</summary>
-/// <param name="capability">Owned.</param>
+/// <param name="capability">The capability. Whoever drops this reference disposes of it.</param>
 /// <param name="id">Unique for each reference of a model.</param>
 internal sealed class ModelReference(Capability capability, ulong id)
 {

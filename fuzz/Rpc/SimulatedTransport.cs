@@ -6,7 +6,7 @@ namespace Wetware.Fuzz.Rpc;
 
 /// <summary>
 /// One side of a connection whose messages move only when the test moves them, on the test's thread. So the run depends only on the seed.
-/// Like a socket on a poller, it writes and reads frames in parts, and shares its buffers with all others between two events.
+/// Like a socket on a poller, it writes and reads frames in parts, and returns its buffers to a shared pool between two events.
 /// </summary>
 internal sealed class SimulatedTransport : FrameTransport
 {
@@ -35,7 +35,7 @@ internal sealed class SimulatedTransport : FrameTransport
     /// <summary>Whether a message waits for a write. Between two events, that is a forgotten flush.</summary>
     public bool HasUnwritten => _sink!.HasOutgoing && !Stopped.IsCompleted;
 
-    /// <summary>How often this side has written. Only a flush writes, so a forgotten one shows as a call without an end.</summary>
+    /// <summary>How often this side has written. Only a flush writes, so a forgotten one shows as a call that never completes.</summary>
     public int Writes { get; private set; }
 
     public static (SimulatedTransport One, SimulatedTransport Other) Pair()
@@ -66,7 +66,10 @@ internal sealed class SimulatedTransport : FrameTransport
     /// <summary>Delivers bytes of this side as one batch, which can begin and end inside frames.</summary>
     public void MoveBytes(int countMax) => Other.Receive(Take(countMax));
 
-    /// <summary>Cuts the line in the middle of a batch of the other side. The other messages in flight are lost.</summary>
+    /// <summary>
+    /// Cuts the connection while the other side is receiving a batch of up to <c>arrivingBytesMax</c> from this side. The other messages in
+    /// flight are lost.
+    /// </summary>
     public void Cut(int arrivingBytesMax)
     {
         Other.BeginBatch(Take(arrivingBytesMax));

@@ -9,7 +9,10 @@ internal static class CoreScenarios
 {
     private static readonly ObjectPool<StrongBox<int>> s_pool = new(countMax: 64);
 
-    /// <summary>No object has two owners. Each thread takes more than it keeps for itself, so that they exchange some.</summary>
+    /// <summary>
+    /// No object has two owners. Each thread rents more objects than its thread-local cache holds, so that the threads exchange some
+    /// through the shared pool.
+    /// </summary>
     public static Task PoolAsync() => InParallelAsync(2, static _ =>
         {
             var items = Enumerable.Range(0, 40).Select(static _ => s_pool.TryRent() ?? new()).ToList();
@@ -30,7 +33,7 @@ internal static class CoreScenarios
         });
     }
 
-    /// <summary>A waiter is canceled while it is admitted. The capacity holds, and none of it is lost.</summary>
+    /// <summary>A waiter is canceled at the moment when it gets the semaphore. The capacity holds, and none of it is lost.</summary>
     public static async Task SemaphoreAsync()
     {
         using var stop = new CancellationTokenSource();

@@ -4,7 +4,7 @@ namespace Wetware.Fuzz.Schedules;
 
 using Bench = Wetware.Bench.Rpc.Generated.Bench;
 
-/// <summary>A server that remembers the pings to it, and to the objects that it returns, in their order.</summary>
+/// <summary>An RPC server that records pings in their order of arrival: its own, and those of the objects that it returns.</summary>
 internal sealed class Node : Bench.IServer
 {
     private readonly List<ulong> _pings;

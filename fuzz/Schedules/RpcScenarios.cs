@@ -6,7 +6,8 @@ namespace Wetware.Fuzz.Schedules;
 using Bench = Wetware.Bench.Rpc.Generated.Bench;
 
 /// <summary>
-/// What several loops do at once with the same calls. Each scenario is short, because the number of its schedules grows with every step.
+/// Scenarios in which several threads handle the same RPC calls at once. Each scenario is short, because the number of its schedules grows
+/// with every step.
 /// </summary>
 internal static class RpcScenarios
 {
@@ -54,7 +55,8 @@ internal static class RpcScenarios
         );
 
     /// <summary>
-    /// A tail call is canceled while it returns. Each thread pools its own objects, so the one that has ended the call makes the next ones.
+    /// A tail call is canceled while it returns. Each thread has its own pool of call objects, so the thread that has completed the call
+    /// also makes the next call, and reuses the object.
     /// </summary>
     private static async Task ReusedAsync()
     {
@@ -73,8 +75,8 @@ internal static class RpcScenarios
     }
 
     /// <summary>
-    /// A caller has the results, and calls them directly. The calls that it pipelined on them before must arrive first. The handler returns
-    /// on another thread than the one that receives the calls.
+    /// A caller gets a capability as a result, and calls it directly. The calls that it pipelined on that result earlier must arrive first.
+    /// The handler returns on another thread than the one that receives the calls.
     /// </summary>
     private static async Task OrderedAsync()
     {
@@ -128,7 +130,7 @@ internal static class RpcScenarios
         await Vats.EndAsync(calling, await answering);
     }
 
-    /// <summary>One end drains a connection that has just started, and gives that up, while the other calls and closes.</summary>
+    /// <summary>One end drains a connection that has just started, and cancels the drain, while the other calls and closes.</summary>
     private static async Task DrainedAsync()
     {
         var (near, far) = Transports.InMemory();

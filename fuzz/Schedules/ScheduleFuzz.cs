@@ -18,7 +18,7 @@ internal static class ScheduleFuzz
         ["semaphore"] = CoreScenarios.SemaphoreAsync,
     };
 
-    /// <summary>Races, each with the scenario that finds it.</summary>
+    /// <summary>The races that a canary run plants, each with the scenario that must find it.</summary>
     private static readonly (string Scenario, Mutant Fault)[] s_planted =
     [
         (
@@ -162,7 +162,7 @@ internal static class ScheduleFuzz
 
     private static (bool, string) Hunt(Mutant fault, string scenario, int schedules, ulong seed)
     {
-        // Only an assembly with a file can be rewritten.
+        // The controlled scheduler rewrites assemblies, and can do so only if they are loaded from a file.
         var path = Path.Combine(Directory.CreateDirectory(Path.Combine(AppContext.BaseDirectory, "mutants")).FullName, $"{fault.Name}.dll");
         File.WriteAllBytes(path, MutantCompiler.Compile(fault));
         var context = new MutantContext("Wetware." + fault.Project, []);

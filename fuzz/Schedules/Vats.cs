@@ -5,7 +5,10 @@ namespace Wetware.Fuzz.Schedules;
 
 using Bench = Wetware.Bench.Rpc.Generated.Bench;
 
-/// <summary>Vats in a row, connected in memory. Each offers the next one what it reaches itself.</summary>
+/// <summary>
+/// A chain of RPC endpoints (vats), connected in memory. Each offers the next one a capability, so that calls can be relayed along the
+/// chain.
+/// </summary>
 internal sealed class Vats
 {
     private readonly List<RpcConnection> _connections = [];

@@ -286,7 +286,7 @@ internal sealed class Generator
         Expression(type, depth - 1);
         if (opcode is (>= 0x6d and <= 0x70) or (>= 0x7f and <= 0x82) && _random.Chance(0.95))
         {
-            // Rarely a division by zero, because most calls would end there.
+            // Usually set the divisor's lowest bit. Otherwise, most calls would trap on a division by zero.
             Emit(type == ModuleWriter.I64 ? [0x42, 1, 0x84] : [0x41, 1, 0x72]);
         }
 

@@ -8,8 +8,8 @@ using Wetware.Wasmtime;
 namespace Wetware.Fuzz.Wasm;
 
 /// <summary>
-/// Generated modules must run alike on both engines and in Node.js. Mutated ones must be refused or run, and must never crash, hang or
-/// produce invalid IL. A module that is accepted must also be valid in Node.js.
+/// Generated modules must run alike on the managed engine, on Wasmtime and in Node.js. Mutated ones must be refused or run, and must never
+/// crash, hang or produce invalid IL. A module that is accepted must also be valid in Node.js.
 /// </summary>
 internal static class WasmFuzz
 {
@@ -136,7 +136,7 @@ internal static class WasmFuzz
             var mutant = Mutant(ref random, seed + (ulong)(i / 10));
             try
             {
-                // Version 2, because older releases of Node.js must accept the same mutants.
+                // Accept only WebAssembly 2.0, because older releases of Node.js must accept the same mutants.
                 var module = CompiledModule.Compile(mutant, new CompileOptions { Fuel = true, Version3 = false });
                 accepted.Add(new { module = Convert.ToBase64String(mutant) });
                 Exercise(module);

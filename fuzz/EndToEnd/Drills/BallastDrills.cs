@@ -11,7 +11,9 @@ internal static class BallastDrills
     /// <summary>The number of batches of keys to store. With their values, they take about 75 MB.</summary>
     private const int StoredBatches = 50;
 
-    /// <summary>Deletions of absent keys free nothing, and fill more than the two segments that the log has.</summary>
+    /// <summary>
+    /// The number of batches that delete absent keys. They free no space, and write more than fits in the log's two segments.
+    /// </summary>
     private const int AbsentBatches = 140;
 
     public static async Task SnapshotBallastAsync(Drill drill)

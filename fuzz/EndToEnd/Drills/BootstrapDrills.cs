@@ -69,7 +69,9 @@ internal static class BootstrapDrills
         Expect.Equal(1, Foundings(drill.Nodes));
     }
 
-    /// <summary>Adds hosts that do not run yet. Their list has names or addresses, and includes each node itself.</summary>
+    /// <summary>
+    /// Adds hosts that do not run yet. They share one join list, which has the names or addresses of all of them, and <c>further</c>.
+    /// </summary>
     private static List<DrillNode> Prepare(Drill drill, int count, int expected, params string[] further)
     {
         var nodes = Enumerable.Range(0, count).Select(_ => new DrillNode(drill.Cluster, drill.Options)).ToList();

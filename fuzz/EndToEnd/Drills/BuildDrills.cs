@@ -5,7 +5,7 @@ using Wetware.Protocol.Machines;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
 
-/// <summary>One node gets a bad build of a machine, says what is wrong with it, and gets a good one.</summary>
+/// <summary>One node gets a bad build of a state machine, reports the matching health condition, and then gets a good build.</summary>
 internal static class BuildDrills
 {
     public static Task ThrowingBuildAsync(Drill drill) => RollBackAsync(drill, ConditionKind.MachineStopped);
@@ -59,7 +59,10 @@ internal static class BuildDrills
         await drill.SettleAsync();
     }
 
-    /// <summary>Below cluster level 4, no command is validated before it enters the log.</summary>
+    /// <summary>
+    /// A new build cannot deserialize commands that are already in the log. The drill runs at cluster level 3, because from level 4 on,
+    /// commands are validated before they enter the log.
+    /// </summary>
     public static async Task StricterBuildAsync(Drill drill)
     {
         drill.Options = drill.Options with { Release = drill.Options.Release with { LevelMax = 3 }, Machines = Counter.Of(reads: true) };
@@ -78,8 +81,8 @@ internal static class BuildDrills
         var node = await DeployFlawAsync(drill, flaw);
         await node.RestartAsync(node.Options with { Machines = drill.Options.Machines });
 
-        // If a snapshot was taken between the wrong result and the next checkpoint, it contains the wrong state. Replaying the log with the
-        // good build cannot repair that, so the node needs an empty disk.
+        // If a snapshot was taken between the wrong result and the next comparison of the replicas' states, it contains the wrong state.
+        // Replaying the log with the good build cannot repair that, so the node needs an empty disk.
         await Task.Delay(10_000);
         if (flaw == ConditionKind.MachineDiverged && (await node.GetConditionsAsync()).FirstOrDefault(one => one.Kind == flaw) is { } left)
         {
@@ -103,7 +106,7 @@ internal static class BuildDrills
         return node;
     }
 
-    /// <summary>A <see cref="Tally"/> with the bug that causes a condition.</summary>
+    /// <summary>A <see cref="Tally"/> with a bug that causes the health condition <c>flaw</c>.</summary>
     private sealed class FlawedTally(ConditionKind flaw) : IReplicatedMachine
     {
         private readonly Tally _tally = new(new(0, default, false));

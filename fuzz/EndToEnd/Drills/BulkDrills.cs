@@ -5,10 +5,14 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
 
-/// <summary>A backlog whose payloads stay in the log's segments, keys that snapshots share, and a client that is busy enough to write to the leader.</summary>
+/// <summary>
+/// Drills with much data or load: a backlog whose payloads stay in the log's segments, keys that successive snapshots share, and a client
+/// that is busy enough to connect directly to the leader. A part is a piece of a snapshot in its own file. A map is a part that only points
+/// to payloads in a segment, and so keeps that segment from being deleted.
+/// </summary>
 internal static class BulkDrills
 {
-    /// <summary>Any file of one node is damaged, also the segments that only parts still need.</summary>
+    /// <summary>A random file of one node is damaged. It may be a segment that only maps still need.</summary>
     public static async Task DamagedBacklogAsync(Drill drill)
     {
         drill.HasTrouble = true;
@@ -31,7 +35,10 @@ internal static class BulkDrills
         }
     }
 
-    /// <summary>Another program fills the disk while parts keep the log's segments. The node starts, drains, and gives the room back.</summary>
+    /// <summary>
+    /// Another program fills the disk while maps keep the log's segments. The node must still start, let the queue be emptied, and then
+    /// free the space.
+    /// </summary>
     public static async Task FullBacklogAsync(Drill drill)
     {
         drill.HasTrouble = true;
@@ -64,7 +71,7 @@ internal static class BulkDrills
         {
             var files = await ListFilesAsync(node, "*");
 
-            // The first chunk also has the data of the drill's other clients.
+            // One map may remain, because the first chunk of payloads also has messages of the drill's other queues.
             var kinds = files.ToLookup(Path.GetExtension, StringComparer.Ordinal);
             var isFreed = kinds[".map"].Count() <= 1 && !kinds.Contains(".retained");
             Violation.Unless(isFreed, $"the purged backlog keeps files: {string.Join(' ', files)}");
@@ -115,7 +122,9 @@ internal static class BulkDrills
         }
     }
 
-    /// <summary>Snapshots share the parts of unchanged keys. A node loses power during a snapshot, or any of its files is damaged.</summary>
+    /// <summary>
+    /// Snapshots share the parts of unchanged keys. A node loses power during a snapshot, or a random file of it is damaged.
+    /// </summary>
     public static async Task DamagedKeysAsync(Drill drill)
     {
         drill.HasTrouble = true;
@@ -151,7 +160,10 @@ internal static class BulkDrills
         }
     }
 
-    /// <summary>The cluster reaches the level of runs and shared parts while messages and keys arrive, and a node loses power.</summary>
+    /// <summary>
+    /// While messages and keys arrive, the cluster is upgraded to the level that encodes consecutive messages together (runs) and lets
+    /// snapshots share parts. Then a node loses power.
+    /// </summary>
     public static async Task BacklogUpgradeAsync(Drill drill)
     {
         drill.HasTrouble = true;
@@ -197,7 +209,7 @@ internal static class BulkDrills
         }
     }
 
-    /// <summary>The leader to which a client writes directly is lost. Each message still counts once, and keeps its place.</summary>
+    /// <summary>The leader to which a client writes directly is lost. Each message is still stored once, and in order.</summary>
     public static async Task LeaderLinkAsync(Drill drill)
     {
         drill.HasTrouble = true;
@@ -208,7 +220,7 @@ internal static class BulkDrills
         var sent = 0;
         var dials = drill.Dials;
 
-        // A light client stays with its node.
+        // A client that writes little opens no connection to the leader.
         for (; sent < 70; await Task.Delay(50))
         {
             await queue.PublishAsync(BitConverter.GetBytes(sent++));

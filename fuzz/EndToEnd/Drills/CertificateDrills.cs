@@ -6,7 +6,9 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
 
-/// <summary>Certificates near their expiry, expire, and are renewed as 'ww auth renew' does it.</summary>
+/// <summary>
+/// Drills in which certificates approach their expiry or expire, and are renewed in the way that 'ww auth renew' renews them.
+/// </summary>
 internal static class CertificateDrills
 {
     private static readonly TimeSpan s_year = TimeSpan.FromDays(365);
@@ -82,7 +84,8 @@ internal static class CertificateDrills
         await RenewAsync(drill, holder => holder.Peer == admin);
         drill.Client = await drill.ConnectAsync(drill.Pick(drill.Nodes));
 
-        // The month has passed in one step of the clocks. The cluster reports that as a gap, or as a skew if a leader saw the step.
+        // The month has passed in one step of the clocks. The cluster reports that as ClockGap, or as ClockSkew if a leader was running
+        // during the step.
         foreach (var node in drill.Nodes)
         {
             await Expect.PassesAsync(30, async () =>
@@ -99,7 +102,7 @@ internal static class CertificateDrills
         }
     }
 
-    /// <summary>The others continue without a member whose certificate has expired, and do not advise its removal.</summary>
+    /// <summary>The other members continue without a member whose certificate has expired, and do not advise its removal.</summary>
     public static async Task ExpiredMemberAsync(Drill drill)
     {
         using var authority = PeerKey.Create();
@@ -256,7 +259,9 @@ internal static class CertificateDrills
         }
     }
 
-    /// <summary>Renews some certificates through one node. Each must be in use afterwards, unless its node is down.</summary>
+    /// <summary>
+    /// Renews the chosen certificates through one node. Each renewal must succeed, or stay pending if its holder is a node that is down.
+    /// </summary>
     private static async Task RenewAsync(Drill drill, Func<CertificateHolder, bool> isChosen, DrillNode? through = null)
     {
         var authority = drill.Authority!;

@@ -63,7 +63,9 @@ internal static class ChangeDrills
         await drill.SettleAsync(seconds: 30);
     }
 
-    /// <summary>One of two voters can give up its vote. One of three cannot, until there is another node.</summary>
+    /// <summary>
+    /// A drain takes the vote from one of two voters. One of three voters keeps its vote until a fourth node can take it over.
+    /// </summary>
     public static async Task DrainWithoutSpareAsync(Drill drill)
     {
         await drill.StartAsync(drill.Pick(2, 3), groups: 2);
@@ -117,7 +119,7 @@ internal static class ChangeDrills
     private static IEnumerable<string> CriticalOf(Assessment assessment) =>
         assessment.Effects.Where(static effect => effect.Severity == ConditionSeverity.Critical).Select(static effect => effect.Subject);
 
-    /// <returns>What has not moved.</returns>
+    /// <returns>The names of the groups and programs that the drain could not move off the node.</returns>
     private static async Task<IEnumerable<string>> LeftByDrainAsync(Drill drill, DrillNode node) =>
         (await drill.Session.Members.DrainAsync(node.Id, Drill.Timeout)).Effects.Select(static effect => effect.Subject);
 

@@ -28,7 +28,8 @@ internal static class ClientDrills
         drill.Nodes[0].Host.Pause();
         var sent = client.Session.Keys.PutAsync("key", "2"u8).AsTask();
 
-        // Without a command session, nothing can have been sent.
+        // This client has never written, so it must first open a command session. The frozen node does not answer, so the put is never
+        // sent.
         var unsent = unused.Session.Keys.PutAsync("key", "3"u8).AsTask();
         await Task.Delay(1_900);
         Expect.That(!sent.IsCompleted);
@@ -68,7 +69,7 @@ internal static class ClientDrills
         await drill.SettleAsync();
     }
 
-    /// <summary>A client dials no more than it needs.</summary>
+    /// <summary>A client makes few connection attempts, both in a failover and while the cluster has no majority.</summary>
     public static async Task DialsAsync(Drill drill)
     {
         await drill.StartAsync(3);
@@ -89,7 +90,10 @@ internal static class ClientDrills
         await drill.SettleAsync();
     }
 
-    /// <summary>A command that was in flight may be in the backup. One that began during the outage cannot be.</summary>
+    /// <summary>
+    /// After a restore, a command that was in flight fails with an unknown outcome, because the backup might contain it. A command that
+    /// began during the outage cannot be in the backup, so the client sends it.
+    /// </summary>
     public static async Task RestoreAsync(Drill drill)
     {
         await drill.StartAsync(1);
@@ -116,7 +120,9 @@ internal static class ClientDrills
         await drill.SettleAsync();
     }
 
-    /// <summary>The session of a hosted node takes calls before its start, and none after its end.</summary>
+    /// <summary>
+    /// The session of a node in a .NET host accepts calls before the node starts, and refuses them once the host is disposed.
+    /// </summary>
     public static async Task HostedSessionAsync(Drill drill)
     {
         await drill.StartAsync(1);

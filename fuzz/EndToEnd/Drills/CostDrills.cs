@@ -3,7 +3,7 @@ using Wetware.Testing.Deterministic.Os;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
 
-/// <summary>What a publish costs three nodes and their client, in counts that do not depend on the machine.</summary>
+/// <summary>What a publish costs three nodes and their client, in counts that do not depend on the hardware.</summary>
 internal static class CostDrills
 {
     private const int Nodes = 3;
@@ -12,7 +12,7 @@ internal static class CostDrills
     /// <summary>A batch takes one sync on each node and two packets on each link. Its payloads reach each disk once.</summary>
     public static async Task BatchCostAsync(Drill drill)
     {
-        // These nodes have the default options, where those of other drills can take many snapshots.
+        // Add the nodes before StartAsync, which may lower SnapshotEntries. Frequent snapshots would distort the counts.
         while (drill.Nodes.Count < Nodes)
         {
             await drill.AddAsync();

@@ -26,7 +26,9 @@ internal static class CutDrills
             return backup;
         });
 
-    /// <summary>Another member is lost at some step. The backup may fail, but one that succeeds is consistent.</summary>
+    /// <summary>
+    /// A member other than the one that takes the backup is lost during the cut. The backup may fail, but one that succeeds is consistent.
+    /// </summary>
     public static Task DisturbedCutAsync(Drill drill) => RestoreAsync(drill, 3, async _ =>
         {
             var node = drill.Pick(drill.Nodes);
@@ -37,7 +39,9 @@ internal static class CutDrills
             return await Expect.FailureOfAsync(backup) is null ? await backup : await node.BackUpAsync();
         });
 
-    /// <summary>The node that takes the backup is lost at some step. The other leaders go on by themselves.</summary>
+    /// <summary>
+    /// The node that takes the backup is lost during the cut. The leaders of the groups must resume writes by themselves.
+    /// </summary>
     public static async Task AbandonedCutAsync(Drill drill)
     {
         await drill.StartAsync(4, groups: 2);
@@ -55,7 +59,10 @@ internal static class CutDrills
         await drill.Pick(drill.Nodes).BackUpAsync();
     }
 
-    /// <summary>Members of an earlier release cannot pause. A handler's writes to the first group are safe nevertheless.</summary>
+    /// <summary>
+    /// Members of an earlier release cannot pause writes, so the backup is no consistent cut. Still, if a consumer writes a key to group 1
+    /// and then acks a message in group 2, the backup has the key or the message.
+    /// </summary>
     public static async Task BackupWithoutCutAsync(Drill drill)
     {
         var current = drill.Options.Release;
@@ -94,7 +101,9 @@ internal static class CutDrills
         }
     }
 
-    /// <summary>Takes a backup during chains of writes, restores it, and checks it against their history.</summary>
+    /// <summary>
+    /// Takes a backup while three clients write in sequence to random groups, restores it, and checks it against their history.
+    /// </summary>
     private static async Task RestoreAsync(Drill drill, int nodes, Func<WriteHistory, Task<byte[]>> backUp)
     {
         if (drill.Coin())

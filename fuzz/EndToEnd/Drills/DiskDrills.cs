@@ -94,7 +94,7 @@ internal static class DiskDrills
         }
     }
 
-    /// <summary>Each node has a damaged snapshot of another group, so they must help each other.</summary>
+    /// <summary>On each node, the snapshot of a different group is damaged or missing, so the nodes must repair each other.</summary>
     public static async Task DamagedSnapshotsAsync(Drill drill)
     {
         drill.HasTrouble = true;
@@ -148,7 +148,7 @@ internal static class DiskDrills
         }
     }
 
-    /// <summary>A young group has only the snapshot of its founding.</summary>
+    /// <summary>A node loses the only snapshot of a new group: the one that was written when the group was founded.</summary>
     public static async Task DamagedFirstSnapshotAsync(Drill drill)
     {
         await drill.StartAsync(3, groups: 2);
@@ -158,7 +158,7 @@ internal static class DiskDrills
         await drill.SettleAsync(seconds: 60);
     }
 
-    /// <summary>A node notices a full disk when its log has grown.</summary>
+    /// <summary>Takes away a node's free disk space, and writes until the node reports <c>DiskFull</c>.</summary>
     private static Task FillAsync(Drill drill, DrillNode node)
     {
         node.Host.FreeDiskBytes = 0;

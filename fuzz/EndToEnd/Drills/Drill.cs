@@ -78,7 +78,7 @@ internal sealed class Drill(SimulatedCluster cluster)
     /// <summary>The number of voters in each placement group.</summary>
     public int Replicas { get; set; } = 3;
 
-    /// <summary>The conditions that the drill has read elsewhere than from a running node.</summary>
+    /// <summary>The health conditions that the drill has seen outside a <c>DrillNode</c>'s own list, such as a client's outage.</summary>
     public HashSet<(ConditionKind Kind, string Remedy)> Seen { get; } = [];
 
     public void Note(IEnumerable<HealthCondition> conditions) => Seen.UnionWith(conditions.Select(static one => (one.Kind, one.Remedy)));
@@ -97,7 +97,9 @@ internal sealed class Drill(SimulatedCluster cluster)
 
     public async Task<GroupInfo> GroupAsync(ulong id) => (await Session.Groups.ListAsync()).Single(group => group.Id.Value == id);
 
-    /// <summary>Gives the next nodes and clients certificates, and turns TLS on.</summary>
+    /// <summary>
+    /// Makes the cluster a closed one: nodes and clients that are added from here on use TLS, and get certificates from the authority.
+    /// </summary>
     public void Close(PeerKey authority)
     {
         Options = Options with { Open = false, Insecure = false, Authority = authority.Peer.ToString() };
@@ -105,7 +107,9 @@ internal sealed class Drill(SimulatedCluster cluster)
         Certify("admin");
     }
 
-    /// <summary>Gives the key of the calling host a role.</summary>
+    /// <summary>
+    /// Issues a certificate with the role for a key file on the calling simulated host. Creates the key if it is missing.
+    /// </summary>
     public void Certify(string role, string file = KeyFile)
     {
         Directory.CreateDirectory(DrillNode.Folder);
@@ -214,7 +218,9 @@ internal sealed class Drill(SimulatedCluster cluster)
         await running;
     }
 
-    /// <summary>Waits for the <see cref="SteadyState"/>. By default, it has as many voters as a cluster chooses by itself.</summary>
+    /// <summary>
+    /// Waits for the <see cref="SteadyState"/>. By default, it expects as many voters as a cluster of this size chooses by itself.
+    /// </summary>
     public async Task SettleAsync(int? voters = null, double seconds = 20, [CallerLineNumber] int line = 0)
     {
         cluster.Log($"settles at line {line}");

@@ -31,7 +31,9 @@ internal sealed class DrillNode : ILoggerFactory, ILogger
     /// <summary>Runs once on its host, before its next start.</summary>
     public Action? BeforeStart { get; set; }
 
-    /// <summary>If it is not null, the next start is that of a .NET host with these declarations. The node must have run before.</summary>
+    /// <summary>
+    /// If set, the node's later starts run it in a .NET generic host, which this action configures. The node must have run before.
+    /// </summary>
     public Action<WetwareBuilder>? Application { get; set; }
 
     public string Address => Deployment.AddressOf(Host);
@@ -42,12 +44,12 @@ internal sealed class DrillNode : ILoggerFactory, ILogger
 
     public PeerId Peer { get; private set; }
 
-    /// <summary>Why a start has last failed.</summary>
+    /// <summary>The exception of the last start that failed; null if none has.</summary>
     public WetwareException? Refusal { get; private set; }
 
     public List<(LogLevel Level, string Text)> Messages { get; } = [];
 
-    /// <summary>The conditions that the drill has read from it.</summary>
+    /// <summary>The health conditions that the drill has read from this node.</summary>
     public HashSet<(ConditionKind Kind, string Remedy)> Seen { get; } = [];
 
     /// <summary>Its replicas; none while it is down.</summary>
@@ -85,7 +87,10 @@ internal sealed class DrillNode : ILoggerFactory, ILogger
 
     public Task<byte[]> BackUpAsync() => Host.RunAsync(static node => Deployment.BackUpAsync(node.Session));
 
-    /// <summary>Makes this node store a snapshot of each of its groups. A backup of several groups would take them at the leaders.</summary>
+    /// <summary>
+    /// Makes this node store a snapshot of each of its groups. <c>BackUpAsync</c> is no substitute: with several groups, it takes the
+    /// snapshots on their leaders.
+    /// </summary>
     public Task SnapshotAsync() =>
         Host.RunAsync(async node =>
         {

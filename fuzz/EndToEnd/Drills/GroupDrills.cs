@@ -191,7 +191,7 @@ internal static class GroupDrills
         await drill.SettleAsync();
     }
 
-    /// <summary>The memory alarm of a member stops its own groups, and no others.</summary>
+    /// <summary>When a member exceeds its memory budget, the groups that have a replica on it refuse writes. Other groups do not.</summary>
     public static async Task MemoryAlarmAsync(Drill drill)
     {
         await drill.StartAsync(4, groups: 2);
@@ -223,7 +223,7 @@ internal static class GroupDrills
         await drill.Session.Groups.MoveAsync(id, [.. lost.Append(survivor).Select(static node => node.Id).Shuffle()], Drill.Timeout);
         await drill.SettleAsync();
 
-        // The survivor misses a deletion and a creation.
+        // The survivor is down while one queue is deleted and another is created.
         await (await drill.Session.Queues.Placed(QueuePlacement.In(id)).OpenAsync("deleted")).PublishAsync("old"u8);
         await Task.Delay(200);
         survivor.Host.Kill();

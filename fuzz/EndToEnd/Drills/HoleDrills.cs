@@ -4,7 +4,9 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
 
-/// <summary>Logs lose entries with their headers, and no member can lead before that is repaired.</summary>
+/// <summary>
+/// Logs get holes: entries in the middle are lost together with their headers. No member can lead until a hole is repaired.
+/// </summary>
 internal static class HoleDrills
 {
     private const int SectorBytes = 4_096;
@@ -43,7 +45,7 @@ internal static class HoleDrills
     {
         var values = await PrepareAsync(drill);
 
-        // The leader stores a snapshot for the new member, and so does not need the entry.
+        // Replace the leader by the new member. The leader stores a snapshot for that member, and so would not miss the entry.
         var replaced = drill.Leader;
         var third = await drill.AddAsync();
         await drill.Session.Members.RemoveAsync(replaced.Id, Drill.Timeout);
@@ -57,7 +59,7 @@ internal static class HoleDrills
         await VerifyAsync(drill, values);
     }
 
-    /// <summary>The only copy is on a member that is down. The others say what they lack, and wait.</summary>
+    /// <summary>The only intact copy of an entry is on a member that is down. The other members report what they lack, and wait.</summary>
     public static async Task HoleWithoutCopyAsync(Drill drill)
     {
         var values = await PrepareAsync(drill);
@@ -96,7 +98,10 @@ internal static class HoleDrills
         return victims;
     }
 
-    /// <summary>Each node loses the records around one value, and perhaps the frame that describes them.</summary>
+    /// <summary>
+    /// Kills all nodes, and starts the first <c>count</c>. Before its next start, node i loses one or two sectors around the value
+    /// <c>lost[i]</c>: the log records there, and perhaps the frame that describes those records.
+    /// </summary>
     private static async Task RestartAsync(Drill drill, Victims victims, int[] lost, int count = 3)
     {
         drill.Nodes.ForEach(static node => node.Host.Kill());

@@ -8,7 +8,9 @@ using Wetware.Raft.Log;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
 
-/// <summary>Requests with idempotency keys manage a queue through its life, in any groups, with any partitions and size.</summary>
+/// <summary>
+/// HTTP requests with idempotency keys create, change, purge and delete a queue, whose groups, partitions and size are random.
+/// </summary>
 internal static class IdempotencyDrills
 {
     private const string Name = "managed";
@@ -132,7 +134,9 @@ internal static class IdempotencyDrills
         }
     }
 
-    /// <summary>Sends a request to two nodes: at about the same time, or after the first one has died with it.</summary>
+    /// <summary>
+    /// Sends a request to two nodes: at about the same time, or to the second node after the first has been killed during the request.
+    /// </summary>
     private static async Task<string> SendTwiceAsync(Drill drill, DrillApi api, string line, string key)
     {
         var node = drill.Pick(drill.Nodes);
@@ -161,7 +165,9 @@ internal static class IdempotencyDrills
         return second.Body;
     }
 
-    /// <summary>The commands since some moment, without the ticks that the cluster adds by itself.</summary>
+    /// <summary>
+    /// Lists each group's commands after its applied index in <c>since</c>, without the ticks that the cluster adds by itself.
+    /// </summary>
     private static List<string> ListCommands(WriteAheadLog log, IEnumerable<GroupStatus> since)
     {
         var commands = new List<string>();

@@ -68,7 +68,7 @@ internal static class JoinDrills
         await drill.SettleAsync(seconds: 30);
     }
 
-    /// <summary>An answer that takes longer than the first timeout arrives in a later round.</summary>
+    /// <summary>The network is too slow for the timeout of the first attempt to join. A later attempt succeeds.</summary>
     public static async Task SlowNetworkAsync(Drill drill)
     {
         await drill.StartAsync(1);

@@ -102,7 +102,7 @@ internal static class LinkDrills
         await drill.SettleAsync(seconds: 120);
     }
 
-    /// <summary>Every node shows each link in both directions, also one that the cluster does not need now.</summary>
+    /// <summary>Every node shows each link in both directions, even the link between two followers, which Raft does not use.</summary>
     public static async Task WholeClusterAsync(Drill drill)
     {
         await StartAsync(drill);
@@ -120,7 +120,7 @@ internal static class LinkDrills
 
         async Task ShowAsync(LinkState between)
         {
-            // A probe that has begun before the change ends, and its result expires.
+            // Wait until any link probe from before the change has ended, and its cached result has expired.
             await Task.Delay(5_000);
             foreach (var node in drill.Nodes)
             {
@@ -195,7 +195,7 @@ internal static class LinkDrills
         await drill.StartAsync(3);
     }
 
-    /// <summary>Waits until a node gives this cause for both other voters, and no other.</summary>
+    /// <summary>Waits until a node reports this cause for each of the other two voters, and reports no other cause.</summary>
     private static Task ExplainsAsync(DrillNode node, ConditionKind cause, string summary) => Expect.PassesAsync(20, async () =>
         {
             var conditions = await node.GetConditionsAsync();

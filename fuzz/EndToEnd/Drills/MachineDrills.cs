@@ -60,7 +60,7 @@ internal static class MachineDrills
         }
     }
 
-    /// <summary>One replica computes another state.</summary>
+    /// <summary>One replica's state differs from that of the others.</summary>
     public static async Task DivergenceAsync(Drill drill)
     {
         drill.AddMachine();

@@ -6,7 +6,7 @@ using Wetware.Protocol.Members;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
 
-/// <summary>Members come and go, by themselves and by order.</summary>
+/// <summary>Members come and go, automatically and on an operator's command.</summary>
 internal static class MemberDrills
 {
     public static async Task GrowthAsync(Drill drill)

@@ -7,7 +7,7 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
 
-/// <summary>The conditions of a node's process, its settings and its clock.</summary>
+/// <summary>Drills for the health conditions that concern a node's process, its settings and its clock.</summary>
 internal static class NodeDrills
 {
     public static async Task StopAndStartAsync(Drill drill)

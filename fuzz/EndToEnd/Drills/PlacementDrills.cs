@@ -65,7 +65,10 @@ internal static class PlacementDrills
         Expect.Equal(5, (await drill.GroupAsync(2)).Voters.Length);
     }
 
-    /// <summary>A pinned group stays, although the cluster is out of balance, and its machine gets no spare.</summary>
+    /// <summary>
+    /// A group that an operator has pinned to some members stays there, although the cluster is out of balance. A pinned group of a state
+    /// machine gets no spare (a learner that could take over a vote).
+    /// </summary>
     public static async Task PinnedAsync(Drill drill)
     {
         drill.AddMachine();
@@ -179,7 +182,9 @@ internal static class PlacementDrills
         await drill.SettleAsync();
     }
 
-    /// <summary>The level stays unless each member has marked its folder.</summary>
+    /// <summary>
+    /// Finalizing an upgrade does not raise the cluster level unless each member has marked its data folder with the new format.
+    /// </summary>
     public static async Task FailedFinalizationAsync(Drill drill)
     {
         var current = drill.Options.Release;
@@ -206,7 +211,7 @@ internal static class PlacementDrills
         await drill.SettleAsync();
     }
 
-    /// <summary>A split that has not copied its queues can be cancelled, and excludes another one.</summary>
+    /// <summary>A split that has not copied its queues can be cancelled, and no second split can start while it runs.</summary>
     public static async Task CancelledSplitAsync(Drill drill)
     {
         await drill.StartAsync(3, groups: 2);

@@ -8,14 +8,16 @@ internal static class ProgramDrills
 {
     private const string Name = "service";
 
-    /// <summary>Without the right to publish, it exits at once.</summary>
+    /// <summary>The program lacks the right to publish, so it exits at once after each start.</summary>
     public static async Task CrashingProgramAsync(Drill drill)
     {
         await StartAsync(drill, new(Name) { Arguments = ["beat"] });
         await UpdateAsync(drill, ConditionKind.ProgramCrashLoop, static spec => spec with { Arguments = [] });
     }
 
-    /// <summary>Another program has all the room for private folders.</summary>
+    /// <summary>
+    /// The program cannot start, because another one has reserved too much of the node's space for programs' private folders.
+    /// </summary>
     public static async Task BlockedProgramAsync(Drill drill)
     {
         drill.Options = drill.Options with { Processes = new() { FolderBytesMax = 128 << 10 } };

@@ -30,7 +30,7 @@ internal static class RecurringDrills
 
         for (var round = 0; round < 4; round++)
         {
-            // Near the start of a second, a transaction is on its way.
+            // Strike just after a full second, when the transaction that publishes an occurrence is in flight.
             await Task.Delay(2_000 - DateTimeOffset.UtcNow.Millisecond + drill.Random.Between(0, 6));
             var leader = drill.Leader;
             var step = TimeSpan.FromDays(drill.Pick(0, 0, 365));

@@ -2,7 +2,10 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
 
-/// <summary>After a drill of the <see cref="RemedyTable"/>, its conditions have appeared with the remedies that it follows, and are gone.</summary>
+/// <summary>
+/// Checks a finished drill against its rows in the <see cref="RemedyTable"/>: each health condition must have appeared with the listed
+/// remedy, and must be gone.
+/// </summary>
 internal static class RemedyCheck
 {
     public static async Task RunAsync(Drill drill, string name)
@@ -19,7 +22,7 @@ internal static class RemedyCheck
                 $"the drill follows '{remedy}', but the remedy of {kind} is '{string.Join("' or '", seen[kind].Distinct())}'"
             );
 
-            // The cluster's clock never goes back.
+            // ClockAhead may remain, because the cluster's clock never goes back.
             foreach (var node in kind == ConditionKind.ClockAhead ? [] : drill.Nodes)
             {
                 Violation.Unless(!await node.HasAsync(kind), $"{node} still has the condition {kind}");

@@ -3,8 +3,8 @@ using Wetware.Protocol.Health;
 namespace Wetware.Fuzz.EndToEnd.Drills;
 
 /// <summary>
-/// For each kind of condition, the drill that causes it and follows its remedy. That drill fails unless it has seen the condition with a
-/// remedy that contains these words. A test fails if a kind has no row.
+/// For each kind of health condition, the drill that causes it and follows its remedy. That drill fails unless it has seen the condition
+/// with a remedy that contains the row's <c>Remedy</c> text. A test fails if a kind has no row.
 /// </summary>
 internal static class RemedyTable
 {

@@ -7,7 +7,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
 
-/// <summary>The further features of queues, keys and locks give their usual results while nodes crash.</summary>
+/// <summary>Features such as dead letters, streams, watches, locks and blobs give their usual results while nodes crash.</summary>
 internal static class ServiceDrills
 {
     public static Task DeadLettersAsync(Drill drill) => UnderCrashesAsync(drill, static async (_, queues) =>
@@ -174,7 +174,10 @@ internal static class ServiceDrills
         Expect.That(await drill.Session.Blobs.RemoveAsync(blob));
     }
 
-    /// <summary>A replica applies a backlog of due work over many turns of its loop, to the same state.</summary>
+    /// <summary>
+    /// Many delayed messages become due at once. Each replica spreads that work over many turns of its Raft loop, and all must reach the
+    /// same state.
+    /// </summary>
     public static async Task BacklogAsync(Drill drill)
     {
         await drill.StartAsync(3);

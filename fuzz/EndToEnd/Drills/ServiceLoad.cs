@@ -11,7 +11,8 @@ namespace Wetware.Fuzz.EndToEnd.Drills;
 
 /// <summary>
 /// Uses each service that <see cref="Traffic"/> leaves out, under the certificates of two clients. The drill's own client never gets a new
-/// file, so only the cluster knows its renewals. The other one gets only new files. Both stay connected to one node.
+/// certificate file, so only the cluster knows its renewals. The other client's certificate is renewed only by replacing its file. Both
+/// stay connected to one node.
 /// </summary>
 internal sealed class ServiceLoad : IAsyncDisposable
 {
@@ -69,7 +70,9 @@ internal sealed class ServiceLoad : IAsyncDisposable
         return load;
     }
 
-    /// <summary>The detached programs have the certificates of the first day, and run wherever they should.</summary>
+    /// <summary>
+    /// Checks that the detached programs run wherever they should, although they were started under the first certificates.
+    /// </summary>
     public static async Task RequireProgramsAsync(Drill drill)
     {
         var all = (await drill.Session.Programs.ListAsync()).SelectMany(static one => one.Instances).ToList();
@@ -80,14 +83,14 @@ internal sealed class ServiceLoad : IAsyncDisposable
         Expect.That(running.All(static some => some.Count > 0));
     }
 
-    /// <summary>Returns when the running nodes know the new certificate.</summary>
+    /// <summary>Replaces the certificate file of <c>FileClient</c>, and waits long enough for the running nodes to learn of it.</summary>
     public async Task RenewFileAsync()
     {
         _drill.Certify("client", Identity);
         await Task.Delay(4_500);
     }
 
-    /// <summary>Nothing has ended, and each service works, also through another node.</summary>
+    /// <summary>Checks that no connection or process has ended, and that each service works, also through the node <c>other</c>.</summary>
     public async Task CheckAsync(DrillNode other)
     {
         _round++;
@@ -113,7 +116,9 @@ internal sealed class ServiceLoad : IAsyncDisposable
         await _files.DisposeAsync();
     }
 
-    /// <summary>Opens what lives as long as a connection, and adds the checks of a client.</summary>
+    /// <summary>
+    /// Opens long-lived resources for a client, such as a lock, a process and a watch, and adds checks that they still work.
+    /// </summary>
     private async Task HoldAsync(WetwareClient client, string identity)
     {
         client.KeepNode();

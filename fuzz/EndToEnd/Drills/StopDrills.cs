@@ -51,7 +51,8 @@ internal static class StopDrills
             await Expect.UntilAsync(0.3, () => drill.Nodes.Exists(static other => other.Leads));
             var after = await drill.Session.Groups.ListAsync();
 
-            // A spare takes a vote, but no data is copied for a restart.
+            // In group 1 and the state machine's group, a learner (if there is one) takes over the vote. Group 3 has no learner and keeps
+            // its voters, because no data is copied for a restart.
             Expect.That(after.Take(2).All(group => group.Voters.Length == 3 && group.Voters.Contains(node.Id) == (drill.Nodes.Count == 3)));
             Expect.Same(before.Voters, after[2].Voters);
             Expect.Equal(0, node.CountLogged(Risk));
@@ -123,7 +124,9 @@ internal static class StopDrills
         await drill.SettleAsync();
     }
 
-    /// <summary>The member that is to take a replica dies, and later a disk is too slow for the timeout.</summary>
+    /// <summary>
+    /// The member that is to take over a stopping node's replica dies. In a second stop, the network is too slow for the stop timeout.
+    /// </summary>
     public static async Task FailedHandoverAsync(Drill drill)
     {
         drill.Options = drill.Options with { LeaveOnStop = true };
@@ -150,7 +153,7 @@ internal static class StopDrills
         await drill.SettleAsync(seconds: 30);
     }
 
-    /// <summary>A stop waits for the replacement of a dead voter, without which it would cost the majority.</summary>
+    /// <summary>A stopping voter waits until a dead voter has been replaced. Otherwise the group would lose its majority.</summary>
     public static async Task StopDuringRepairAsync(Drill drill)
     {
         drill.Options = drill.Options with { ReplaceDeadAfter = TimeSpan.FromSeconds(3) };

@@ -5,7 +5,7 @@ using Wetware.Protocol.Members;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
 
-/// <summary>The conditions of a node's disk, and of data that differs from that of its cluster.</summary>
+/// <summary>Drills for the health conditions that concern a node's disk, or data that differs from that of the other nodes.</summary>
 internal static class StorageDrills
 {
     /// <summary>A node notices a completely full disk even if no client writes, and so its log does not grow.</summary>
@@ -77,7 +77,10 @@ internal static class StorageDrills
         await drill.SettleAsync(seconds: 40);
     }
 
-    /// <summary>An older copy of a data folder votes, so that a write is left only on the third member.</summary>
+    /// <summary>
+    /// Two members commit a write. One of them returns with an older copy of its data folder, and forms a majority with the member that
+    /// missed the write. The remaining member, which alone has the write, must report that its log has forked.
+    /// </summary>
     public static async Task ForkedLogAsync(Drill drill)
     {
         drill.HasTrouble = true;
@@ -104,7 +107,7 @@ internal static class StorageDrills
         await drill.SettleAsync(seconds: 60);
     }
 
-    /// <summary>A node of another build computes another state. It is rolled back to the build of the others.</summary>
+    /// <summary>A node that runs a different build computes a different state. It is rolled back to the build of the other nodes.</summary>
     public static async Task WrongDigestAsync(Drill drill)
     {
         drill.HasTrouble = true;

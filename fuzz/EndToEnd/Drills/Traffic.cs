@@ -2,7 +2,9 @@ using Wetware.Client;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
 
-/// <summary>Numbered messages to a queue in each group, and commands to the machine if there is one. None may fail.</summary>
+/// <summary>
+/// Numbered messages to a queue in each group, and commands to the <c>Tally</c> state machine if the cluster has it. None may fail.
+/// </summary>
 internal sealed class Traffic
 {
     private long _rounds;
@@ -27,7 +29,9 @@ internal sealed class Traffic
         await SendAsync(session);
     }
 
-    /// <summary>Returns the number of the round.</summary>
+    /// <summary>
+    /// Sends one round: a message to each queue, and a command to the state machine. Returns the number of rounds so far.
+    /// </summary>
     public async Task<long> SendAsync(WetwareSession session)
     {
         var number = BitConverter.GetBytes(_rounds++);

@@ -59,12 +59,12 @@ internal sealed class WriteHistory(Drill drill, IReadOnlyList<GroupId> groups)
         }
     }
 
-    /// <summary>The moment in the history, for <see cref="CheckAsync"/>.</summary>
+    /// <summary>Returns the current position in the order of events, for <see cref="CheckAsync"/>.</summary>
     public long Mark() => ++_events;
 
-    /// <summary>Checks that a restored cluster is in a state that the first one could have been in.</summary>
-    /// <param name="session">Of the restored cluster.</param>
-    /// <param name="begun">When the backup began.</param>
+    /// <summary>Checks that a restored cluster is in a state that the original cluster could have been in.</summary>
+    /// <param name="session">A session of the restored cluster.</param>
+    /// <param name="begun">The result of <c>Mark</c> when the backup began.</param>
     public async Task CheckAsync(WetwareSession session, long begun)
     {
         var held = _commands.Take((int)(await CountCommandsAsync(session) - _commandsBefore)).ToHashSet();

@@ -64,7 +64,7 @@ internal static class TrialList
 
     public static string[] Names => Array.ConvertAll(s_all, static trial => trial.Name);
 
-    /// <summary>For runs of only a trial, so that a busy loop ends soon.</summary>
+    /// <summary>The options for a run that has only a trial. The step limit is low, so that a busy loop fails soon.</summary>
     public static ClusterSimulatorOptions Options { get; } = new() { StepsMax = 10_000 };
 
     /// <summary>Runs a trial on its own simulated host. Stopping that host ends all background work of the trial.</summary>

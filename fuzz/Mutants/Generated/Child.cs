@@ -10,7 +10,7 @@ internal sealed class Child : IDisposable
 
     private static readonly TimeSpan s_lookEvery = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>Ends a process that is blocked, and so uses no processor time.</summary>
+    /// <summary>The limit on elapsed time. It catches a blocked process, which never reaches the limit on processor time.</summary>
     private static readonly TimeSpan s_waitMax = TimeSpan.FromMinutes(10);
 
     private readonly Process _process;
@@ -42,7 +42,9 @@ internal sealed class Child : IDisposable
 
     public StreamReader Output => _process.StandardOutput;
 
-    /// <summary>Waits for something that the process does. The limit counts its processor time, so a busy machine kills no mutant.</summary>
+    /// <summary>
+    /// Waits for something that the process does. The limit counts its processor time, so a busy host cannot make a mutant look hung.
+    /// </summary>
     public bool TryWait(Task task, TimeSpan limit)
     {
         var (before, clock) = (Used(), Stopwatch.StartNew());

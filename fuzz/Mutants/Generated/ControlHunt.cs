@@ -14,7 +14,7 @@ internal sealed class ControlHunt(ClusterCampaign campaign, IReadOnlyList<Mutati
 
     public HashSet<int> Killed { get; } = [];
 
-    /// <summary>The runs that have failed without a mutant.</summary>
+    /// <summary>The number of runs that have failed without a mutant.</summary>
     public int Faults { get; private set; }
 
     public Func<Mutation, bool> Includes { get; init; } = static _ => true;
@@ -65,7 +65,7 @@ internal sealed class ControlHunt(ClusterCampaign campaign, IReadOnlyList<Mutati
         }
     }
 
-    /// <summary>Runs no mutant. Returns null if that fails.</summary>
+    /// <summary>Runs a seed without mutants, and returns the mutants that it reaches; null if the run fails.</summary>
     private async Task<int[]?> FindReachedAsync(ulong seed, string trial)
     {
         var baseline = await campaign.RunAsync(new(seed), $"{trial}:");
@@ -85,7 +85,10 @@ internal sealed class ControlHunt(ClusterCampaign campaign, IReadOnlyList<Mutati
         Console.WriteLine($"killed      {mutants[number]}\n    {how}");
     }
 
-    /// <summary>Returns whether the set fails. A set that is known to fail need not run.</summary>
+    /// <summary>
+    /// Finds the mutants in a set that fail alone, and returns whether the set fails. If <c>failure</c> is given, the set is known to fail,
+    /// and runs again only if it has a single mutant.
+    /// </summary>
     private async Task<bool> SearchAsync(ulong seed, int[] suspects, string? failure = null)
     {
         if (suspects.Length == 0 || (failure = (suspects.Length > 1 ? failure : null) ?? await RunAsync(seed, suspects)) is null)

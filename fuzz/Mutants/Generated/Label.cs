@@ -1,8 +1,10 @@
 namespace Wetware.Fuzz.Mutants.Generated;
 
 /// <summary>Why the simulator does not kill a mutant. The labels are in survivors.tsv.</summary>
-/// <param name="Kind">"equivalent": no caller can tell it from the original. "safe": it breaks no promise of Raft or the log. "unsafe": it may.</param>
-/// <param name="Reason">The argument.</param>
+/// <param name="Kind">
+/// "equivalent": no caller can tell it from the original. "safe": it breaks no promise of Raft or the log. "unsafe": it may.
+/// </param>
+/// <param name="Reason">Why the mutant is of that kind.</param>
 internal sealed record Label(string Kind, string Reason)
 {
     public bool IsEquivalent => Kind == "equivalent";

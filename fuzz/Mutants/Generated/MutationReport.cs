@@ -1,6 +1,9 @@
 namespace Wetware.Fuzz.Mutants.Generated;
 
-/// <summary>The fates of a sample, and its scores. A survivor without a label counts as one that changes behaviour and breaks safety.</summary>
+/// <summary>
+/// Reports the outcome for each mutant of a sample, and the mutation scores. A survivor without a label counts as one that changes
+/// behaviour and breaks safety.
+/// </summary>
 internal static class MutationReport
 {
     private const double KilledShareMin = 0.95;

@@ -5,13 +5,15 @@ using System.Text.Json;
 
 namespace Wetware.Fuzz.Mutants.Generated;
 
-/// <summary>Runs the trials that a journal lacks, with a process for each core, for a limited time.</summary>
+/// <summary>
+/// Runs the seeds and tests whose results the journal does not have yet, with a process for each processor core, for a limited time.
+/// </summary>
 internal sealed class MutationRun(Schemata schemata, Journal journal, int steps, TimeSpan time) : IDisposable
 {
     private const string BySimulator = "simulator";
     private const string ByTests = "tests";
 
-    /// <summary>Each process compiles the code for itself, and may take 2 GiB.</summary>
+    /// <summary>Each process JIT-compiles the code for itself, and may take 2 GiB.</summary>
     private const int ProcessesMax = 4;
 
     private readonly Dictionary<string, Label> _labels = Label.ReadAll();
@@ -24,7 +26,7 @@ internal sealed class MutationRun(Schemata schemata, Journal journal, int steps,
     /// <summary>Whether the time limit was reached before all trials had run.</summary>
     public bool IsUnfinished { get; private set; }
 
-    /// <summary>In the order of the mutants' numbers.</summary>
+    /// <summary>The outcome for each mutant so far, in the order of the mutants' numbers.</summary>
     public Fate[] Fates =>
         Array.ConvertAll(schemata.Mutants, one => new Fate(
             one,
@@ -33,9 +35,11 @@ internal sealed class MutationRun(Schemata schemata, Journal journal, int steps,
             _labels.GetValueOrDefault(one.Id)
         ));
 
-    /// <summary>Each seed runs all mutants that are left, so most of them cost one run.</summary>
+    /// <summary>Runs one seed after another against all mutants that are still alive. Most mutants fail the first seed.</summary>
     /// <param name="seeds">The number of seeds.</param>
-    /// <param name="safeSeeds">The number for a mutant that is labelled as safe. They could refute the label.</param>
+    /// <param name="safeSeeds">
+    /// The number of seeds for a mutant that is labelled as safe. It still runs, because a seed could refute the label.
+    /// </param>
     public void Simulate(int seeds, int safeSeeds)
     {
         var build = BuildOf($"{steps} {typeof(Testing.Simulator).Module.ModuleVersionId} {typeof(Raft.Worlds).Module.ModuleVersionId}");

@@ -33,7 +33,10 @@ internal sealed record MutationScope(string Project, params string[] Paths)
             "Sessions/SessionSwitch"
         );
 
-    /// <summary>A mutant that runs more often in one trial is in an endless loop. An exception ends that sooner than a timeout.</summary>
+    /// <summary>
+    /// A mutant whose code runs this many times in one trial counts as an endless loop, and throws. That is quicker than waiting for a
+    /// timeout.
+    /// </summary>
     public int UsesMax { get; private init; } = 2_000_000;
 
     public string Assembly => $"Wetware.{Path.GetFileName(Project)}";

@@ -12,7 +12,9 @@ namespace Wetware.Fuzz.Mutants.Generated;
 /// </summary>
 internal static class Mutations
 {
-    /// <summary>All mutations, in an order that the seed decides. Changes of the code leave the order of the others alone.</summary>
+    /// <summary>
+    /// All mutations, in an order that the seed decides. An edit of the sources does not reorder the mutations that it leaves unchanged.
+    /// </summary>
     public static Mutation[] Shuffled(Compilation library, MutationScope scope, ulong seed) =>
         [
             .. from tree in library.SyntaxTrees
@@ -116,7 +118,10 @@ internal static class Mutations
         where T : SyntaxNode =>
         new(node, change(node), (number, current, original) => $"(MutantSwitch.On({number}) ? {change((T)current)} : {original})");
 
-    /// <summary>Without side effects, both comparisons are evaluated. So only runs in which the operands are equal need the mutant.</summary>
+    /// <summary>
+    /// Swaps a strict comparison for an inclusive one, or the reverse. If the operands have no side effects, both forms are evaluated, so
+    /// the mutant counts as reached only when the operands are equal.
+    /// </summary>
     private static Mutation Bound(BinaryExpressionSyntax comparison)
     {
         var replaced = Replace(comparison, Other);

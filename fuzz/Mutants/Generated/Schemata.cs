@@ -7,8 +7,8 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace Wetware.Fuzz.Mutants.Generated;
 
 /// <summary>
-/// One build of a library that contains a sample of mutants, each behind a switch (mutant schemata, Untch et al. 1993). A run without a mutant
-/// records which of them it reaches, so the others need not run.
+/// One build of a library that contains a sample of mutants, each behind a switch (mutant schemata, Untch et al. 1993). A run without a
+/// mutant records which of them it reaches, so that run need not be repeated for the mutants that it does not reach.
 /// </summary>
 /// <param name="Mutants">The sample. The number of a mutant is its index.</param>
 /// <param name="Population">The number of mutations from which it was drawn.</param>
@@ -21,7 +21,7 @@ internal sealed record Schemata(Mutation[] Mutants, int Population, string Image
     /// <param name="scope">What is mutated.</param>
     /// <param name="seed">Decides the order.</param>
     /// <param name="count">The size of the sample; null for the whole population.</param>
-    /// <param name="folder">Keeps the build.</param>
+    /// <param name="folder">The folder in which the build is stored.</param>
     public static Schemata Build(MutationScope scope, ulong seed, int? count, string folder)
     {
         var library = MutantCompiler.Load(scope.Project);
@@ -53,7 +53,8 @@ internal sealed record Schemata(Mutation[] Mutants, int Population, string Image
     private static MemberDeclarationSyntax MemberOf(Mutation mutation) => mutation.Node.FirstAncestorOrSelf<MemberDeclarationSyntax>()!;
 
     /// <summary>
-    /// Adds those mutations of one member that compile. Most do, so bisection needs fewer checks than there are mutations.
+    /// Adds to <c>kept</c> those mutations in <c>more</c> that compile. All are in one member of a type. Most compile, so bisection needs
+    /// fewer checks than there are mutations.
     /// </summary>
     private static Mutation[] Extend(Compilation library, Mutation[] kept, Mutation[] more) =>
         Compiles(library, [.. kept, .. more]) ? [.. kept, .. more]

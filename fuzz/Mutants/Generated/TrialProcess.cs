@@ -4,7 +4,7 @@ namespace Wetware.Fuzz.Mutants.Generated;
 
 /// <summary>The client of a <see cref="TrialServer"/>. It keeps the process, with its compiled code, until a mutant breaks it.</summary>
 /// <param name="image">The path of the <see cref="Schemata"/>.</param>
-/// <param name="steps">The events of each seed.</param>
+/// <param name="steps">The number of simulator events for each seed.</param>
 internal sealed class TrialProcess(string image, int steps) : IDisposable
 {
     private const int None = -1;
@@ -38,7 +38,8 @@ internal sealed class TrialProcess(string image, int steps) : IDisposable
         var answer = Ask(mutant, trial, limit);
         if (!HasPassed(answer) && _child is not null && !HasPassed(Ask(None, trial, limit)))
         {
-            // A mutant has damaged what the runs share, such as a pool of buffers. It may have been an earlier one.
+            // A mutant has damaged what the runs share, such as a pool of buffers. That may have been an earlier mutant, so try this one
+            // again in a new process.
             Dispose();
             _ = Measure(trial);
             answer = Ask(mutant, trial, limit);

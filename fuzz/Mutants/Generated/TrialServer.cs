@@ -4,7 +4,10 @@ using Wetware.Fuzz.Raft;
 
 namespace Wetware.Fuzz.Mutants.Generated;
 
-/// <summary>The process in which mutants run. It answers each line with a mutant and a trial by a line with the result.</summary>
+/// <summary>
+/// The process in which mutants run. Each input line names a mutant, and a seed or a test to run. The process answers with a line that has
+/// the result.
+/// </summary>
 internal static class TrialServer
 {
     /// <summary>The start of an answer without a failure. The reached mutants follow.</summary>

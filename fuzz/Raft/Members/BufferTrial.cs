@@ -6,7 +6,9 @@ using static Wetware.Fuzz.Log.TrialFailure;
 
 namespace Wetware.Fuzz.Raft.Members;
 
-/// <summary>Compares the rings and arrays of the core with queues, while they wrap around, grow and reach their limits.</summary>
+/// <summary>
+/// Compares the Raft core's ring buffers and arrays with plain lists, while they wrap around, grow and reach their limits.
+/// </summary>
 internal sealed class BufferTrial(ulong seed)
 {
     private Prng _random = new(seed);

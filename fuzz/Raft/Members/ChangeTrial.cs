@@ -52,7 +52,7 @@ internal sealed class ChangeTrial(ulong seed)
             .GroupBy(static part => part.NodeId)
             .ToLookup(static all => all.Last().Type, static all => all.Key);
 
-    /// <summary>A witness has no state. So a node enters or leaves that role only as a new member.</summary>
+    /// <summary>A witness votes, but stores no commands. So a node enters or leaves that role only as a new member.</summary>
     private static bool KeepsWitnessesApart(ConfState config, ConfChangeV2 change) =>
         change
             .Changes.Where(static part => part.NodeId != NodeId.None && part.Type != ConfChangeType.UpdateNode)

@@ -154,7 +154,7 @@ internal sealed class CoreLogTrial(ulong seed)
     {
         var (read, count) = (new EntryBuffer(), _random.Between(0, range.Count));
         var limit = count == range.Count ? ulong.MaxValue : (ulong)range.Take(count).Sum(static entry => (long)entry.EncodedBytes);
-        // The buffer is shared with earlier reads.
+        // Start with a buffer that is not empty, because several reads share one buffer.
         read.Add(_entries[^1]);
         TrialFailure.Unless(log.TryRead(range[0].Index, range[^1].Index.Next, limit, read) && read.Count > 1);
         TrialFailure.Unless(range.Take(read.Count - 1).SequenceEqual(read.Span[1..].ToArray()));

@@ -9,7 +9,10 @@ using static Wetware.Raft.MessageType;
 
 namespace Wetware.Fuzz.Raft.Members;
 
-/// <summary>Messages and configurations with one defect, and at each limit. No correct member sends the invalid ones.</summary>
+/// <summary>
+/// Checks the validation of Raft messages and configurations, with inputs that have one defect or are exactly at a limit. No correct member
+/// sends the invalid ones.
+/// </summary>
 internal sealed class InputTrial(ulong seed)
 {
     private const ulong Max = Limits.NumberMax;

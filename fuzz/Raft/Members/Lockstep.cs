@@ -47,7 +47,7 @@ internal sealed class Lockstep(RaftConfig config)
         UnlessLive(result == expected);
     }
 
-    /// <summary>The result is valid until the next call.</summary>
+    /// <summary>Takes the member's pending output, and compares it with the model's. The result is valid until the next call.</summary>
     public Ready Take()
     {
         Raft.Ready(_ready);
@@ -68,7 +68,9 @@ internal sealed class Lockstep(RaftConfig config)
         return _ready;
     }
 
-    /// <summary>Whether the safety of its receiver depends on it.</summary>
+    /// <summary>
+    /// Whether the receiver's safety depends on this message being true, as with a granted vote or an acknowledged entry.
+    /// </summary>
     private static bool IsVital(Packet packet) =>
         packet
             is { Type: MsgReadIndex or MsgReadIndexResp or MsgVoteResp, Reject: false }

@@ -87,7 +87,7 @@ internal sealed class LockstepTrial
         {
             Id = LoneMember.Self,
             Storage = _storage,
-            // With this seed, no random number of skipped terms is zero.
+            // A candidate sometimes skips a random number of terms. With this seed, that number is never zero, as the model assumes.
             Seed = 1,
             AsyncStorageWrites = true,
             ElectionTicks = _random.Between(4, 7),
@@ -275,7 +275,8 @@ internal sealed class LockstepTrial
     }
 
     /// <summary>
-    /// The disk may have lost entries. The member must refuse to start if it is not told, and committed ones are missing.
+    /// Restarts the member, sometimes after its disk has lost entries. If committed entries are missing, and neither its options nor its
+    /// hard state report a loss, the member must refuse to start.
     /// </summary>
     private void Restart()
     {

@@ -47,7 +47,10 @@ internal sealed class LoneMember
 
     public RawNode Raft { get; set; }
 
-    /// <summary>The seed is fixed, so that a random number of skipped terms is never zero.</summary>
+    /// <summary>
+    /// The member's default options. A candidate sometimes skips a random number of terms, and with this fixed seed that number is never
+    /// zero.
+    /// </summary>
     public RaftConfig Defaults =>
         new()
         {
@@ -73,7 +76,7 @@ internal sealed class LoneMember
 
     public bool IsQuorum(Func<NodeId, bool> agrees) => IsQuorum(Members, agrees);
 
-    /// <summary>A message of the member's term.</summary>
+    /// <summary>Creates a message from a peer to the member, in the member's current term.</summary>
     public Message From(NodeId peer, MessageType type) =>
         new()
         {
@@ -90,7 +93,10 @@ internal sealed class LoneMember
         return Work();
     }
 
-    /// <summary>Persists and applies everything. Returns the messages, with the answers to its own reads in the same form.</summary>
+    /// <summary>
+    /// Persists and applies everything. Returns the messages that the member sends. The answers to its own reads are included as
+    /// <c>MsgReadIndexResp</c>.
+    /// </summary>
     public List<Message> Work()
     {
         var sent = new List<Message>();

@@ -6,12 +6,15 @@ using static Wetware.Raft.MessageType;
 
 namespace Wetware.Fuzz.Raft.Members;
 
-/// <summary>Makes up the messages of a member's peers. Their numbers are near those of its state, where its decisions change.</summary>
+/// <summary>
+/// Makes up the messages of a member's peers. Their terms and indexes are close to the member's own, because that is where its decisions
+/// change.
+/// </summary>
 internal sealed class PeerScript(ulong seed)
 {
     private Prng _random = new(seed);
 
-    // The leader of one term sends parts of one log.
+    // The log of the imaginary leader. All its messages in one term must agree with this log.
     private List<Entry> _log = [];
     private ulong _term;
 
@@ -166,7 +169,10 @@ internal sealed class PeerScript(ulong seed)
         return new(type, Near(end.Index), Math.Min(term, Near(end.Term))) { From = Peer(), Term = term };
     }
 
-    /// <summary>The new leader keeps a part of the member's log: rarely less than is committed.</summary>
+    /// <summary>
+    /// Makes up a new leader, whose log starts with a prefix of the member's log. Rarely, that prefix lacks committed entries, so that the
+    /// logs fork.
+    /// </summary>
     private void Elect(ModelMember member)
     {
         var log = member.Log;

@@ -5,8 +5,8 @@ using Wetware.Raft;
 namespace Wetware.Fuzz.Raft.Members;
 
 /// <summary>
-/// A member may learn that it has lost entries, restarts, and hears from some voters. Then it is asked to vote or to campaign. A model says
-/// whether it may, and whether the election must skip terms.
+/// A member sometimes learns that it has lost entries. It then restarts, and hears from some voters. Then it is asked to vote or to
+/// campaign. A model says whether it may, and whether the election must skip terms.
 /// </summary>
 internal sealed class VoterTrial(ulong seed)
 {
@@ -127,7 +127,7 @@ internal sealed class VoterTrial(ulong seed)
     {
         for (; _ticks < until; _ticks++)
         {
-            // The trial decides when a campaign starts.
+            // Hold the election timer, so that only the trial starts a campaign.
             Raft.Core.ElectionElapsed = 0;
             Raft.Tick();
         }
@@ -186,7 +186,9 @@ internal sealed class VoterTrial(ulong seed)
         }
     }
 
-    /// <summary>The peers answer until the member leaves a role. Returns whether it has won.</summary>
+    /// <summary>
+    /// The peers answer the member's vote or pre-vote requests until it leaves <c>role</c>. Returns whether it has won that poll.
+    /// </summary>
     private bool Poll(Role role, ref bool mustSkip)
     {
         HashSet<NodeId> granted = [LoneMember.Self];

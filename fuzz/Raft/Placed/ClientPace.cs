@@ -11,7 +11,7 @@ internal static class ClientPace
         while (!world.IsHealing)
         {
             await world.InsistAsync(step);
-            // All clients rest at the same times, so that groups fall asleep.
+            // All clients rest at the same times, so that groups become idle and stop their heartbeats.
             await world.PauseAsync(world.Agenda.Now / 10_000_000 % 4 == 3 ? 10_000_000 : 300_000);
         }
     }

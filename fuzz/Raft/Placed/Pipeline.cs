@@ -8,8 +8,8 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Fuzz.Raft.Placed;
 
 /// <summary>
-/// A client that advances a counter in one group and publishes its value to another one in the same transaction, and two nodes that both
-/// deliver the outbox. The queue must get each value once, in order.
+/// A client that advances a counter in one group and publishes its value to a queue of another group in the same transaction. The message
+/// waits in the first group's outbox, from which two nodes deliver it concurrently. The queue must get each value once, in order.
 /// </summary>
 internal sealed class Pipeline
 {

@@ -18,7 +18,7 @@ using Message = Wetware.Raft.Message;
 namespace Wetware.Fuzz.Raft.Placed;
 
 /// <summary>
-/// One run of a node with replicas of placement groups: the real loop, log and machines, on a simulated disk and network.
+/// One run of a node with replicas of placement groups: the real Raft loop, log and queue state, on a simulated disk and network.
 /// </summary>
 internal sealed class PlacedNode : ILogScheduler, IMessageTransport, IDisposable
 {

@@ -16,8 +16,9 @@ using Wetware.Testing.Simulations;
 namespace Wetware.Fuzz.Raft.Placed;
 
 /// <summary>
-/// Placement groups that move and split while clients publish across them, power fails and the network is cut, in virtual time. The
-/// places are a table here, which nodes read late. Throws <see cref="SimulationFailure"/> at the first forbidden event.
+/// Placement groups that move and split while clients publish across them, power fails and the network is cut, in virtual time. A plain
+/// table says which nodes each group should be on, and nodes learn of its changes with a delay. Throws <see cref="SimulationFailure"/> at
+/// the first forbidden event.
 /// </summary>
 internal sealed class PlacedWorld : IGroupRouter
 {
@@ -65,10 +66,13 @@ internal sealed class PlacedWorld : IGroupRouter
 
     public Agenda Agenda { get; }
 
-    /// <summary>The first group, as a single machine that answers late or not at all.</summary>
+    /// <summary>Group 1, as a single unreplicated queue state, whose answers sometimes arrive after the caller has timed out.</summary>
     public OfflineGroup Directory { get; } = new(PayloadOptions.InMemory with { ChunkBytes = 4096 });
 
-    /// <summary>A quarter of the seeds have a lower level. It stays, because a cluster is not upgraded while a group splits.</summary>
+    /// <summary>
+    /// The cluster level, which is below the highest for a quarter of the seeds. It never changes, because a cluster is not upgraded while
+    /// a group splits.
+    /// </summary>
     public int Level { get; }
 
     public Splits Splits { get; }
@@ -142,8 +146,8 @@ internal sealed class PlacedWorld : IGroupRouter
 
     public int EpochOf(GroupId group) => _places.GetValueOrDefault(group)?.Epoch ?? 0;
 
-    /// <summary>Begins the next epoch of a group at any node with a replica.</summary>
-    /// <returns>The index up to which it must keep the log; null if there is no such node.</returns>
+    /// <summary>Recovers a group from the replica on a random node, which begins the group's next epoch.</summary>
+    /// <returns>The index up to which the recovered group must keep its log; null if the chosen node has no suitable replica.</returns>
     public LogIndex? Recover(GroupId group, bool drops)
     {
         var (place, node) = (_places[group], _nodes[Agenda.Random.Between(0, NodeCount - 1)]);

@@ -9,8 +9,8 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Fuzz.Raft.Placed;
 
 /// <summary>
-/// A client that publishes through the outbox of a group, and an operator who recovers or drops that group at any replica, even while the
-/// others run. Each message that the replica knew, or that was acknowledged afterwards, must arrive once.
+/// A client that publishes through the outbox of a group, and an operator who recovers that group from a random replica, or drops its data,
+/// even while the other replicas run. Each message that the chosen replica has kept, or that was acknowledged afterwards, must arrive once.
 /// </summary>
 internal sealed class Recoveries(PlacedWorld world, GroupId group)
 {

@@ -6,7 +6,10 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Fuzz.Raft.Placed;
 
-/// <summary>An operator who moves the same queues to new groups, and sometimes cancels that. Two nodes carry out each split.</summary>
+/// <summary>
+/// An operator who repeatedly splits the same queues off into a new group, and sometimes cancels a split. Two nodes carry out each split
+/// concurrently.
+/// </summary>
 internal sealed class Splits
 {
     private readonly PlacedWorld _world;

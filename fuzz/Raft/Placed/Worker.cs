@@ -5,8 +5,8 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Fuzz.Raft.Placed;
 
 /// <summary>
-/// A client that publishes numbers with keys, and leases and acks them, while splits move its queue. Each number must have its own offset,
-/// be delivered, and never return after its ack.
+/// A client that publishes numbers with deduplication keys, and leases and acks them, while splits move its queue. Each number must have
+/// its own offset, be delivered, and never return after its ack.
 /// </summary>
 internal sealed class Worker(PlacedWorld world)
 {

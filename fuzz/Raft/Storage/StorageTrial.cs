@@ -10,8 +10,9 @@ using static Wetware.Fuzz.Log.TrialFailure;
 namespace Wetware.Fuzz.Raft.Storage;
 
 /// <summary>
-/// A replica whose parts refer to the log, and whose snapshots share their index and keys, is compared with one in memory. The power fails at any
-/// step, files are damaged, the disk fills, and the level is raised on the way.
+/// Compares a replica on a simulated disk with one in memory (the model). The stored replica keeps its data in parts: files that successive
+/// snapshots share, with payloads, the message index or keys. Some parts only point to payloads in the log. The power fails at any step,
+/// files are damaged, the disk fills, and the cluster level is raised on the way.
 /// </summary>
 internal sealed class StorageTrial : IDisposable
 {
@@ -67,7 +68,9 @@ internal sealed class StorageTrial : IDisposable
         Do(QueueCommand.RaiseLevel(ClusterLevel.Max));
     }
 
-    /// <summary>Publishes messages of a size, as a run if the level has them.</summary>
+    /// <summary>
+    /// Publishes messages of up to <c>bytes</c> each. If the cluster level allows, they are encoded as one operation (a run).
+    /// </summary>
     public void Publish(uint queue, int count, int bytes)
     {
         var operations = new QueueOperation[count];
@@ -91,7 +94,9 @@ internal sealed class StorageTrial : IDisposable
         return Do(bytes.WrittenSpan.ToArray());
     }
 
-    /// <summary>Stores a snapshot of a new entry.</summary>
+    /// <summary>
+    /// Applies one more entry, and stores a snapshot at that index. <c>meanwhile</c> steps of work run between its capture and its writing.
+    /// </summary>
     public void Store(int meanwhile = 0)
     {
         Do(QueueCommand.Tick);
@@ -219,7 +224,7 @@ internal sealed class StorageTrial : IDisposable
         }
     }
 
-    /// <summary>A full disk stops copies and snapshots, and loses nothing.</summary>
+    /// <summary>Fills the disk. Compaction and snapshots may then fail, but no data may be lost.</summary>
     private void Fill()
     {
         Do(QueueCommand.Tick);
@@ -238,7 +243,10 @@ internal sealed class StorageTrial : IDisposable
         Disk.Capacity = long.MaxValue;
     }
 
-    /// <summary>Damages a file that only parts need. The replica must find what it has lost, and take that from the model.</summary>
+    /// <summary>
+    /// Damages or deletes a part, or a log segment that only parts still need. The replica must find what it has lost, and take that from
+    /// the model.
+    /// </summary>
     private void Damage()
     {
         string[] names = [.. FilesOf(".map"), .. FilesOf(".retained"), .. FilesOf(".part")];
@@ -258,7 +266,7 @@ internal sealed class StorageTrial : IDisposable
             Disk.CorruptAt(name, (long)_random.Below((ulong)Disk.Contents(name).Length));
         }
 
-        // As the scrubber does.
+        // Read every part to find the damage, as a node's background scrubber does.
         var parts = _replica.Log.Snapshots.Parts;
         parts.BeginScrub();
         foreach (var part in parts.OpenUnverified())
@@ -332,7 +340,7 @@ internal sealed class StorageTrial : IDisposable
         Unless(Do(bytes.Written.ToArray()).Status == QueueStatus.Ok);
     }
 
-    /// <summary>Changes a few neighbouring keys, so that most leaves stay clean.</summary>
+    /// <summary>Changes a few neighbouring keys, so that most leaves of the tree of keys stay unchanged.</summary>
     private void ChangeKeys()
     {
         var first = _random.Between(0, Keys - 1);

@@ -12,8 +12,8 @@ using Wetware.Testing.Disks;
 namespace Wetware.Fuzz.Raft.Storage;
 
 /// <summary>
-/// A queue machine on a write-ahead log, as a node has it, but with sizes so small that a few commands fill chunks, segments and parts of
-/// the index.
+/// A <c>QueueMachine</c> on a write-ahead log, as a node has it, but with sizes so small that a few commands fill chunks, segments and
+/// parts of the index.
 /// </summary>
 internal sealed class StoredReplica : IDisposable
 {
@@ -22,7 +22,7 @@ internal sealed class StoredReplica : IDisposable
 
     private static readonly GroupId s_group = new(1);
 
-    /// <summary>Opens the log, loads its snapshot, and applies the entries after that.</summary>
+    /// <summary>Opens the log, and creates an empty queue state. The caller loads the snapshot, and applies the entries after it.</summary>
     public StoredReplica(SimulatedDisk disk)
     {
         Log = WriteAheadLog.Open(
@@ -115,7 +115,9 @@ internal sealed class StoredReplica : IDisposable
         Log.Room.Reclaim();
     }
 
-    /// <summary>Writes a file only when the machine polls for the result, and sometimes reports that the write has not finished.</summary>
+    /// <summary>
+    /// Writes a file only when <c>QueueMachine</c> polls for the result, and sometimes reports that the write has not finished.
+    /// </summary>
     private sealed class LateFiles(PartStore parts) : IPayloadFiles
     {
         private readonly Queue<(long Write, ReadOnlyMemory<byte> Bytes, List<LogExtent> Logged)> _waiting = new();

@@ -64,7 +64,10 @@ internal sealed class Observers(WetwareSession session, MessageQueue journal)
 
     private static int IdOf(KeyChange change) => BitConverter.ToInt32(change.Value.Span);
 
-    /// <summary>The number of changes before each resumption is even, so that it falls between two transactions.</summary>
+    /// <summary>
+    /// Watches the keys until the last transaction, and restarts the watch after every <c>changesEach</c> changes. Each transaction changes
+    /// two keys, so an even number makes the restart fall between two transactions.
+    /// </summary>
     private static async Task<List<KeyChange>> WatchAsync(WetwareSession session, ulong from, int changesEach)
     {
         var (changes, isListing, last) = (new List<KeyChange>(), false, 0);

@@ -6,8 +6,9 @@ using Wetware.Linearizability;
 namespace Wetware.Fuzz.EndToEnd.Drills.Serializability;
 
 /// <summary>
-/// Conditional transactions over keys and queues. One model has the whole state, so a linearizable history is strictly serializable. A
-/// read returns an id, and a transaction its places in two queues, or -1 after a conflict.
+/// Conditional transactions over keys and queues. One model has the whole state, so a linearizable history is strictly serializable. A read
+/// returns the id of the transaction that last wrote the key. A transaction returns the offsets of its two messages, or -1 after a
+/// conflict.
 /// </summary>
 internal sealed class Transactions(WetwareSession session, MessageQueue journal, MessageQueue[] lanes)
 {

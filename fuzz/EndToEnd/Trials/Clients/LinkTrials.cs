@@ -10,7 +10,10 @@ using static Wetware.Fuzz.EndToEnd.Trials.Stubs.Trial;
 
 namespace Wetware.Fuzz.EndToEnd.Trials.Clients;
 
-/// <summary>When a client stays with its node, and when it changes to another. It begins at node 2, which names node 3.</summary>
+/// <summary>
+/// Checks when a client stays with its node, and when it fails over to another. The client first connects to node 2, which by default tells
+/// it the address of node 3.
+/// </summary>
 internal static class LinkTrials
 {
     private const double OutageSeconds = 20;
@@ -25,8 +28,8 @@ internal static class LinkTrials
         await LeaderlessAsync(moves: true, static (net, _) => net[3].AbsentServices = ["preferred"], absent: ["preferred"]);
         await AliasAsync();
 
-        // The client first checks a silent node after 0.5 s. It then waits 1 s for a leader that has a successor, and 5 s for any other
-        // node.
+        // The client first checks a silent node after 0.5 s. It then waits 1 s if the silent node was a leader and the other node follows a
+        // different leader, and 5 s otherwise.
         await FrozenAsync(1.5, static net => net[2].Leader = 2);
         await FrozenAsync(1.5, static net => net[2].LeadsOthers = true);
         await FrozenAsync(5.5, static _ => { });
@@ -168,7 +171,7 @@ internal static class LinkTrials
         await ExpectAtAsync(3, net, link);
     }
 
-    /// <summary>A node that answers other calls is not silent.</summary>
+    /// <summary>The client stays with a node that is slow to answer its liveness check, as long as that node answers other calls.</summary>
     private static async Task BusyAsync()
     {
         var net = new StubNetwork();
@@ -228,7 +231,7 @@ internal static class LinkTrials
         }
     }
 
-    /// <summary>Dials begin 0.1 s apart, and the first answer ends the others.</summary>
+    /// <summary>Dials begin 0.1 s apart, and the first successful dial cancels the others.</summary>
     private static async Task RaceAsync()
     {
         var net = new StubNetwork();
@@ -242,7 +245,9 @@ internal static class LinkTrials
         await ExpectAtAsync(dialed[0], net, link);
     }
 
-    /// <summary>A client that knows no cluster yet takes any node, and learns the cluster when that has joined.</summary>
+    /// <summary>
+    /// A client whose node is in no cluster yet fails over to any node. It learns the cluster's identity once that node has joined one.
+    /// </summary>
     private static async Task NewClusterAsync()
     {
         var net = new StubNetwork();

@@ -44,7 +44,10 @@ internal static class SenderTrials
         await CancelsAsync(stop => new Sender(target).SendAsync(new Command(false), stop).AsTask());
     }
 
-    /// <summary>No two commands have the same number in a session, and there are at most 64 sessions.</summary>
+    /// <summary>
+    /// No two commands have the same number in a command session (the state by which the cluster recognizes retries), and a client opens at
+    /// most 64 such sessions.
+    /// </summary>
     public static async Task CommandNumbersAsync(Trial trial)
     {
         var places = trial.Between(1, 2);
@@ -132,7 +135,7 @@ internal static class SenderTrials
 
     private sealed class Target(Reply[] replies) : ICommandTarget
     {
-        /// <summary>The session of each attempt.</summary>
+        /// <summary>The id of the command session in each attempt that has arrived; 0 for none.</summary>
         public List<int> Sent { get; } = [];
 
         public bool IsRecovering { get; init; }

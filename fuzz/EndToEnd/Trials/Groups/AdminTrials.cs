@@ -17,7 +17,7 @@ using static Wetware.Fuzz.EndToEnd.Trials.Stubs.Trial;
 
 namespace Wetware.Fuzz.EndToEnd.Trials.Groups;
 
-/// <summary>An operator's orders about groups: each is carried out, or refused with its reason and without an effect.</summary>
+/// <summary>An operator's commands for placement groups: each is carried out, or refused with its reason and without an effect.</summary>
 internal static class AdminTrials
 {
     public static async Task GroupOrdersAsync(Trial trial)
@@ -47,7 +47,10 @@ internal static class AdminTrials
         await SplitAsync(cluster.Another());
     }
 
-    /// <summary>A group without a majority continues from the most advanced sound replica of its epoch on a member.</summary>
+    /// <summary>
+    /// A group that has lost its majority is recovered from its most advanced replica. That replica must be on a member, must not have
+    /// diverged, and must be of the group's current epoch. Each recovery starts a new epoch.
+    /// </summary>
     public static async Task RecoveryOrdersAsync(Trial trial)
     {
         var cluster = await StubCluster.CreateAsync();

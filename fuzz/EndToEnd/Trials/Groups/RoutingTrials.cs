@@ -45,7 +45,7 @@ internal static class RoutingTrials
         await cluster.PlaceAsync(PlaceOn(1));
         await RetriesAsync(cluster, state);
 
-        // After its start, a node serves only when it has read the directory, or has tried for three seconds.
+        // After its start, a node serves only when it has read the directory of groups, or has tried for three seconds.
         var started = new GroupRouter(router.First, new UnreadablePlaces(cluster.Directory.Places), cluster.Peers);
         started.Add(router.FindLocal(Placed)!);
         await TakesAsync(3, started.RequestAsync(command, default, default).AsTask());
@@ -54,7 +54,8 @@ internal static class RoutingTrials
     }
 
     /// <summary>
-    /// A relay keeps sending to one replica until a request fails. It leaves a frozen replica early, unless all replicas seem frozen.
+    /// The relay, which forwards requests to replicas on other nodes, keeps using one replica until a request fails. It stops waiting for a
+    /// frozen replica before the timeout, unless all replicas seem frozen.
     /// </summary>
     public static async Task RelaysAsync(Trial trial)
     {
@@ -114,7 +115,8 @@ internal static class RoutingTrials
         var cluster = await StubCluster.CreateAsync();
         var (net, peers) = (cluster.Net, cluster.Peers);
 
-        // A survey gives a member the long timeout only if the member is new or has answered the previous survey.
+        // A survey asks all members for their status. It waits for a member with the long timeout (3 s instead of 0.2 s) only if the member
+        // is new or has answered the previous survey.
         await SurveyAsync(delay: 9, seconds: 3, answers: 4);
         await SurveyAsync(delay: 1, seconds: 0.2, answers: 4);
         await PassAsync(1);

@@ -37,7 +37,7 @@ internal static class UpkeepTrials
         await cluster.PlaceAsync(PlaceOn(3, 2), leader: 2, 2, 3);
         await RoundAsync(isBusy: true, steers: false, "GroupMoves");
 
-        // A wait is reported once a minute, with the reason of the group's leader.
+        // A move that makes no progress is logged once a minute, with the reason that the group's leader gives.
         await cluster.PlaceAsync(PlaceOn(2, 3, 4) with { Coming = Ids(4), Epoch = 1 }, leader: 2, 2, 3);
         leader.Note = "has not caught up";
         foreach (var (seconds, logged) in new[] { (trial.Pick(35, 61), ""), (35, ""), (35, "GroupsWait"), (1, "") })
@@ -162,8 +162,8 @@ internal static class UpkeepTrials
     }
 
     /// <summary>
-    /// While an alert is raised, a ready node reports the conditions of other members. A member's memory alarm affects only that member's
-    /// groups.
+    /// While the leader signals an alert (that something in the cluster is wrong), a ready node reports the health conditions of other
+    /// members. A member's memory alarm affects only that member's groups.
     /// </summary>
     public static async Task AlertsAsync(Trial trial)
     {
@@ -225,7 +225,10 @@ internal static class UpkeepTrials
         }
     }
 
-    /// <summary>A copy of the directory never goes back, and an unchanged one costs one read.</summary>
+    /// <summary>
+    /// A node's cached copy of the directory of groups never goes back to an older version. Refreshing it costs one read if nothing has
+    /// changed.
+    /// </summary>
     public static async Task DirectoryReadsAsync(Trial trial)
     {
         var (current, stale) = (new MemoryGroup(), new MemoryGroup());

@@ -14,10 +14,12 @@ using static Wetware.Fuzz.EndToEnd.Trials.Stubs.Trial;
 
 namespace Wetware.Fuzz.EndToEnd.Trials.Joining;
 
-/// <summary>The beginning of a cluster, and what it does about others with its name.</summary>
+/// <summary>How a cluster is founded, and what a node does when it meets another cluster with the same name.</summary>
 internal static class FoundingTrials
 {
-    /// <summary>A majority is lost if half the voters are back without data, at their address or with their key.</summary>
+    /// <summary>
+    /// A majority counts as lost if at least half the voters have returned without data, either at their old address or with their old key.
+    /// </summary>
     public static void Evidence(Trial trial)
     {
         var own = new Lineage([History], isWritten: true);

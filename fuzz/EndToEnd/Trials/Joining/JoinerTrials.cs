@@ -56,7 +56,7 @@ internal static class JoinerTrials
         var frozen = node.Joiner.MeetAsync([AddressOf(6)], static _ => [], static _ => Task.FromResult(false), Seconds(60), default);
         await TakesAsync(55, Expect.ThrowsAsync<WetwareException>(frozen), slack: 5.1);
 
-        // If a pause uses up the time for the last attempt, joining still fails with a WetwareException.
+        // If a pause of the process uses up the time for the last attempt, joining still fails with a WetwareException.
         node.IsExpected = static () => PassAsync(20).ContinueWith(static _ => false, TaskScheduler.Default);
         await Expect.ThrowsAsync<WetwareException>(node.MeetAsync(AddressOf(5)));
 
@@ -70,7 +70,10 @@ internal static class JoinerTrials
         }
     }
 
-    /// <summary>A round ends at the first node that knows a leader, and reports the best reason that it has heard.</summary>
+    /// <summary>
+    /// A round of join requests ends at the first peer that knows a leader. The joining node then reports the most informative reason that
+    /// it has heard for not being admitted.
+    /// </summary>
     public static async Task JoinRoundsAsync(Trial trial)
     {
         foreach (
@@ -161,7 +164,7 @@ internal static class JoinerTrials
         group.Group.Departure = Departure.Released;
         await Expect.WithinAsync(2, running);
 
-        // Reasons that change all the time do not flood the log.
+        // If the reason for the failure to join changes with each attempt, the log is still not flooded.
         node = new(trial);
         running = node.RunAsync([2], default);
         for (var step = 0; step < 150; step++)

@@ -127,7 +127,8 @@ internal static class ProbeTrials
     }
 
     /// <summary>
-    /// Once a second, the leader dials the addresses of former voters at which it knows no node. Without a leader, each voter does so.
+    /// Once a second, the leader dials each former voter's address, unless the routing table has a node at that address. Without a leader,
+    /// each voter does so.
     /// </summary>
     public static async Task FormerPlacesAsync(Trial trial)
     {

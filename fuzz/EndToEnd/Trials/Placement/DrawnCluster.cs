@@ -10,7 +10,10 @@ using static Wetware.Fuzz.EndToEnd.Trials.Stubs.Numbered;
 
 namespace Wetware.Fuzz.EndToEnd.Trials.Placement;
 
-/// <summary>Four nodes with the first group and one more, whose true state is known, and the survey that they would answer.</summary>
+/// <summary>
+/// A random cluster of four nodes and two groups. It has the cluster's true state, and the survey (the status reports) that the nodes would
+/// give in that state.
+/// </summary>
 internal sealed class DrawnCluster
 {
     private readonly Trial _trial;
@@ -136,8 +139,9 @@ internal sealed class DrawnCluster
     }
 
     /// <summary>
-    /// <c>Working</c> is a subset of <c>Sound</c>, which is a subset of <c>Ready</c>. <c>Lagging</c> replicas have not applied the last
-    /// change of node 1.
+    /// The true state of a group. <c>Sound</c> has the <c>Ready</c> replicas that report no error of their own, and <c>Working</c> has the
+    /// sound ones that also have the state machine's code. <c>Lagging</c> replicas have not applied the last membership change, which
+    /// concerns node 1.
     /// </summary>
     internal sealed record Group(
         GroupId Id,

@@ -7,7 +7,10 @@ using static Wetware.Fuzz.EndToEnd.Trials.Stubs.Numbered;
 
 namespace Wetware.Fuzz.EndToEnd.Trials.Placement;
 
-/// <summary>The moves that the goals of the placement allow one group, among others that stay. No two sites have the same traffic.</summary>
+/// <summary>
+/// A model of the planner: computes the next move of one group, while the other groups stay where they are. A site is a member as the
+/// planner sees it. No two sites may have the same traffic, because traffic breaks ties.
+/// </summary>
 internal sealed class MoveRules(Dictionary<NodeId, Site> sites, GroupPlace[] all, GroupPlace place)
 {
     public const long Megabyte = 1 << 20;
@@ -98,7 +101,10 @@ internal sealed class MoveRules(Dictionary<NodeId, Site> sites, GroupPlace[] all
     private IEnumerable<ImmutableArray<NodeId>> ToHost(NodeId voter, long margin = Needed) =>
         Best(Voters.Remove(voter), place.Bytes, margin, IsHost).Select(next => Voters.Replace(voter, next));
 
-    /// <summary>A node without the code of the machine must not be the preferred leader.</summary>
+    /// <summary>
+    /// Replaces a voter by any node, even one without the state machine's code (a keeper). The new voter goes last, because the first voter
+    /// is the preferred leader, and a keeper must not be that.
+    /// </summary>
     private IEnumerable<ImmutableArray<NodeId>> ToKeeper(NodeId voter) =>
         Best(Voters, place.Bytes, Needed, static _ => true).Select(Voters.Remove(voter).Add);
 

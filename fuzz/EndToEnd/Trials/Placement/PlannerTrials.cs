@@ -9,7 +9,7 @@ using static Wetware.Fuzz.EndToEnd.Trials.Stubs.Numbered;
 
 namespace Wetware.Fuzz.EndToEnd.Trials.Placement;
 
-/// <summary>The planner of placement groups, and the entries that it changes.</summary>
+/// <summary>The planner of placement groups, and the records of each group's members (<c>GroupPlace</c>) that it changes.</summary>
 internal static class PlannerTrials
 {
     public static void NextMove(Trial trial)
@@ -33,7 +33,9 @@ internal static class PlannerTrials
         Expect.Equal(!next.Encode().SequenceEqual(place.Encode()), changes.Count > 0);
     }
 
-    /// <summary>After a change of the nodes, repairs come first, and the groups come to rest evenly.</summary>
+    /// <summary>
+    /// After a change of the nodes, the planner first replaces lost replicas, and stops moving groups once they are spread evenly.
+    /// </summary>
     public static void Convergence(Trial trial)
     {
         var sites = UpTo(trial.Between(4, 7)).Select(static node => new Site(node, "")).ToList();

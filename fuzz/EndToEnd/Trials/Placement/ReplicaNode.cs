@@ -105,7 +105,9 @@ internal sealed class ReplicaNode : ILogScheduler
 
     public void Receive(Message message) => Turn(RaftEvent.Of(Placed, message with { From = Id(2), To = Self }));
 
-    /// <summary>Lets ticks pass, and the disk finish. No state may outlive its replica.</summary>
+    /// <summary>
+    /// Lets Raft ticks pass, and runs all pending disk work. Then checks that no deleted replica's state is still in memory.
+    /// </summary>
     public ReplicaNode Run(int ticks = 1)
     {
         for (var tick = 0; tick < ticks; tick++)

@@ -6,7 +6,7 @@ using static Wetware.Fuzz.EndToEnd.Trials.Stubs.Numbered;
 
 namespace Wetware.Fuzz.EndToEnd.Trials.Placement;
 
-/// <summary>How a node founds, deletes and recovers its replicas.</summary>
+/// <summary>How a node founds, deletes and recovers its replicas. Each recovery of a group starts a new epoch of that group.</summary>
 internal static class ReplicaTrials
 {
     private const int ElectionTicks = 25;
@@ -40,7 +40,7 @@ internal static class ReplicaTrials
 
     private static void Found(Trial trial)
     {
-        // The only voter leads after a restart only if the directory knows of no later entry.
+        // The only voter leads after a restart only if its log reaches the index that the directory of groups has recorded (Settled).
         var node = Empty(trial).Reach(PlaceOn(1) with { Settled = default }).Run(ElectionTicks).Restart();
         foreach (var isCurrent in (bool[])[false, true])
         {
@@ -69,7 +69,7 @@ internal static class ReplicaTrials
         Expect.That(node.Count == 0 && node.Follow(Home));
         Expect.That(node.Run().Group!.Status is { Voters: [], Commit.Value: 0 });
 
-        // A state from before the deletion is ignored.
+        // A snapshot from before the deletion is ignored.
         node.Receive(
             new()
             {
@@ -110,7 +110,7 @@ internal static class ReplicaTrials
         Expect.Equal(isEmptied ? 0 : 3, node.Restart().Keys);
     }
 
-    /// <summary>A replica of an earlier epoch stays until the new one is founded.</summary>
+    /// <summary>A replica of an earlier epoch stays until the new epoch is founded.</summary>
     private static void GiveWay(Trial trial)
     {
         var node = Follower(trial);

@@ -2,7 +2,10 @@ using System.IO.Pipelines;
 
 namespace Wetware.Fuzz.EndToEnd.Trials.Stubs;
 
-/// <summary>The end of a connection at a process that can freeze for good. It then reads nothing, but notices the end.</summary>
+/// <summary>
+/// One end of a connection, whose process can freeze for good. While frozen, it discards all input, but still notices when the connection
+/// closes.
+/// </summary>
 internal sealed class FreezingPipe(PipeReader input, PipeWriter output, Func<bool> isFrozen) : PipeReader, IDuplexPipe
 {
     public PipeReader Input => this;

@@ -8,14 +8,16 @@ using Wetware.Membership.Routing;
 
 namespace Wetware.Fuzz.EndToEnd.Trials.Stubs;
 
-/// <summary>Nodes by number. The part on trial belongs to node 1, and 0 is no node.</summary>
+/// <summary>
+/// Derives the ids and addresses of nodes from small numbers. The component under test runs on node 1, and 0 means no node.
+/// </summary>
 internal static class Numbered
 {
     public const ulong History = 7;
 
     public static NodeId Self => Id(1);
 
-    /// <summary>The first placement group.</summary>
+    /// <summary>Group 2: the first group that is placed on chosen members, whereas group 1 is on all members.</summary>
     public static GroupId Placed => new(2);
 
     public static NodeId Id(int number) => new((ulong)number << 24);
@@ -42,7 +44,7 @@ internal static class Numbered
         return directory;
     }
 
-    /// <summary>A founded group at rest.</summary>
+    /// <summary>The placement of group 2 on these voters, founded and not moving.</summary>
     public static GroupPlace PlaceOn(params IEnumerable<int> voters) => new(Placed, 3, Ids(voters)) { Settled = new(1) };
 
     public static PeerRecord RecordOf(int peer, int address, Lineage? lineage) =>

@@ -15,7 +15,10 @@ using static Wetware.Fuzz.EndToEnd.Trials.Stubs.Trial;
 
 namespace Wetware.Fuzz.EndToEnd.Trials.Stubs;
 
-/// <summary>The router, the directory and the surveyor of node 1, among four stub members. Node 1 leads, and nodes 4 and 5 are learners.</summary>
+/// <summary>
+/// The real request router, directory of groups and surveyor (which collects the members' status) of node 1, among four stub members. Node
+/// 1 leads, and nodes 4 and 5 are learners.
+/// </summary>
 internal sealed class StubCluster
 {
     private readonly Dictionary<GroupId, MemoryGroup> _states = [];
@@ -101,7 +104,9 @@ internal sealed class StubCluster
         Show(First.Status, 2, 3, 4, 5);
     }
 
-    /// <summary>Stores an entry, and gives some nodes a replica that agrees with it.</summary>
+    /// <summary>
+    /// Stores a group's placement in the directory, and makes the nodes in <c>replicas</c> report a replica that agrees with it.
+    /// </summary>
     public async Task<GroupPlace> PlaceAsync(GroupPlace place, int leader = 0, params int[] replicas)
     {
         this[1]
@@ -129,11 +134,14 @@ internal sealed class StubCluster
     public void Edit(int node, GroupId group, Func<GroupStatus, GroupStatus> change) =>
         Net[node].Replicas[group] = change(Net[node].Replicas[group]);
 
-    /// <summary>Makes exactly these members miss the surveys.</summary>
+    /// <summary>Makes status requests fail at exactly these members.</summary>
     public void Silence(params int[] nodes) =>
         Others.ForEach(node => node.Fails = nodes.Any(one => Net[one] == node) ? StubCall.Status : null);
 
-    /// <summary>Creates a queue with a message, and enters it in the directory unless it has lost the race for its name.</summary>
+    /// <summary>
+    /// Creates a queue with a message, and enters it in group 1's directory of queues. Without <c>isEntered</c>, it has no entry, like a
+    /// queue that has lost the race for its name.
+    /// </summary>
     public QueueId AddQueue(ulong group, string name, bool isEntered = true)
     {
         var id = this[group].Execute(QueueCommand.CreateQueue(name, default)).Queue;

@@ -44,7 +44,7 @@ internal sealed class StubNode(StubNetwork network, int number) : Wire.Terminal.
 
     public Release Release { get; set; } = Release.Current;
 
-    /// <summary>The reason in its answers.</summary>
+    /// <summary>The explanation that it gives in its answers to join, reach and steer calls.</summary>
     public string Note { get; set; } = "";
 
     public bool Reaches { get; set; }
@@ -57,7 +57,7 @@ internal sealed class StubNode(StubNetwork network, int number) : Wire.Terminal.
 
     public Func<GroupRequest, Outcome> Serve { get; set; } = static _ => Outcome.Committed(default, default);
 
-    /// <summary>The parameters of the last call that has some.</summary>
+    /// <summary>The parameters of the last join, reach, relay or steer call.</summary>
     public object[] Asked { get; private set; } = [];
 
     public int Connections => _connections.Count(static one => !one.Closed.IsCompleted);

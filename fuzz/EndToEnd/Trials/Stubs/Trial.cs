@@ -9,7 +9,7 @@ namespace Wetware.Fuzz.EndToEnd.Trials.Stubs;
 /// <summary>The random choices, the clock and the log of one trial. Times are virtual seconds.</summary>
 internal sealed class Trial(ulong seed) : ILogger
 {
-    /// <summary>The time that the steps of a few calls take.</summary>
+    /// <summary>The seconds that count as "at once": enough for the simulator's steps of a few calls.</summary>
     public const double Instant = 0.03;
 
     private readonly List<string> _events = [];
@@ -76,7 +76,7 @@ internal sealed class Trial(ulong seed) : ILogger
 
     public ImmutableArray<T> Shuffle<T>(IEnumerable<T> items) => [.. items.OrderBy(_ => _random.Next())];
 
-    /// <summary>The names of the messages since the last call.</summary>
+    /// <summary>Returns the event names of the messages that were logged since the last call, separated by spaces.</summary>
     public string TakeLog()
     {
         var names = string.Join(' ', _events);

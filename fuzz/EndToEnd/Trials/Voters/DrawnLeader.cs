@@ -9,7 +9,10 @@ using static Wetware.Fuzz.EndToEnd.Trials.Stubs.Numbered;
 
 namespace Wetware.Fuzz.EndToEnd.Trials.Voters;
 
-/// <summary>A leader with random members. Its actions are texts: +2 makes a voter, ~2 a learner, -2 removes, and >2 transfers the leadership.</summary>
+/// <summary>
+/// A leader with random members. Its actions are written as text: +2 makes node 2 a voter, ~2 makes it a learner, -2 removes it, and >2
+/// transfers the leadership to it.
+/// </summary>
 internal sealed class DrawnLeader
 {
     private readonly int _ticks;
@@ -77,11 +80,14 @@ internal sealed class DrawnLeader
 
     public int VotersIn(string zone) => Voters.Count(one => one.Zone == zone);
 
-    /// <summary>The spare in the zone with the fewest other voters. On a tie, the zone of the replaced voter wins.</summary>
+    /// <summary>
+    /// Of the learners that could take over a vote, the one in the zone with the fewest other voters. On a tie, the zone of the replaced
+    /// voter wins.
+    /// </summary>
     public KnownMember? SubstituteFor(KnownMember voter) =>
         Learners.Where(static one => one.IsSpare).MinBy(one => VotersIn(one.Zone) - (one.Zone == voter.Zone ? 1.5 : 0));
 
-    /// <summary>The healthiest other voter with most of the log.</summary>
+    /// <summary>The healthiest other voter for which <c>runs</c> is true. On a tie, the one with the longest log.</summary>
     public KnownMember? SuccessorAmong(Func<KnownMember, bool> runs) =>
         Voters.Skip(1).Where(runs).MaxBy(static one => (one.Health, one.Match));
 

@@ -40,7 +40,7 @@ internal static class LeadershipTrials
             leader.Node.Core.PendingConfIndex = default;
         }
 
-        // Each transfer fails. The pause after it ends with the term.
+        // Each transfer fails, and the leader pauses before the next one. A new term ends that pause.
         for (var tick = 0; tick < BackoffTicks + 3; tick++)
         {
             Tick(tick % (own.Stays ? BackoffTicks : StopBackoffTicks) == 0 ? next : null);
@@ -59,7 +59,10 @@ internal static class LeadershipTrials
         }
     }
 
-    /// <summary>The followers campaign two ticks apart, and the follower that goes first differs from group to group.</summary>
+    /// <summary>
+    /// When the leader is reported down, the followers campaign two ticks apart, and the follower that goes first differs from group to
+    /// group.
+    /// </summary>
     public static void EarlyElections(Trial trial)
     {
         var followers = Enumerable.Range(2, trial.Between(2, 4)).ToArray();

@@ -8,7 +8,7 @@ using static Wetware.Fuzz.EndToEnd.Trials.Stubs.Numbered;
 
 namespace Wetware.Fuzz.EndToEnd.Trials.Voters;
 
-/// <summary>The steps of a leader towards the members that an operator or the directory wants.</summary>
+/// <summary>The steps by which a leader reaches the membership that an operator or the directory of groups asks for.</summary>
 internal static class OrderTrials
 {
     public static void MemberOrders(Trial trial)

@@ -9,7 +9,7 @@ using static Wetware.Fuzz.EndToEnd.Trials.Stubs.Trial;
 
 namespace Wetware.Fuzz.EndToEnd.Trials.Voters;
 
-/// <summary>The changes that the leader of the first group makes by itself.</summary>
+/// <summary>The membership changes that the leader of the first group makes by itself.</summary>
 internal static class PlanTrials
 {
     /// <summary>The leader makes one of the changes that its most urgent duty allows, and logs that reason.</summary>
@@ -54,7 +54,7 @@ internal static class PlanTrials
         Expect.That(leader.Members.Describe(Seconds(1)).All(static one => one is { IsLive: false, Behind: 0, Match.Value: 0 }));
     }
 
-    /// <summary>A leader admits a bounded number of new nodes, one in a tick, and none that an operator has removed.</summary>
+    /// <summary>A leader admits a bounded number of new nodes, one per tick, and none that an operator has removed.</summary>
     public static void Admission(Trial trial)
     {
         var node = Cores.Create(ConfState.OfVoters(Self));

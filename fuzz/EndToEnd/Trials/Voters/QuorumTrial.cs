@@ -9,7 +9,9 @@ using static Wetware.Fuzz.EndToEnd.Trials.Stubs.Numbered;
 
 namespace Wetware.Fuzz.EndToEnd.Trials.Voters;
 
-/// <summary>A leader knows the last reports of its present members since its election, and nothing else.</summary>
+/// <summary>
+/// A leader remembers the latest report of each current member. It forgets reports from before its election, and those of removed members.
+/// </summary>
 internal sealed class QuorumTrial
 {
     private readonly RawNode _node = Cores.Create(new() { Voters = UpTo(3), Learners = Ids(4) });
@@ -80,7 +82,9 @@ internal sealed class QuorumTrial
         }
     }
 
-    /// <summary>Returns the messages about members that have begun a repair.</summary>
+    /// <summary>
+    /// Runs one tick. Returns the names of the log messages that are expected for members that have begun to repair their logs.
+    /// </summary>
     private string Tick()
     {
         var messages = "";

@@ -64,7 +64,7 @@ internal sealed class ModelLog
             : [.. Entries[((int)after + 1)..((int)last + 1)].TakeWhile((entry, i) => (bytes += entry.EncodedBytes) <= bytesMax || i == 0)];
     }
 
-    /// <summary>The last index at which a log with this entry can agree.</summary>
+    /// <summary>The highest index at which this log could match another log that has an entry with this index and term.</summary>
     public ulong LastPossible(ulong index, ulong term) => TermAt(index) > term ? LastPossible(index - 1, term) : index;
 
     public bool Contradicts(ulong index, ulong term) =>

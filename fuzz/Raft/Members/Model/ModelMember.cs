@@ -5,7 +5,8 @@ using static Wetware.Raft.MessageType;
 namespace Wetware.Fuzz.Raft.Members.Model;
 
 /// <summary>
-/// A reference model of <see cref="RawNode"/>, without rings, shared buffers and reused state. This part has terms and time.
+/// A reference model of <see cref="RawNode"/>, without ring buffers, shared buffers and reused state. This class handles terms and ticks,
+/// and passes messages on to the other model classes.
 /// </summary>
 internal sealed class ModelMember
 {
@@ -55,10 +56,13 @@ internal sealed class ModelMember
 
     public int Ticks { get; private set; }
 
-    /// <summary>The ticks of the election timer.</summary>
+    /// <summary>The ticks since the election timer was last reset.</summary>
     public int Elapsed { get; set; }
 
-    /// <summary>The random choices of the real member: its timeout before a step, and its term after it.</summary>
+    /// <summary>
+    /// The random choices of the real member, which the model copies: its election timeout before a step, and its term after the step (a
+    /// candidate may skip terms).
+    /// </summary>
     public (int Timeout, ulong Term) Drawn { get; set; }
 
     public List<Packet> Sent { get; } = [];

@@ -5,7 +5,7 @@ using static Wetware.Raft.MessageType;
 
 namespace Wetware.Fuzz.Raft.Members.Model;
 
-/// <summary>The flow control of the model for one member, while it leads.</summary>
+/// <summary>The model leader's replication state and flow control for one member.</summary>
 internal sealed class ModelPeer(ModelMember member, NodeId id, ulong next)
 {
     private readonly List<(ulong Last, ulong Bytes)> _inflight = [];
@@ -41,7 +41,7 @@ internal sealed class ModelPeer(ModelMember member, NodeId id, ulong next)
         _inflight.Count >= member.Config.InflightMessagesMax
         || (member.Config.InflightBytesMax is > 0 and var bytesMax && (ulong)_inflight.Sum(static sent => (long)sent.Bytes) >= bytesMax);
 
-    /// <summary>Returns whether it has sent something.</summary>
+    /// <summary>Sends the member its next entries or a snapshot, if flow control allows. Returns whether a message was sent.</summary>
     public bool Replicate(bool evenEmpty, bool needsAnswer = false)
     {
         if (_isPaused || IsInstalling)
@@ -82,7 +82,7 @@ internal sealed class ModelPeer(ModelMember member, NodeId id, ulong next)
         return true;
     }
 
-    /// <summary>Returns whether the acknowledgement is news.</summary>
+    /// <summary>Handles the member's acknowledgement of an index. Returns false if it is outdated or a duplicate.</summary>
     public bool Acknowledge(ulong index)
     {
         IsActive = true;

@@ -20,7 +20,9 @@ internal sealed class ModelRestart(ModelMember member, bool asks)
 
     public bool MayLackVotes => member.Config.SkipsTerms && _isUnconfirmed && (_hasExpired || !HasHeardAll);
 
-    /// <summary>The latest end that the log has, or can have had.</summary>
+    /// <summary>
+    /// The term and index of the log's last entry, or of a later entry that the member may have acknowledged and then lost.
+    /// </summary>
     public (ulong Term, ulong Index) AcknowledgedEnd =>
         new[] { member.Log.End, Debt, IsDamaged ? (member.Term, member.Config.LostUpTo.Value) : default }.Max();
 

@@ -24,7 +24,7 @@ internal sealed record Packet(MessageType Type, ulong Index = 0, ulong LogTerm =
 
     public Snapshot? Snapshot { get; init; }
 
-    /// <summary>Whether it must wait until the state of its sender is durable.</summary>
+    /// <summary>Whether it may be sent only once its sender's state is durable.</summary>
     public bool IsPromise => Type is MessageType.MsgAppResp or MessageType.MsgVoteResp or MessageType.MsgPreVoteResp;
 
     public static Packet Of(Message message) =>
