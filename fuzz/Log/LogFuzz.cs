@@ -115,7 +115,9 @@ internal static class LogFuzz
             }
         }
 
-        return null;
+        disk.CrashAtStep = -1;
+        using var last = WriteAheadLog.Open(disk, Logs.Small);
+        return program.Find(last) < 0 ? "the last crash leaves a state that never was" : null;
     }
 
     /// <summary>A sync fails, the process restarts, and then the power fails too.</summary>
