@@ -40,7 +40,7 @@ internal sealed class LargeCrawlBench(Cluster cluster, WideWeb web, CrawlClient 
             async (parsed, stop) =>
             {
                 using var cluster = new Cluster(options: [], hasSmallDisks: false, hasLan: false);
-                while (cluster.Machines.Count < Nodes)
+                while (cluster.Hosts.Count < Nodes)
                 {
                     cluster.Add();
                     await cluster.SettledAsync(stop);
@@ -121,7 +121,7 @@ internal sealed class LargeCrawlBench(Cluster cluster, WideWeb web, CrawlClient 
         for (var tries = 1; ; tries++)
         {
             await Task.Delay(s_poll, stop);
-            cluster.Machines.ForEach(static machine => machine.RequireAlive());
+            cluster.Hosts.ForEach(static host => host.RequireAlive());
             try
             {
                 return await crawls.StatusAsync(id, stop);
@@ -135,19 +135,17 @@ internal sealed class LargeCrawlBench(Cluster cluster, WideWeb web, CrawlClient 
 
     /// <summary>A file that a node has just deleted counts as empty.</summary>
     private long DiskBytes() =>
-        cluster.Machines.Sum(static machine =>
-            new DirectoryInfo(machine.Data)
-                .EnumerateFiles("*", SearchOption.AllDirectories)
-                .Sum(static file => file.Exists ? file.Length : 0)
+        cluster.Hosts.Sum(static host =>
+            new DirectoryInfo(host.Data).EnumerateFiles("*", SearchOption.AllDirectories).Sum(static file => file.Exists ? file.Length : 0)
         );
 
-    private TimeSpan Processor() => TimeSpan.FromTicks(cluster.Machines.Sum(static machine => machine.Usage.Processor.Ticks));
+    private TimeSpan Processor() => TimeSpan.FromTicks(cluster.Hosts.Sum(static host => host.Usage.Processor.Ticks));
 
     private void Report(CrawlStatus status, TimeSpan elapsed)
     {
         var processor = Processor();
         var each = (processor - _reported.Processor).TotalMicroseconds / Math.Max(1, status.Found - _reported.Found);
-        var peaks = string.Join(", ", cluster.Machines.Select(static machine => machine.Usage.PeakBytes / 1_000_000));
+        var peaks = string.Join(", ", cluster.Hosts.Select(static host => host.Usage.PeakBytes / 1_000_000));
         _reported = (status.Found, processor);
         Console.WriteLine(
             string.Create(

@@ -62,10 +62,10 @@ internal static class SingletonBench
             // The kills fall on different moments between two renewals of the lock.
             await Task.Delay(spec.LockTimeToLive * Random.Shared.NextDouble() / 4, stop);
             var clock = Stopwatch.StartNew();
-            cluster.Machines[victim].Kill();
+            cluster.Hosts[victim].Kill();
             await AwaitSuccessorAsync(beats, instance.FencingToken, seconds, stop);
             times.Add((i % 2 == 0, clock.Elapsed.TotalSeconds));
-            cluster.Start(cluster.Machines[victim]);
+            cluster.Start(cluster.Hosts[victim]);
         }
 
         Console.WriteLine("| killed node | time to live | kills | runs again, median | slowest |\n| --- | --- | --- | --- | --- |");

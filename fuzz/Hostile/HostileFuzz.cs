@@ -92,7 +92,7 @@ internal static class HostileFuzz
         using var cluster = new Cluster([], hasSmallDisks: false);
         try
         {
-            while (cluster.Machines.Count < Nodes - 1)
+            while (cluster.Hosts.Count < Nodes - 1)
             {
                 cluster.Add();
             }
@@ -173,7 +173,7 @@ internal static class HostileFuzz
         var ledger = new Ledger();
         var clients = new Clients(ledger, new Gaps(Publishers), () => cluster.Addresses);
         var leases = new LeaseWatch(() => cluster.Addresses);
-        var watches = cluster.Machines.Select(static machine => new Watch(machine)).ToArray();
+        var watches = cluster.Hosts.Select(static host => new Watch(host)).ToArray();
         var (seeds, count, excesses) = (random.Fork(), 0, new List<string>());
         Task[] all =
         [
@@ -231,11 +231,11 @@ internal static class HostileFuzz
             Array.ForEach(watches, static watch => watch.Begin());
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(end);
             limit.CancelAfter(time);
-            var target = cluster.Machines[random.Between(0, Nodes - 1)];
+            var target = cluster.Hosts[random.Between(0, Nodes - 1)];
             var remote = attacker.RunAsync(attacks.Where(Attacker.All.Contains), target.Address, random.Next(), time, end);
             var local = Attack.RunAllAsync(attacks.Except(Attacker.All), target.Address, random.Fork(), limit.Token);
             await Task.WhenAll(remote, local).WaitAsync(end).ConfigureAwait(false);
-            slowdowns.Add(watches[cluster.Machines.IndexOf(target)].Slowdown);
+            slowdowns.Add(watches[cluster.Hosts.IndexOf(target)].Slowdown);
             Console.WriteLine(
                 $"{string.Join(" + ", attacks.Select(static attack => attack.Name))} on {target.Number}: "
                     + string.Join("; ", watches.AsEnumerable())
@@ -243,7 +243,7 @@ internal static class HostileFuzz
             var found = watches.Select(static watch => watch.ExcessMemory(HeapBytesMax / PeersShare)).ToList();
             if (attacks.Length == 1)
             {
-                found.Add(watches[cluster.Machines.IndexOf(target)].ExcessTime(watches.Where((_, i) => cluster.Machines[i] != target)));
+                found.Add(watches[cluster.Hosts.IndexOf(target)].ExcessTime(watches.Where((_, i) => cluster.Hosts[i] != target)));
             }
 
             foreach (var excess in found.OfType<string>())

@@ -21,21 +21,21 @@ internal static class Traitor
     public static async Task RunAsync(Cluster cluster, TimeSpan time, Prng random, CancellationToken cancellationToken)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var watches = cluster.Machines.Select(static machine => new Watch(machine)).ToArray();
+        var watches = cluster.Hosts.Select(static host => new Watch(host)).ToArray();
         var watching = watches.Select(watch => Task.Run(() => watch.RunAsync(end.Token), end.Token)).ToArray();
         await Task.Delay(TimeSpan.FromSeconds(3), cancellationToken).ConfigureAwait(false);
         Array.ForEach(watches, static watch => watch.IsQuiet());
         Array.ForEach(watches, static watch => watch.Begin());
-        var bad = cluster.Machines[0];
+        var bad = cluster.Hosts[0];
         using var key = IdentityFile.Load(Path.Combine(bad.Data, "identity.pem"));
         var speaker = await SpeakerAsync(bad, key).ConfigureAwait(false);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(time);
         var speaking = cluster
-            .Machines.Skip(1)
-            .SelectMany(machine =>
+            .Hosts.Skip(1)
+            .SelectMany(host =>
                 new[] { ForgedMessages.SendMessagesAsync, ForgedMessages.SendSnapshotAsync }.Select(say =>
-                    ForgedMessages.SpeakAsync(speaker with { }, machine.Address, random.Fork(), say, limit.Token)
+                    ForgedMessages.SpeakAsync(speaker with { }, host.Address, random.Fork(), say, limit.Token)
                 )
             );
         var (answers, refusals) = (0, new Dictionary<string, int>());
@@ -68,9 +68,9 @@ internal static class Traitor
         Console.WriteLine($"ok: all nodes live and answer; clients wrote {answers} times, and got a clear error otherwise");
     }
 
-    private static async Task<ForgedMessages.Speaker> SpeakerAsync(RealHost machine, Wetware.Core.Identity.PeerKey key)
+    private static async Task<ForgedMessages.Speaker> SpeakerAsync(RealHost host, Wetware.Core.Identity.PeerKey key)
     {
-        var client = await WetwareClient.ConnectAsync([machine.Address], s_options).ConfigureAwait(false);
+        var client = await WetwareClient.ConnectAsync([host.Address], s_options).ConfigureAwait(false);
         await using var closing = client.ConfigureAwait(false);
         var status = (await client.Session.StatusAsync().ConfigureAwait(false))[0];
         return new ForgedMessages.Speaker(key, status.Node, client.Session.Server);

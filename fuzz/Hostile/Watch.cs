@@ -7,7 +7,7 @@ using Wetware.Fuzz.Processes;
 namespace Wetware.Fuzz.Hostile;
 
 /// <summary>Observes one node as its operator and another client would: its memory, and how long it takes to answer.</summary>
-internal sealed class Watch(RealHost machine)
+internal sealed class Watch(RealHost host)
 {
     private const int MegabyteShift = 20;
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(10);
@@ -60,7 +60,7 @@ internal sealed class Watch(RealHost machine)
     /// <summary>Resets the peak memory and the latencies, and notes the node's current memory.</summary>
     public void Begin()
     {
-        _before = machine.MemoryBytes >> MegabyteShift;
+        _before = host.MemoryBytes >> MegabyteShift;
         lock (_times)
         {
             PeakMegabytes = 0;
@@ -82,7 +82,7 @@ internal sealed class Watch(RealHost machine)
         var before = Math.Min(_before, _quiet.Megabytes + MegabytesKept + MegabytesStored);
         var megabytes = before + (quotaBytes >> MegabyteShift) + MegabytesBesides;
         return PeakMegabytes > megabytes
-            ? $"node {machine.Number} takes {PeakMegabytes} MB, and may take {megabytes}; "
+            ? $"node {host.Number} takes {PeakMegabytes} MB, and may take {megabytes}; "
                 + $"it took {_before} MB before this attack, and {_quiet.Megabytes} MB before the first"
             : null;
     }
@@ -97,7 +97,7 @@ internal sealed class Watch(RealHost machine)
         return Percentile(rank) is var time && time > Math.Max(2 * usual, SlowMillisecondsMin)
             ? string.Create(
                 CultureInfo.InvariantCulture,
-                $"node {machine.Number} answers an honest client after {time:0} ms (p{rank}), others after {usual:0} ms"
+                $"node {host.Number} answers an honest client after {time:0} ms (p{rank}), others after {usual:0} ms"
             )
             : null;
     }
@@ -109,8 +109,8 @@ internal sealed class Watch(RealHost machine)
         WetwareClient? client = null;
         for (var since = Stopwatch.StartNew(); !end.IsCancellationRequested; )
         {
-            machine.RequireAlive();
-            var megabytes = machine.MemoryBytes >> MegabyteShift;
+            host.RequireAlive();
+            var megabytes = host.MemoryBytes >> MegabyteShift;
             lock (_times)
             {
                 PeakMegabytes = Math.Max(PeakMegabytes, megabytes);
@@ -119,7 +119,7 @@ internal sealed class Watch(RealHost machine)
             using var limit = new CancellationTokenSource(s_patience);
             try
             {
-                client ??= await WetwareClient.ConnectAsync([machine.Address], s_options, limit.Token).ConfigureAwait(false);
+                client ??= await WetwareClient.ConnectAsync([host.Address], s_options, limit.Token).ConfigureAwait(false);
                 await client.Session.StatusAsync(limit.Token).ConfigureAwait(false);
                 lock (_times)
                 {
@@ -131,7 +131,7 @@ internal sealed class Watch(RealHost machine)
                 // A client leaves a node that has no leader, and its status request fails. A later request must succeed in time.
                 if (since.Elapsed > s_patience)
                 {
-                    throw new ProcessFailure($"node {machine.Number} does not answer an honest client: {failure.Message}");
+                    throw new ProcessFailure($"node {host.Number} does not answer an honest client: {failure.Message}");
                 }
 
                 await CloseAsync(client).ConfigureAwait(false);
@@ -148,7 +148,7 @@ internal sealed class Watch(RealHost machine)
     }
 
     public override string ToString() =>
-        string.Create(CultureInfo.InvariantCulture, $"node {machine.Number}: {PeakMegabytes} MB, p99 {SlowMilliseconds:0.0} ms");
+        string.Create(CultureInfo.InvariantCulture, $"node {host.Number}: {PeakMegabytes} MB, p99 {SlowMilliseconds:0.0} ms");
 
     private double Percentile(int rank) => Times is [_, ..] times ? times[times.Length * rank / 100] : double.NaN;
 

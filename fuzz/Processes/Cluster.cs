@@ -37,50 +37,50 @@ internal sealed class Cluster : IDisposable
     public string[] Program { get; init; } = WwCommand.Program;
 
     /// <summary>The current hosts, in the order in which they were added.</summary>
-    public List<RealHost> Machines { get; } = [];
+    public List<RealHost> Hosts { get; } = [];
 
     /// <summary>The number of groups.</summary>
     public int Groups { get; private set; } = 1;
 
     /// <summary>Where clients find the nodes.</summary>
-    public string[] Addresses => [.. Machines.Select(static machine => machine.Address)];
+    public string[] Addresses => [.. Hosts.Select(static host => host.Address)];
 
     /// <summary>Adds a host and starts its node.</summary>
     /// <param name="hasClock">Whether its clock can be set.</param>
     /// <param name="descriptorsMax">The number of file descriptors of its node; 0 for the usual limit.</param>
     public RealHost Add(bool hasClock = false, int descriptorsMax = 0)
     {
-        var machine = AddSpare(descriptorsMax);
-        machine.Start(Addresses, hasClock);
-        Machines.Add(machine);
-        return machine;
+        var host = AddSpare(descriptorsMax);
+        host.Start(Addresses, hasClock);
+        Hosts.Add(host);
+        return host;
     }
 
     /// <summary>Adds a host whose node does not run, and which is not expected to be a member.</summary>
     public RealHost AddSpare(int descriptorsMax = 0)
     {
-        var machine = new RealHost(_all.Count, _folder, Network, _options, _hasSmallDisks)
+        var host = new RealHost(_all.Count, _folder, Network, _options, _hasSmallDisks)
         {
             DescriptorsMax = descriptorsMax,
             Program = Program,
         };
-        _all.Add(machine);
-        return machine;
+        _all.Add(host);
+        return host;
     }
 
-    public void Start(RealHost machine, bool hasClock = false) => machine.Start(Others(machine), hasClock);
+    public void Start(RealHost host, bool hasClock = false) => host.Start(Others(host), hasClock);
 
-    public string[] Others(RealHost machine) => [.. Addresses.Where(address => address != machine.Address)];
+    public string[] Others(RealHost host) => [.. Addresses.Where(address => address != host.Address)];
 
     /// <summary>The status of group 1, as each host reports it.</summary>
     /// <exception cref="WetwareException">A host does not answer.</exception>
-    private Task<GroupStatus[]> ViewsAsync() => Task.WhenAll(Machines.Select(ViewAsync));
+    private Task<GroupStatus[]> ViewsAsync() => Task.WhenAll(Hosts.Select(ViewAsync));
 
     /// <summary>Returns the host with the leader.</summary>
     public async Task<RealHost> LeaderAsync(CancellationToken cancellationToken)
     {
         var views = await SettledAsync(cancellationToken).ConfigureAwait(false);
-        return Machines[Array.FindIndex(views, static view => view.IsLeader)];
+        return Hosts[Array.FindIndex(views, static view => view.IsLeader)];
     }
 
     /// <summary>
@@ -100,7 +100,7 @@ internal sealed class Cluster : IDisposable
                     && view.Leader == views[0].Leader
                     && nodes.Contains(view.Leader)
                     && nodes.SetEquals(view.Voters.Concat(view.Learners))
-                    && view.Voters.Length >= (voters > 0 ? voters : Math.Min(Machines.Count, 3))
+                    && view.Voters.Length >= (voters > 0 ? voters : Math.Min(Hosts.Count, 3))
                 );
             },
             "the members have not recovered",
@@ -118,7 +118,7 @@ internal sealed class Cluster : IDisposable
     /// <summary>Adds groups, and creates the queues of the clients in the last two.</summary>
     public async Task GrowAsync(int groups, string from, string to, CancellationToken stop)
     {
-        await using var client = await ConnectAsync(Machines[0]);
+        await using var client = await ConnectAsync(Hosts[0]);
         await client.Session.Groups.GrowAsync(Groups = groups, 3, s_recovery, stop);
         await client.Session.Queues.Placed(QueuePlacement.In(new((ulong)groups))).OpenAsync(from, default, stop);
         await client.Session.Queues.Placed(QueuePlacement.In(new((ulong)groups - 1))).OpenAsync(to, default, stop);
@@ -126,7 +126,7 @@ internal sealed class Cluster : IDisposable
 
     public async Task<GroupId> GroupOfAsync(string queue, CancellationToken stop)
     {
-        await using var client = await ConnectAsync(Machines[0]);
+        await using var client = await ConnectAsync(Hosts[0]);
         return (await client.Session.Queues.FindAsync(queue, stop)).Group;
     }
 
@@ -141,7 +141,7 @@ internal sealed class Cluster : IDisposable
             return;
         }
 
-        await using var client = await ConnectAsync(Machines[0]);
+        await using var client = await ConnectAsync(Hosts[0]);
         var other = await client.Session.Queues.FindAsync(to, stop);
         var last = new PublishOptions { TimeToLive = TimeSpan.FromMilliseconds(1) };
         var groups = await client.Session.Groups.ListAsync(stop);
@@ -159,7 +159,7 @@ internal sealed class Cluster : IDisposable
     /// <summary>Returns the messages of a queue in all their states.</summary>
     public async Task<List<int>> ReadAsync(string queue)
     {
-        var client = await ConnectAsync(Machines[0]).ConfigureAwait(false);
+        var client = await ConnectAsync(Hosts[0]).ConfigureAwait(false);
         await using var closing = client.ConfigureAwait(false);
         var (commands, numbers) = (client.Session.Queues.Commands, new List<int>());
         var id = (await client.Session.Queues.FindAsync(queue).ConfigureAwait(false)).Id;
@@ -187,21 +187,21 @@ internal sealed class Cluster : IDisposable
     }
 
     /// <summary>The last lines of each node's log.</summary>
-    public string LastWords() => string.Join('\n', _all.Select(static machine => machine.LastWords()));
+    public string LastWords() => string.Join('\n', _all.Select(static host => host.LastWords()));
 
     public void Dispose()
     {
-        _all.ForEach(static machine => machine.Dispose());
+        _all.ForEach(static host => host.Dispose());
         Network?.Dispose();
         Directory.Delete(_folder, recursive: true);
     }
 
-    private static Task<WetwareClient> ConnectAsync(RealHost machine) =>
-        WetwareClient.ConnectAsync([machine.Address], WetwareClientOptions.Default with { Timeout = s_dial });
+    private static Task<WetwareClient> ConnectAsync(RealHost host) =>
+        WetwareClient.ConnectAsync([host.Address], WetwareClientOptions.Default with { Timeout = s_dial });
 
-    private static async Task<GroupStatus> ViewAsync(RealHost machine)
+    private static async Task<GroupStatus> ViewAsync(RealHost host)
     {
-        var client = await ConnectAsync(machine).ConfigureAwait(false);
+        var client = await ConnectAsync(host).ConfigureAwait(false);
         await using var closing = client.ConfigureAwait(false);
         using var limit = new CancellationTokenSource(s_dial);
         return (await client.Session.StatusAsync(limit.Token).ConfigureAwait(false))[0];
@@ -212,7 +212,7 @@ internal sealed class Cluster : IDisposable
         var seen = "";
         for (var clock = Stopwatch.StartNew(); clock.Elapsed < s_recovery; )
         {
-            Machines.ForEach(static machine => machine.RequireAlive());
+            Hosts.ForEach(static host => host.RequireAlive());
             try
             {
                 var views = await ViewsAsync().ConfigureAwait(false);
@@ -232,16 +232,16 @@ internal sealed class Cluster : IDisposable
             await Task.Delay(s_interval, cancellationToken).ConfigureAwait(false);
         }
 
-        throw new ProcessFailure($"all machines are running, but {s_recovery.TotalSeconds} s later {otherwise}:\n{seen}");
+        throw new ProcessFailure($"all hosts are running, but {s_recovery.TotalSeconds} s later {otherwise}:\n{seen}");
     }
 
     /// <exception cref="WetwareException">A group is still moving, or not all of its replicas are ready.</exception>
     private async Task RequirePlacedAsync(GroupStatus[] views, CancellationToken stop)
     {
         var replicas = new List<GroupStatus>();
-        foreach (var machine in Groups > 1 ? Machines : [])
+        foreach (var host in Groups > 1 ? Hosts : [])
         {
-            await using var client = await ConnectAsync(machine);
+            await using var client = await ConnectAsync(host);
             replicas.AddRange((await client.Session.StatusAsync(stop)).Skip(1));
             var groups = await client.Session.Groups.ListAsync(stop);
 

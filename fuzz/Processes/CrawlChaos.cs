@@ -37,7 +37,7 @@ internal sealed class CrawlChaos(Cluster cluster, uint partitions, Prng random, 
                 var (chosen, count) = (seed.Of(parsed), parsed.GetValue(pages));
                 var again = $"crawl --pages {count} --partitions {parsed.GetValue(parts)} --seed {chosen}";
                 Console.WriteLine(again);
-                using var machines = new Cluster(["--snapshot-entries", "10000"], hasLan: false);
+                using var nodes = new Cluster(["--snapshot-entries", "10000"], hasLan: false);
                 GeneratedHost[] hosts =
                 [
                     .. Enumerable.Range(1, 4).Select(i => new GeneratedHost(count / 4, TimeSpan.Zero, At(i))),
@@ -48,8 +48,8 @@ internal sealed class CrawlChaos(Cluster cluster, uint partitions, Prng random, 
                     hosts[i].Linked = hosts[(i + 1) % 4].Root;
                 }
 
-                var code = await report(machines, again, () =>
-                        new CrawlChaos(machines, (uint)parsed.GetValue(parts), new Prng(chosen), end).RunAsync(hosts)
+                var code = await report(nodes, again, () =>
+                        new CrawlChaos(nodes, (uint)parsed.GetValue(parts), new Prng(chosen), end).RunAsync(hosts)
                     )
                     .ConfigureAwait(false);
                 Array.ForEach(hosts, static host => host.Dispose());
@@ -71,7 +71,7 @@ internal sealed class CrawlChaos(Cluster cluster, uint partitions, Prng random, 
 
     private async Task RunAsync(GeneratedHost[] hosts)
     {
-        while (cluster.Machines.Count < 3)
+        while (cluster.Hosts.Count < 3)
         {
             cluster.Add();
             await cluster.SettledAsync(stop).ConfigureAwait(false);
@@ -123,7 +123,7 @@ internal sealed class CrawlChaos(Cluster cluster, uint partitions, Prng random, 
     {
         var views = await cluster.SettledAsync(stop).ConfigureAwait(false);
         var index = fault % 4 == 0 ? Array.FindIndex(views, static view => view.IsLeader) : _random.Between(0, views.Length - 1);
-        var machine = cluster.Machines[index];
+        var node = cluster.Hosts[index];
         switch (fault % 4)
         {
             case 1:
@@ -133,13 +133,13 @@ internal sealed class CrawlChaos(Cluster cluster, uint partitions, Prng random, 
                     .RunAsync(cluster.Addresses, "member", "remove", views[index].Node.ToString())
                     .ConfigureAwait(false);
                 Require(refusal is null, $"the removal was refused: {refusal}");
-                cluster.Machines.Remove(machine);
-                machine.Kill();
-                return $"node {machine.Number} is removed";
+                cluster.Hosts.Remove(node);
+                node.Kill();
+                return $"node {node.Number} is removed";
             default:
-                machine.Kill();
-                cluster.Start(machine);
-                return $"{(views[index].IsLeader ? "leader" : "node")} {machine.Number} is killed and started";
+                node.Kill();
+                cluster.Start(node);
+                return $"{(views[index].IsLeader ? "leader" : "node")} {node.Number} is killed and started";
         }
     }
 
@@ -164,7 +164,7 @@ internal sealed class CrawlChaos(Cluster cluster, uint partitions, Prng random, 
     /// <summary>Asks a random node.</summary>
     private async Task<T> AskAsync<T>(Func<CrawlClient, Task<T>> ask)
     {
-        var address = cluster.Addresses[_random.Between(0, cluster.Machines.Count - 1)];
+        var address = cluster.Addresses[_random.Between(0, cluster.Hosts.Count - 1)];
         var client = await WetwareClient
             .ConnectAsync([address], WetwareClientOptions.Default with { Timeout = s_stuck }, stop)
             .ConfigureAwait(false);

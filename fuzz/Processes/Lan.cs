@@ -72,5 +72,5 @@ internal sealed class Lan : IDisposable
         Shell.TryRun("ip", "link", "del", _switch);
     }
 
-    private string IpOf(int machine) => string.Create(CultureInfo.InvariantCulture, $"{_net}.{machine + 2}");
+    private string IpOf(int host) => string.Create(CultureInfo.InvariantCulture, $"{_net}.{host + 2}");
 }

@@ -18,13 +18,13 @@ internal sealed class Load(Cluster cluster, Prng random)
     public int Groups { get; init; } = 1;
 
     /// <summary>Starts hosts and clients, runs the operations, and prints what the clients experienced.</summary>
-    /// <param name="machines">The number of hosts at the start.</param>
+    /// <param name="hosts">The number of hosts at the start.</param>
     /// <param name="operate">The operations. Returns their number.</param>
     /// <param name="stop">Cancels the run.</param>
     /// <exception cref="ProcessFailure">A client lost a message, received one twice or waited too long, or an operation failed.</exception>
-    public async Task RunAsync(int machines, Func<Gaps, CancellationToken, Task<int>> operate, CancellationToken stop)
+    public async Task RunAsync(int hosts, Func<Gaps, CancellationToken, Task<int>> operate, CancellationToken stop)
     {
-        while (cluster.Machines.Count < machines)
+        while (cluster.Hosts.Count < hosts)
         {
             cluster.Add();
         }

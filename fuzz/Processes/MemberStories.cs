@@ -21,19 +21,19 @@ internal sealed class MemberStories(Cluster cluster, Gaps gaps, CancellationToke
     /// <returns>The number of steps.</returns>
     public async Task<int> GrowAndShrinkAsync(int members)
     {
-        while (cluster.Machines.Count < members)
+        while (cluster.Hosts.Count < members)
         {
             gaps.Enter("growth");
             var (one, other) = (cluster.Add(), cluster.Add());
-            await StepAsync($"machines {one.Number} and {other.Number} join", cluster.Machines.Count).ConfigureAwait(false);
+            await StepAsync($"hosts {one.Number} and {other.Number} join", cluster.Hosts.Count).ConfigureAwait(false);
         }
 
-        while (cluster.Machines.Count > 1)
+        while (cluster.Hosts.Count > 1)
         {
             gaps.Enter("removal");
-            var machine = cluster.Machines[0];
-            await RemoveAsync(machine).ConfigureAwait(false);
-            await StepAsync($"machine {machine.Number} is removed and stopped", cluster.Machines.Count).ConfigureAwait(false);
+            var host = cluster.Hosts[0];
+            await RemoveAsync(host).ConfigureAwait(false);
+            await StepAsync($"host {host.Number} is removed and stopped", cluster.Hosts.Count).ConfigureAwait(false);
         }
 
         return _count;
@@ -43,28 +43,28 @@ internal sealed class MemberStories(Cluster cluster, Gaps gaps, CancellationToke
     /// <returns>The number of steps.</returns>
     public async Task<int> ReplaceAllAsync(int members)
     {
-        foreach (var machine in cluster.Machines.ToArray())
+        foreach (var host in cluster.Hosts.ToArray())
         {
             if (_count % 2 == 0)
             {
-                gaps.Enter("running machine replaced");
+                gaps.Enter("running host replaced");
                 var successor = cluster.Add();
                 await cluster.SettledAsync(end).ConfigureAwait(false);
-                var node = await NodeOfAsync(machine).ConfigureAwait(false);
+                var node = await NodeOfAsync(host).ConfigureAwait(false);
                 await OrderAsync("replace", node.ToString()).ConfigureAwait(false);
-                await RemoveAsync(machine).ConfigureAwait(false);
-                await StepAsync($"machine {successor.Number} replaces {machine.Number}, which is stopped", members).ConfigureAwait(false);
+                await RemoveAsync(host).ConfigureAwait(false);
+                await StepAsync($"host {successor.Number} replaces {host.Number}, which is stopped", members).ConfigureAwait(false);
             }
             else
             {
-                gaps.Enter("lost machine replaced");
-                var node = await NodeOfAsync(machine).ConfigureAwait(false);
-                cluster.Machines.Remove(machine);
-                machine.Kill();
-                machine.Wipe();
+                gaps.Enter("lost host replaced");
+                var node = await NodeOfAsync(host).ConfigureAwait(false);
+                cluster.Hosts.Remove(host);
+                host.Kill();
+                host.Wipe();
                 var successor = cluster.Add();
                 await ReplaceDeadAsync(node).ConfigureAwait(false);
-                await StepAsync($"machine {successor.Number} replaces {machine.Number}, which was lost", members).ConfigureAwait(false);
+                await StepAsync($"host {successor.Number} replaces {host.Number}, which was lost", members).ConfigureAwait(false);
             }
         }
 
@@ -84,12 +84,12 @@ internal sealed class MemberStories(Cluster cluster, Gaps gaps, CancellationToke
         );
     }
 
-    private async Task RemoveAsync(RealHost machine)
+    private async Task RemoveAsync(RealHost host)
     {
-        var node = await NodeOfAsync(machine).ConfigureAwait(false);
+        var node = await NodeOfAsync(host).ConfigureAwait(false);
         await OrderAsync("remove", node.ToString()).ConfigureAwait(false);
-        cluster.Machines.Remove(machine);
-        machine.Kill();
+        cluster.Hosts.Remove(host);
+        host.Kill();
     }
 
     /// <summary>Repeats <c>ww member replace --dead</c> until the cluster has noticed the loss, and the successor has caught up.</summary>
@@ -121,9 +121,9 @@ internal sealed class MemberStories(Cluster cluster, Gaps gaps, CancellationToke
         }
     }
 
-    private async Task<NodeId> NodeOfAsync(RealHost machine)
+    private async Task<NodeId> NodeOfAsync(RealHost host)
     {
         var views = await cluster.SettledAsync(end).ConfigureAwait(false);
-        return views[cluster.Machines.IndexOf(machine)].Node;
+        return views[cluster.Hosts.IndexOf(host)].Node;
     }
 }

@@ -16,7 +16,7 @@ internal sealed class Operations
     /// <summary>The longest random duration of a fault. It is longer than any election takes.</summary>
     private const int AwayMillisecondsMax = 8_000;
 
-    private const int MachinesMax = 5;
+    private const int HostsMax = 5;
 
     /// <summary>How long every client may take to write again when a majority is healthy.</summary>
     private static readonly TimeSpan s_progress = TimeSpan.FromSeconds(30);
@@ -45,8 +45,8 @@ internal sealed class Operations
         _kinds =
         [
             () => KillAsync(1),
-            () => KillAsync(_cluster.Machines.Count / 2),
-            () => KillAsync(_cluster.Machines.Count),
+            () => KillAsync(_cluster.Hosts.Count / 2),
+            () => KillAsync(_cluster.Hosts.Count),
             KillLeaderAsync,
             KillLeaderAsync,
             StopLeaderAsync,
@@ -59,7 +59,7 @@ internal sealed class Operations
             PutBackAsync,
             CloneAsync,
             CloneAsync,
-            ReplaceMachineAsync,
+            ReplaceHostAsync,
             RemoveAsync,
             TransferAsync,
             .. Enumerable.Repeat(MoveGroupAsync, cluster.Groups > 1 ? 3 : 0),
@@ -91,17 +91,17 @@ internal sealed class Operations
 
     private async Task KillAsync(int count)
     {
-        var first = (int)_random.Below((ulong)_cluster.Machines.Count);
-        var chosen = Enumerable.Range(first, count).Select(i => _cluster.Machines[i % _cluster.Machines.Count]).ToArray();
+        var first = (int)_random.Below((ulong)_cluster.Hosts.Count);
+        var chosen = Enumerable.Range(first, count).Select(i => _cluster.Hosts[i % _cluster.Hosts.Count]).ToArray();
         Say(
             $"kill {Names(chosen)}",
             count == 1 ? "one killed"
-                : count == _cluster.Machines.Count ? "all killed"
+                : count == _cluster.Hosts.Count ? "all killed"
                 : "several killed"
         );
-        Array.ForEach(chosen, static machine => machine.Kill());
+        Array.ForEach(chosen, static host => host.Kill());
         await AwayAsync().ConfigureAwait(false);
-        Array.ForEach(chosen, machine => _cluster.Start(machine));
+        Array.ForEach(chosen, host => _cluster.Start(host));
     }
 
     private async Task KillLeaderAsync()
@@ -126,18 +126,18 @@ internal sealed class Operations
     /// <summary>Pauses a host, and kills it while it is paused.</summary>
     private async Task StopToDeathAsync()
     {
-        var machine = Choose();
-        Say($"stop {machine.Number} and kill it", "one stopped");
-        machine.Stop();
+        var host = Choose();
+        Say($"stop {host.Number} and kill it", "one stopped");
+        host.Stop();
         await AwayAsync().ConfigureAwait(false);
-        machine.Kill();
-        _cluster.Start(machine);
+        host.Kill();
+        _cluster.Start(host);
     }
 
     private async Task CutAsync()
     {
         var leader = await _cluster.LeaderAsync(_end).ConfigureAwait(false);
-        var others = _cluster.Machines.Where(machine => machine != leader).ToArray();
+        var others = _cluster.Hosts.Where(host => host != leader).ToArray();
         Say($"cut {leader.Number}, which leads, from {Names(others)}", "leader cut off");
         Array.ForEach(others, other => _cluster.Network!.Cut(leader.Number, other.Number));
         await AwayOrProgressAsync().ConfigureAwait(false);
@@ -148,50 +148,50 @@ internal sealed class Operations
     /// <summary>A host loses its disk, and restarts with an empty one.</summary>
     private async Task WipeAsync()
     {
-        var machine = Choose();
-        Say($"wipe the disk of {machine.Number}", "a disk wiped");
-        machine.Kill();
-        machine.Wipe();
+        var host = Choose();
+        Say($"wipe the disk of {host.Number}", "a disk wiped");
+        host.Kill();
+        host.Wipe();
         await AwayAsync().ConfigureAwait(false);
-        _cluster.Start(machine);
+        _cluster.Start(host);
     }
 
     private async Task DamageAsync()
     {
-        var machine = Choose();
-        machine.Kill();
-        Say($"damage the disk of {machine.Number}: {DiskDamage.Apply(machine.Data, ref _random)}", "a disk damaged");
+        var host = Choose();
+        host.Kill();
+        Say($"damage the disk of {host.Number}: {DiskDamage.Apply(host.Data, ref _random)}", "a disk damaged");
         await AwayOrProgressAsync().ConfigureAwait(false);
-        _cluster.Start(machine);
+        _cluster.Start(host);
     }
 
     /// <summary>Copies the disk of a host, or restores the older copies on a minority of the hosts.</summary>
     private async Task PutBackAsync()
     {
-        var copied = _cluster.Machines.FindAll(static machine => machine.HasCopy);
+        var copied = _cluster.Hosts.FindAll(static host => host.HasCopy);
         // A placement group has three voters, however many hosts there are.
-        if (copied.Count < (_cluster.Groups > 1 ? 1 : (_cluster.Machines.Count - 1) / 2))
+        if (copied.Count < (_cluster.Groups > 1 ? 1 : (_cluster.Hosts.Count - 1) / 2))
         {
-            var machine = Choose(copied);
-            Say($"copy the disk of {machine.Number}", "a disk copied");
-            machine.Kill();
-            machine.MakeCopy();
-            _cluster.Start(machine);
+            var host = Choose(copied);
+            Say($"copy the disk of {host.Number}", "a disk copied");
+            host.Kill();
+            host.MakeCopy();
+            _cluster.Start(host);
             return;
         }
 
         Say($"put older copies of their disks back in {Names(copied)}", "an old copy put back");
-        copied.ForEach(static machine => machine.Kill());
+        copied.ForEach(static host => host.Kill());
         // Wait until the other hosts have committed a write alone. Then they have everything that the killed hosts acknowledged.
         await _gaps.ProgressAsync(s_progress, _end).ConfigureAwait(false);
-        copied.ForEach(static machine => machine.PutCopyBack());
+        copied.ForEach(static host => host.PutCopyBack());
         if (_random.Chance(0.5))
         {
             Say("restart all others too");
-            _cluster.Machines.Except(copied).ToList().ForEach(static machine => machine.Kill());
+            _cluster.Hosts.Except(copied).ToList().ForEach(static host => host.Kill());
         }
 
-        _cluster.Machines.FindAll(static machine => !machine.IsUp).ForEach(machine => _cluster.Start(machine));
+        _cluster.Hosts.FindAll(static host => !host.IsUp).ForEach(host => _cluster.Start(host));
     }
 
     /// <summary>
@@ -200,13 +200,13 @@ internal sealed class Operations
     /// </summary>
     private async Task CloneAsync()
     {
-        var (machine, clone) = (Choose(), _clone ??= _cluster.AddSpare());
+        var (host, clone) = (Choose(), _clone ??= _cluster.AddSpare());
         var (isTogether, isCut) = (_random.Chance(0.5), _cluster.Network is not null && _random.Chance(0.5));
         var circumstances = (isTogether ? " at the same time" : "") + (isCut ? ", cut off from it" : "");
-        Say($"start a copy of {machine.Number} as {clone.Number}{circumstances}", "a copy started");
-        machine.Kill();
-        machine.CloneTo(clone);
-        _cluster.Start(machine);
+        Say($"start a copy of {host.Number} as {clone.Number}{circumstances}", "a copy started");
+        host.Kill();
+        host.CloneTo(clone);
+        _cluster.Start(host);
         if (!isTogether)
         {
             await _cluster.SettledAsync(_end).ConfigureAwait(false);
@@ -214,48 +214,48 @@ internal sealed class Operations
 
         if (isCut)
         {
-            _cluster.Network!.Cut(machine.Number, clone.Number);
+            _cluster.Network!.Cut(host.Number, clone.Number);
         }
 
         _cluster.Start(clone);
-        await UntilOneHasEndedAsync(machine, clone).ConfigureAwait(false);
+        await UntilOneHasEndedAsync(host, clone).ConfigureAwait(false);
         clone.Bury();
         clone.Wipe();
         if (isCut)
         {
-            _cluster.Network!.Mend(machine.Number, clone.Number);
+            _cluster.Network!.Mend(host.Number, clone.Number);
         }
 
-        if (machine.HasEnded)
+        if (host.HasEnded)
         {
-            machine.Bury();
-            _cluster.Start(machine);
+            host.Bury();
+            _cluster.Start(host);
         }
     }
 
-    private async Task UntilOneHasEndedAsync(RealHost machine, RealHost clone)
+    private async Task UntilOneHasEndedAsync(RealHost host, RealHost clone)
     {
-        for (var clock = Stopwatch.StartNew(); !machine.HasEnded && !clone.HasEnded; )
+        for (var clock = Stopwatch.StartNew(); !host.HasEnded && !clone.HasEnded; )
         {
             if (clock.Elapsed > s_progress)
             {
-                throw new ProcessFailure($"{s_progress.TotalSeconds} s later, both {machine.Number} and its copy are running");
+                throw new ProcessFailure($"{s_progress.TotalSeconds} s later, both {host.Number} and its copy are running");
             }
 
             await Task.Delay(s_insistence / 10, _end).ConfigureAwait(false);
         }
 
-        Say($"  {(clone.HasEnded ? clone : machine).Number} has ended");
+        Say($"  {(clone.HasEnded ? clone : host).Number} has ended");
     }
 
     /// <summary>A host is lost permanently, and a new one replaces it. The operator does not wait until the cluster reacts.</summary>
-    private async Task ReplaceMachineAsync()
+    private async Task ReplaceHostAsync()
     {
         var views = await _cluster.SettledAsync(_end).ConfigureAwait(false);
         var place = (int)_random.Below((ulong)views.Length);
-        var lost = _cluster.Machines[place];
-        Say($"lose {lost.Number} for good", "a machine replaced");
-        _cluster.Machines.Remove(lost);
+        var lost = _cluster.Hosts[place];
+        Say($"lose {lost.Number} for good", "a host replaced");
+        _cluster.Hosts.Remove(lost);
         lost.Kill();
         lost.Wipe();
         await AwayAsync().ConfigureAwait(false);
@@ -275,18 +275,18 @@ internal sealed class Operations
 
     private async Task RemoveAsync()
     {
-        if (_cluster.Machines.Count < MachinesMax && _random.Chance(0.5))
+        if (_cluster.Hosts.Count < HostsMax && _random.Chance(0.5))
         {
-            Say($"add machine {_cluster.Add().Number}", "a machine added");
+            Say($"add host {_cluster.Add().Number}", "a host added");
             return;
         }
 
         var views = await _cluster.SettledAsync(_end).ConfigureAwait(false);
         var place = (int)_random.Below((ulong)views.Length);
-        var machine = _cluster.Machines[place];
+        var host = _cluster.Hosts[place];
         var members = await _cluster.MembersAsync().ConfigureAwait(false);
         var peer = members.First(member => member.Node == views[place].Node).Peer.ToString();
-        Say($"remove {machine.Number}{(views[place].IsLeader ? ", which leads" : "")}, and add it again", "a member removed");
+        Say($"remove {host.Number}{(views[place].IsLeader ? ", which leads" : "")}, and add it again", "a member removed");
         await OrderAsync("remove", peer).ConfigureAwait(false);
         await AwayAsync().ConfigureAwait(false);
         await OrderAsync("add", peer).ConfigureAwait(false);
@@ -297,7 +297,7 @@ internal sealed class Operations
     {
         var views = await _cluster.SettledAsync(_end).ConfigureAwait(false);
         var to = views[0].Voters[(int)_random.Below((ulong)views[0].Voters.Length)];
-        Say($"make {_cluster.Machines[Array.FindIndex(views, view => view.Node == to)].Number} the leader", "leadership handed over");
+        Say($"make {_cluster.Hosts[Array.FindIndex(views, view => view.Node == to)].Number} the leader", "leadership handed over");
         await OrderAsync("transfer", to.ToString()).ConfigureAwait(false);
     }
 
@@ -317,33 +317,33 @@ internal sealed class Operations
 
     private async Task FillAsync()
     {
-        var machine = Choose();
-        if (machine.CanFill)
+        var host = Choose();
+        if (host.CanFill)
         {
-            Say($"fill the disk of {machine.Number}", "a disk full");
-            machine.Fill();
+            Say($"fill the disk of {host.Number}", "a disk full");
+            host.Fill();
             await AwayOrProgressAsync().ConfigureAwait(false);
-            Say($"make room on {machine.Number}");
-            machine.Free();
+            Say($"make room on {host.Number}");
+            host.Free();
         }
     }
 
     /// <summary>The clock of a running node jumps by hours, and back.</summary>
     private async Task SetClockAsync()
     {
-        var (machine, offset) = (Choose(), _random.Chance(0.5) ? "+5h" : "-5h");
-        Say($"start {machine.Number} with a clock that can be set", "one killed");
-        machine.Kill();
-        _cluster.Start(machine, hasClock: true);
+        var (host, offset) = (Choose(), _random.Chance(0.5) ? "+5h" : "-5h");
+        Say($"start {host.Number} with a clock that can be set", "one killed");
+        host.Kill();
+        _cluster.Start(host, hasClock: true);
         await _cluster.SettledAsync(_end).ConfigureAwait(false);
-        Say($"set the clock of {machine.Number} to {offset}", "a clock set");
-        machine.SetClock(offset);
+        Say($"set the clock of {host.Number} to {offset}", "a clock set");
+        host.SetClock(offset);
         await AwayOrProgressAsync().ConfigureAwait(false);
-        Say($"set the clock of {machine.Number} right");
-        machine.SetClock("+0");
+        Say($"set the clock of {host.Number} right");
+        host.SetClock("+0");
         await AwayOrProgressAsync().ConfigureAwait(false);
-        machine.Kill();
-        _cluster.Start(machine);
+        host.Kill();
+        _cluster.Start(host);
     }
 
     /// <summary>Runs a <c>ww member</c> command, like an operator. The cluster is allowed to refuse it.</summary>
@@ -371,8 +371,8 @@ internal sealed class Operations
 
     private RealHost Choose(List<RealHost> except)
     {
-        var machines = _cluster.Machines.FindAll(machine => !except.Contains(machine));
-        return machines[(int)_random.Below((ulong)machines.Count)];
+        var hosts = _cluster.Hosts.FindAll(host => !except.Contains(host));
+        return hosts[(int)_random.Below((ulong)hosts.Count)];
     }
 
     private Task AwayAsync() => Task.Delay((int)_random.Below(AwayMillisecondsMax), _end);
@@ -390,5 +390,5 @@ internal sealed class Operations
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{_clock.Elapsed.TotalSeconds, 6:0.0} s  {what}"));
     }
 
-    private static string Names(IEnumerable<RealHost> machines) => string.Join(", ", machines.Select(static machine => machine.Number));
+    private static string Names(IEnumerable<RealHost> hosts) => string.Join(", ", hosts.Select(static host => host.Number));
 }

@@ -15,8 +15,8 @@ internal static class OperatorFuzz
     {
         var (seed, minutes) = (new SeedOption(), new MinutesOption(10));
         var groups = Groups();
-        var damage = new Option<bool>("--damage") { Description = "Only damages disks, one machine at a time." };
-        var command = new Command("operator", "Real nodes, whose machines fail and are replaced while clients publish, lease and ack.")
+        var damage = new Option<bool>("--damage") { Description = "Only damages disks, one host at a time." };
+        var command = new Command("operator", "Real nodes, whose hosts fail and are replaced while clients publish, lease and ack.")
         {
             seed,
             minutes,
@@ -36,7 +36,7 @@ internal static class OperatorFuzz
             Story(
                 "replacement",
                 3,
-                "New machines replace all members, one at a time. Every other old machine fails before it is replaced.",
+                "New hosts replace all members, one at a time. Every other old host fails before it is replaced.",
                 static (stories, members) => stories.ReplaceAllAsync(members)
             ),
         };
@@ -79,14 +79,14 @@ internal static class OperatorFuzz
     private static async Task<int> RunAsync(ulong seed, double minutes, int groups, bool isOnlyDamage, CancellationToken stop)
     {
         var random = new Prng(seed);
-        var machines = random.Between(3, 5);
+        var hosts = random.Between(3, 5);
         // With frequent snapshots, the log keeps few entries, so returning nodes need snapshots.
         string[] options = random.Chance(0.5) ? ["--snapshot-entries", "500"] : [];
         Console.WriteLine(
-            string.Create(CultureInfo.InvariantCulture, $"seed {seed}, {minutes} minutes, {machines} machines {string.Join(' ', options)}")
+            string.Create(CultureInfo.InvariantCulture, $"seed {seed}, {minutes} minutes, {hosts} hosts {string.Join(' ', options)}")
         );
         Console.WriteLine(
-            $"machines can{(Lan.IsPossible ? "" : "not")} be cut off and filled up (root); "
+            $"hosts can{(Lan.IsPossible ? "" : "not")} be cut off and filled up (root); "
                 + $"clocks can{(RealHost.HasClocks ? "" : "not")} be set (faketime)"
         );
         using var cluster = new Cluster(options);
@@ -98,7 +98,7 @@ internal static class OperatorFuzz
                 ),
                 () =>
                     new Load(cluster, random) { Groups = groups }.RunAsync(
-                        machines,
+                        hosts,
                         (gaps, end) =>
                             new Operations(cluster, gaps, random.Next(), end).RunAsync(TimeSpan.FromMinutes(minutes), isOnlyDamage),
                         stop

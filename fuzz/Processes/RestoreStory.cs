@@ -46,7 +46,7 @@ internal sealed class RestoreStory(Cluster cluster, WetwareClient client, Chain 
 
     private static async Task RunAsync(Cluster cluster, int members, int rounds, Prng random, CancellationToken stop)
     {
-        while (cluster.Machines.Count < members)
+        while (cluster.Hosts.Count < members)
         {
             cluster.Add();
             await cluster.SettledAsync(stop);
@@ -74,7 +74,7 @@ internal sealed class RestoreStory(Cluster cluster, WetwareClient client, Chain 
 
     private async Task RoundAsync(int round, Prng random)
     {
-        var (first, name) = (cluster.Machines[0], $"queue{round}");
+        var (first, name) = (cluster.Hosts[0], $"queue{round}");
         _backups.Add($"{first.Data}.{round}.backup");
         if (await WwCommand.RunAsync(cluster.Addresses, "backup", _backups[^1]) is { } refusal)
         {
@@ -90,11 +90,11 @@ internal sealed class RestoreStory(Cluster cluster, WetwareClient client, Chain 
         await ProgressAsync();
 
         var backup = (int)random.Below((ulong)_backups.Count);
-        cluster.Machines.ForEach(static machine => machine.Kill());
-        cluster.Machines.ForEach(static machine => machine.Wipe());
+        cluster.Hosts.ForEach(static host => host.Kill());
+        cluster.Hosts.ForEach(static host => host.Wipe());
         Shell.Run(WwCommand.Program[0], [.. WwCommand.Program[1..], "restore", _backups[backup], "--data", first.Data]);
         first.Start([]);
-        cluster.Machines.Skip(1).ToList().ForEach(machine => cluster.Start(machine));
+        cluster.Hosts.Skip(1).ToList().ForEach(host => cluster.Start(host));
         await cluster.SettledAsync(end);
 
         await using var other = await WetwareClient.ConnectAsync(cluster.Addresses, WetwareClientOptions.Default, end);

@@ -43,7 +43,7 @@ internal sealed class RollingUpgrade(Cluster cluster, Gaps gaps, string[] old, u
                 using var cluster = new Cluster(["--snapshot-entries", "500"], hasSmallDisks: false, hasLan: false) { Program = program };
                 return await report(cluster, again, () =>
                     new Load(cluster, new Prng(chosen)) { Groups = parsed.GetValue(groups) }.RunAsync(
-                        machines: 3,
+                        hosts: 3,
                         (gaps, end) => new RollingUpgrade(cluster, gaps, program, chosen, end).RunAsync(parsed.GetValue(steps)),
                         stop
                     )
@@ -58,22 +58,22 @@ internal sealed class RollingUpgrade(Cluster cluster, Gaps gaps, string[] old, u
         var level = (await cluster.SettledAsync(end))[0].Level;
         for (var step = 0; step < steps; step++)
         {
-            var machine = cluster.Machines[(int)_random.Below((uint)cluster.Machines.Count)];
-            await RestartAsync(machine, machine.Program == old ? WwCommand.Program : old, level);
-            var upgraded = cluster.Machines.FindAll(one => one.Program != old);
+            var host = cluster.Hosts[(int)_random.Below((uint)cluster.Hosts.Count)];
+            await RestartAsync(host, host.Program == old ? WwCommand.Program : old, level);
+            var upgraded = cluster.Hosts.FindAll(one => one.Program != old);
             if (level < ClusterLevel.Max && upgraded.Count is 1 or 2 && await FinalizeAsync(upgraded[0]) is null)
             {
                 throw new ProcessFailure("the upgrade was finalized while a member runs the older build");
             }
         }
 
-        foreach (var machine in cluster.Machines.FindAll(one => one.Program == old))
+        foreach (var host in cluster.Hosts.FindAll(one => one.Program == old))
         {
-            await RestartAsync(machine, WwCommand.Program, level);
+            await RestartAsync(host, WwCommand.Program, level);
         }
 
         gaps.Enter("finalize");
-        if (await FinalizeAsync(cluster.Machines[0]) is { } refusal)
+        if (await FinalizeAsync(cluster.Hosts[0]) is { } refusal)
         {
             throw new ProcessFailure($"ww upgrade finalize was refused: {refusal}");
         }
@@ -82,7 +82,7 @@ internal sealed class RollingUpgrade(Cluster cluster, Gaps gaps, string[] old, u
         await CheckAsync("the upgrade is finalized", ClusterLevel.Max);
         if (level < ClusterLevel.Max)
         {
-            await RequireRefusedAsync(cluster.Machines[^1]);
+            await RequireRefusedAsync(cluster.Hosts[^1]);
         }
 
         return _count;
@@ -90,22 +90,22 @@ internal sealed class RollingUpgrade(Cluster cluster, Gaps gaps, string[] old, u
 
     private static Task<string?> FinalizeAsync(RealHost through) => WwCommand.RunAsync([through.Address], "upgrade", "finalize");
 
-    private async Task RestartAsync(RealHost machine, string[] program, int level)
+    private async Task RestartAsync(RealHost host, string[] program, int level)
     {
         var what = program == old ? "rollback" : "upgrade";
         gaps.Enter(what);
         if (_random.Chance(0.5))
         {
-            machine.Kill();
+            host.Kill();
         }
         else
         {
-            await machine.TerminateAsync(end);
+            await host.TerminateAsync(end);
         }
 
-        machine.Program = program;
-        cluster.Start(machine);
-        await CheckAsync($"{what} of machine {machine.Number}", level);
+        host.Program = program;
+        cluster.Start(host);
+        await CheckAsync($"{what} of host {host.Number}", level);
     }
 
     private async Task CheckAsync(string what, int level)
@@ -119,22 +119,22 @@ internal sealed class RollingUpgrade(Cluster cluster, Gaps gaps, string[] old, u
         }
 
         _count++;
-        Console.WriteLine($"{what}: level {level}, {cluster.Machines.Count(one => one.Program == old)} old nodes, all clients write");
+        Console.WriteLine($"{what}: level {level}, {cluster.Hosts.Count(one => one.Program == old)} old nodes, all clients write");
     }
 
-    private async Task RequireRefusedAsync(RealHost machine)
+    private async Task RequireRefusedAsync(RealHost host)
     {
         gaps.Enter("late rollback");
-        machine.Kill();
-        machine.Program = old;
-        cluster.Start(machine);
-        if (!await machine.EndsAsync(s_progress, end) || !machine.LastWords().Contains("has format", StringComparison.Ordinal))
+        host.Kill();
+        host.Program = old;
+        cluster.Start(host);
+        if (!await host.EndsAsync(s_progress, end) || !host.LastWords().Contains("has format", StringComparison.Ordinal))
         {
             throw new ProcessFailure("the older build does not refuse the data folder of a finalized cluster");
         }
 
-        machine.Program = WwCommand.Program;
-        cluster.Start(machine);
-        await CheckAsync($"refused rollback of machine {machine.Number}", ClusterLevel.Max);
+        host.Program = WwCommand.Program;
+        cluster.Start(host);
+        await CheckAsync($"refused rollback of host {host.Number}", ClusterLevel.Max);
     }
 }

@@ -3,7 +3,7 @@ using System.Globalization;
 using Wetware.Fuzz.Processes;
 using Wetware.Tooling;
 
-namespace Wetware.Bench.Machines;
+namespace Wetware.Bench.Clusters;
 
 /// <summary>
 /// Measures a cluster of three real nodes (<c>ww start</c>, default options) as its clients and operators see it: the longest time without
@@ -57,7 +57,7 @@ internal static class ClusterBench
         using var cluster = new Cluster(options: [], hasSmallDisks: false);
         try
         {
-            while (cluster.Machines.Count < Nodes + (part == Groups ? 1 : 0))
+            while (cluster.Hosts.Count < Nodes + (part == Groups ? 1 : 0))
             {
                 cluster.Add();
             }

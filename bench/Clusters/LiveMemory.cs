@@ -3,7 +3,7 @@ using Wetware.Bench.Start;
 using Wetware.Client;
 using Wetware.Fuzz.Processes;
 
-namespace Wetware.Bench.Machines;
+namespace Wetware.Bench.Clusters;
 
 /// <summary>
 /// Fills a queue with small messages, acks them all, and compares the nodes' resident memory before the messages, with them, and
@@ -78,7 +78,7 @@ internal sealed class LiveMemory(Cluster cluster)
         }
     }
 
-    private double[] Resident() => [.. cluster.Machines.Select(static machine => (double)machine.MemoryBytes / Megabyte)];
+    private double[] Resident() => [.. cluster.Hosts.Select(static host => (double)host.MemoryBytes / Megabyte)];
 
     private static void Row(string when, double[] measured) =>
         Report.Row(

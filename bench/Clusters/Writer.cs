@@ -4,7 +4,7 @@ using System.Text;
 using Wetware.Client;
 using Wetware.Fuzz.Processes;
 
-namespace Wetware.Bench.Machines;
+namespace Wetware.Bench.Clusters;
 
 /// <summary>A client that publishes numbered messages, and measures the longest time between two successful ones.</summary>
 internal sealed class Writer : IAsyncDisposable

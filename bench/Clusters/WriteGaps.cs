@@ -3,7 +3,7 @@ using Wetware.Bench.Start;
 using Wetware.Client;
 using Wetware.Fuzz.Processes;
 
-namespace Wetware.Bench.Machines;
+namespace Wetware.Bench.Clusters;
 
 /// <summary>
 /// The longest time without a write when the leader is killed, paused or disconnected from the other nodes, for a client of that leader and
@@ -102,10 +102,10 @@ internal sealed class WriteGaps(Cluster cluster)
             var place = Array.FindIndex(views, view => view.Node == group.Leader);
             if (place >= 0 && (cluster.Groups == 1 || (group is { IsMoving: false, Down: [] } && group.Leader == group.Wanted[0])))
             {
-                return cluster.Machines[place];
+                return cluster.Hosts[place];
             }
         }
     }
 
-    private List<RealHost> Others(RealHost machine) => [.. cluster.Machines.Where(other => other != machine)];
+    private List<RealHost> Others(RealHost host) => [.. cluster.Hosts.Where(other => other != host)];
 }

@@ -6,7 +6,7 @@ using Wetware.Client;
 using Wetware.Fuzz.Processes;
 using Wetware.Host;
 
-namespace Wetware.Bench.Machines;
+namespace Wetware.Bench.Clusters;
 
 /// <summary>Fills a queue, and measures the space on disk at rest, how fast a new member gets the state, and restarts.</summary>
 internal sealed class FullState(Cluster cluster)
@@ -37,11 +37,11 @@ internal sealed class FullState(Cluster cluster)
         var times = new double[rounds];
         for (var i = 0; i < rounds; i++)
         {
-            times[i] = (await RestartAsync([cluster.Machines[i % cluster.Machines.Count]], limit.Token)).TotalSeconds;
+            times[i] = (await RestartAsync([cluster.Hosts[i % cluster.Hosts.Count]], limit.Token)).TotalSeconds;
         }
 
         Report.Row("SIGKILL and restart of one node, until it is ready, median / worst", times, "s");
-        Row("SIGKILL and restart of all nodes", (await RestartAsync(cluster.Machines, limit.Token)).TotalSeconds, "s");
+        Row("SIGKILL and restart of all nodes", (await RestartAsync(cluster.Hosts, limit.Token)).TotalSeconds, "s");
     }
 
     private async Task FillAsync(long bytes, CancellationToken cancellationToken)
@@ -67,11 +67,11 @@ internal sealed class FullState(Cluster cluster)
     /// <returns>The size of each data folder.</returns>
     private async Task<long[]> RestAsync(CancellationToken cancellationToken)
     {
-        var sizes = cluster.Machines.Select(static machine => SizeOf(machine.Data)).ToArray();
+        var sizes = cluster.Hosts.Select(static host => SizeOf(host.Data)).ToArray();
         for (var since = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(since) < s_rest; )
         {
             await Task.Delay(TimeSpan.FromSeconds(1), cancellationToken);
-            var now = cluster.Machines.Select(static machine => SizeOf(machine.Data)).ToArray();
+            var now = cluster.Hosts.Select(static host => SizeOf(host.Data)).ToArray();
             if (!now.SequenceEqual(sizes))
             {
                 (sizes, since) = (now, Stopwatch.GetTimestamp());
@@ -96,17 +96,17 @@ internal sealed class FullState(Cluster cluster)
         return bytes / Stopwatch.GetElapsedTime(started).TotalSeconds / WetwareOptions.Default.SnapshotBytesPerSecond;
     }
 
-    private async Task<TimeSpan> RestartAsync(IReadOnlyList<RealHost> machines, CancellationToken cancellationToken)
+    private async Task<TimeSpan> RestartAsync(IReadOnlyList<RealHost> hosts, CancellationToken cancellationToken)
     {
-        foreach (var machine in machines)
+        foreach (var host in hosts)
         {
-            machine.Kill();
+            host.Kill();
         }
 
         var started = Stopwatch.GetTimestamp();
-        foreach (var machine in machines)
+        foreach (var host in hosts)
         {
-            cluster.Start(machine);
+            cluster.Start(host);
         }
 
         await cluster.SettledAsync(cancellationToken);

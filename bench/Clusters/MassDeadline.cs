@@ -4,7 +4,7 @@ using Wetware.Bench.Start;
 using Wetware.Client;
 using Wetware.Fuzz.Processes;
 
-namespace Wetware.Bench.Machines;
+namespace Wetware.Bench.Clusters;
 
 /// <summary>One client's items reach their deadline, while another client publishes at a fixed rate.</summary>
 /// <param name="cluster">The cluster, which is empty.</param>

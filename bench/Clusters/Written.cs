@@ -1,6 +1,6 @@
 using Wetware.Fuzz.Processes;
 
-namespace Wetware.Bench.Machines;
+namespace Wetware.Bench.Clusters;
 
 /// <summary>The messages that were published, and which of them were acknowledged. Safe for concurrent use.</summary>
 internal sealed class Written

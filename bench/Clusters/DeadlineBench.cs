@@ -2,7 +2,7 @@ using System.CommandLine;
 using Wetware.Fuzz.Processes;
 using Wetware.Tooling;
 
-namespace Wetware.Bench.Machines;
+namespace Wetware.Bench.Clusters;
 
 /// <summary>
 /// Lets millions of messages or keys become due or expire at the same moment, on three real nodes (<c>ww start</c>, default options). Fails
@@ -64,7 +64,7 @@ internal static class DeadlineBench
             using var cluster = new Cluster(options: [], hasSmallDisks: false, hasLan: false);
             try
             {
-                while (cluster.Machines.Count < Nodes)
+                while (cluster.Hosts.Count < Nodes)
                 {
                     cluster.Add();
                 }
