@@ -8,14 +8,14 @@ namespace Wetware.Capnp;
 public sealed class Orphan : IDisposable
 {
     private readonly Segment _segment;
-    private readonly byte[] _bytes;
     private readonly int _start;
+    private readonly ushort _generation;
     private WirePointer _pointer;
 
     internal Orphan(Segment segment, WirePointer pointer, int start)
     {
         _segment = segment;
-        _bytes = segment.Bytes;
+        _generation = segment.Generation;
         _pointer = pointer;
         _start = start;
     }
@@ -23,11 +23,14 @@ public sealed class Orphan : IDisposable
     /// <summary>Whether there is no object, because it was null, adopted or disposed.</summary>
     public bool IsNull => _pointer.IsNull;
 
+    // Whether the message was reset or disposed. The segment's array cannot tell that, because a reset keeps it for the next message.
+    private bool IsStale => _generation != _segment.Generation;
+
     /// <summary>Clears the object if it was not adopted and its message was not reset.</summary>
     public void Dispose()
     {
         var pointer = Take();
-        if (pointer.IsNull || !ReferenceEquals(_segment.Bytes, _bytes))
+        if (pointer.IsNull || IsStale)
         {
             return;
         }
@@ -44,7 +47,7 @@ public sealed class Orphan : IDisposable
 
     internal void AdoptInto(Segment segment, int position)
     {
-        if (!ReferenceEquals(segment.Arena, _segment.Arena) || !ReferenceEquals(_segment.Bytes, _bytes))
+        if (!ReferenceEquals(segment.Arena, _segment.Arena) || IsStale)
         {
             throw new InvalidOperationException("an orphan can only be adopted in its own message, before that is reset");
         }

@@ -24,7 +24,7 @@ public readonly struct PointerBuilder : IPointerBuilder<PointerBuilder>
     }
 
     /// <summary>Whether the pointer is null.</summary>
-    public bool IsNull => Wire.Read<ulong>(_bytes, _position) == 0;
+    public bool IsNull => Wire.Read<ulong>(Live.Bytes, _position) == 0;
 
     /// <summary>The kind of object that the pointer refers to.</summary>
     public PointerKind Kind => WireReader.KindOf(Live, _bytes, _position);

@@ -21,7 +21,7 @@ internal sealed class Segment(MessageArena arena, int id)
     public int Capacity;
 
     /// <summary>
-    /// Increases each time a message stops using this segment. Readers and builders keep a copy, to detect that they are stale.
+    /// Increases each time a message stops using this segment. Readers, builders and orphans keep a copy, to detect that they are stale.
     /// </summary>
     public ushort Generation;
 

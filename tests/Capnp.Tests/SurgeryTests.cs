@@ -50,6 +50,54 @@ public class SurgeryTests
 
     [Theory]
     [MemberData(nameof(Shapes))]
+    public void Disposing_an_orphan_after_a_reset_leaves_the_next_message_intact(int first, int next)
+    {
+        using var message = new MessageBuilder(first, next);
+        message.Root.SetText("earlier");
+        var orphan = message.Root.Disown();
+        message.Reset();
+        message.Root.SetText("current");
+        orphan.Dispose();
+        Assert.Equal("current", message.AsReader().GetText());
+    }
+
+    [Fact]
+    public void Disposing_an_orphan_after_a_reset_leaves_the_capabilities_of_the_next_message()
+    {
+        using var message = new MessageBuilder();
+        message.Root.SetCapability(new IdleCapability());
+        var orphan = message.Root.Disown();
+        message.Reset();
+        var current = new IdleCapability();
+        message.Root.SetCapability(current);
+        orphan.Dispose();
+        Assert.Same(current, message.AsReader().GetCapability());
+    }
+
+    [Theory]
+    [MemberData(nameof(Shapes))]
+    public void An_orphan_is_refused_after_a_reset(int first, int next)
+    {
+        using var message = new MessageBuilder(first, next);
+        message.Root.SetText("earlier");
+        using var orphan = message.Root.Disown();
+        message.Reset();
+        message.Root.SetText("current");
+        Assert.Throws<InvalidOperationException>(() => message.Root.Adopt(orphan));
+        Assert.Equal("current", message.AsReader().GetText());
+    }
+
+    [Fact]
+    public void A_pointer_from_before_a_reset_does_not_tell_whether_the_next_message_is_null()
+    {
+        using var message = new MessageBuilder();
+        var stale = message.Root;
+        message.Reset();
+        Assert.Throws<ObjectDisposedException>(() => stale.IsNull);
+    }
+
+    [Theory]
+    [MemberData(nameof(Shapes))]
     public void Lists_of_every_kind_take_any_length(int first, int next)
     {
         var random = new Prng(Property.Seed());
@@ -225,5 +273,12 @@ public class SurgeryTests
             default:
                 break;
         }
+    }
+
+    private sealed class IdleCapability : ICapability
+    {
+        public ICapability AddReference() => this;
+
+        public void Dispose() { }
     }
 }
