@@ -1,8 +1,8 @@
 namespace Wetware.Rpc;
 
 /// <summary>
-/// A reference that survives its connection. The first call connects, and calls wait in order meanwhile. After a call has failed as
-/// disconnected, the next call connects again. Failed calls are not repeated, because they may have been executed.
+/// A reference that survives its connection. The first call connects, and calls wait in order meanwhile. After connecting has failed, or
+/// a call has failed as disconnected, the next call connects again. Failed calls are not repeated, because they may have been executed.
 /// </summary>
 public sealed class ReconnectingCapability : IDisposable
 {
@@ -10,7 +10,8 @@ public sealed class ReconnectingCapability : IDisposable
 
     /// <summary>Creates a reference that is not connected yet.</summary>
     /// <param name="connect">
-    /// Connects and returns the capability, which this object then owns. If it throws, the calls that wait for it fail.
+    /// Connects and returns the capability, which this object then owns. If it throws, the calls that wait for it fail: with
+    /// that exception if it is an <see cref="RpcException"/>, and otherwise as disconnected.
     /// </param>
     public ReconnectingCapability(Func<Task<Capability>> connect)
     {
@@ -28,7 +29,11 @@ public sealed class ReconnectingCapability : IDisposable
     private sealed class Relay(Func<Task<Capability>> connect) : ICapabilityServer, IDisposable
     {
         private readonly Lock _gate = new();
+
+        // The target of the calls, and the attempt to connect that resolves it. Guarded by the lock. The task fails before the waiting
+        // calls do, so a caller that has seen the failure never gets the same attempt again.
         private Capability? _current;
+        private Task<Capability>? _attempt;
 
         public async ValueTask DispatchAsync(ulong interfaceId, ushort methodId, CallContext call)
         {
@@ -62,11 +67,22 @@ public sealed class ReconnectingCapability : IDisposable
 
         private Capability Current()
         {
+            Capability? failed = null;
+            Capability target;
             lock (_gate)
             {
-                _current ??= Capability.FromTask(ConnectAsync());
-                return _current.AddRef();
+                if (_current is null || _attempt is { IsFaulted: true })
+                {
+                    failed = _current;
+                    _attempt = ConnectAsync();
+                    _current = Capability.FromTask(_attempt);
+                }
+
+                target = _current.AddRef();
             }
+
+            failed?.Dispose();
+            return target;
         }
 
         private void Forget(Capability lost)
@@ -84,7 +100,7 @@ public sealed class ReconnectingCapability : IDisposable
             gone?.Dispose();
         }
 
-        // A failure to connect counts as disconnected, so that the next call tries again. An RpcException keeps its own type.
+        // A failure to connect counts as disconnected, except that an RpcException keeps its own type.
         private async Task<Capability> ConnectAsync()
         {
             try

@@ -121,6 +121,52 @@ public sealed class ToolTests
         }
     }
 
+    [Theory]
+    [InlineData(RpcErrorType.Overloaded)]
+    [InlineData(RpcErrorType.Failed)]
+    [InlineData(RpcErrorType.Unimplemented)]
+    [InlineData(RpcErrorType.Disconnected)]
+    public async Task A_failure_to_connect_fails_the_waiting_calls_and_the_next_call_connects_again(RpcErrorType type)
+    {
+        var refused = new TaskCompletionSource<Capability>();
+        var attempts = 0;
+        using var reconnecting = new ReconnectingCapability(() =>
+            Interlocked.Increment(ref attempts) == 1 ? refused.Task : Task.FromResult(Capability.Serve(new CounterServer()))
+        );
+        var counter = Counter.Client.From(reconnecting.Capability);
+        using var first = counter.Next(0);
+        using var second = counter.Next(1);
+        refused.SetException(new RpcException(type, "not now"));
+        foreach (var waiting in new[] { first, second })
+        {
+            var failure = await Assert.ThrowsAsync<RpcException>(async () => await waiting);
+            Assert.Equal((type, "not now"), (failure.Type, failure.Message));
+        }
+
+        using var again = counter.Next(0);
+        Assert.Equal(0u, (await again).N);
+        Assert.Equal(2, attempts);
+    }
+
+    [Fact]
+    public async Task A_failed_call_on_a_healthy_connection_does_not_connect_again()
+    {
+        await using var pair = Pair.InMemory(new CounterServer());
+        var attempts = 0;
+        using var reconnecting = new ReconnectingCapability(() =>
+        {
+            Interlocked.Increment(ref attempts);
+            return Task.FromResult(pair.Client.Bootstrap());
+        });
+        var counter = Counter.Client.From(reconnecting.Capability);
+        using var outOfOrder = counter.Next(7);
+        Assert.Equal(RpcErrorType.Failed, (await Assert.ThrowsAsync<RpcException>(async () => await outOfOrder)).Type);
+
+        using var next = counter.Next(0);
+        Assert.Equal(0u, (await next).N);
+        Assert.Equal(1, attempts);
+    }
+
     [Fact]
     public async Task A_broken_and_a_null_capability_fail_every_call()
     {
