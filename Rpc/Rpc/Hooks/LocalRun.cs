@@ -11,23 +11,59 @@ namespace Wetware.Rpc.Hooks;
 /// to which the handler has delegated its results). That outcome completes the call only after the handler has returned too. Belongs to one
 /// call and is reused with it.
 /// </summary>
+/// <remarks>
+/// The handler's return and the outcome of its tail call can come in either order, on two threads. The second of them ends the call.
+/// Suppose the handler of call 1 makes tail call 2, and then awaits something else.
+/// - Call 2 is answered first. <see cref="KeepsOutcome"/> stores the outcome, and <see cref="Handled"/> ends call 1 with it. If call 1
+///   ended at once, its pooled context could serve call 3 while the handler of call 1 still reads parameters from it.
+/// - The handler returns first. <see cref="Handled"/> leaves call 1 open. Then <see cref="KeepsOutcome"/> returns false, and its caller
+///   ends call 1.
+/// Both decide under the call's lock, so exactly one of them ends the call. No other field needs that lock: the handler's thread uses
+/// them until the handler has returned, and then the thread that ends the call does.
+/// </remarks>
 internal sealed class LocalRun
 {
     private readonly CallContext _call;
     private readonly GuardedContinuation _onHandled;
+
+    /// <summary>Guarded by the call's lock. <see cref="Start"/> needs no lock, because no tail call exists yet.</summary>
+    private Stage _stage;
+
+    /// <summary>The awaiter of the handler's task, until <see cref="Handled"/> takes its result.</summary>
     private ConfiguredValueTaskAwaitable.ConfiguredValueTaskAwaiter _handler;
+
+    /// <summary>The object whose handler is running, and which this call keeps alive. Invariant: null in <c>NoHandler</c>.</summary>
     private LocalHook? _target;
+
+    /// <summary>Whether the handler wants later calls to wait. <see cref="Handle"/> reads it once.</summary>
+    private bool _holdsLaterCalls;
+
+    /// <summary>The queue in which later calls wait until <see cref="End"/>; null if this call does not hold them.</summary>
     private CallQueue? _held;
+
+    // The outcome of the tail call. Written under the call's lock, together with the step to OutcomeKept.
     private RpcMessage? _tailResults;
     private RpcException? _tailError;
-    private bool _isTailSettled;
-    private bool _isHandling;
-    private bool _holdsLaterCalls;
 
     public LocalRun(CallContext call)
     {
         _call = call;
         _onHandled = new(Guard.Unowned, () => Owner.Run(static run => run.Handled(), this));
+    }
+
+    private enum Stage : byte
+    {
+        /// <summary>
+        /// The handler has not started or has returned, or the call is forwarded and has none. The outcome of a tail call ends the call at
+        /// once.
+        /// </summary>
+        NoHandler,
+
+        /// <summary>The handler is running. It has made no tail call, or that call has no outcome yet.</summary>
+        Handling,
+
+        /// <summary>The handler is running, and the outcome of its tail call waits for it to return.</summary>
+        OutcomeKept,
     }
 
     /// <summary>
@@ -39,9 +75,9 @@ internal sealed class LocalRun
     /// <summary>Starts the handler.</summary>
     public void Start(LocalHook target)
     {
-        Invariant.Check(_target is null && !_isHandling);
+        Invariant.Check(_target is null && _stage == Stage.NoHandler);
         _target = target;
-        _isHandling = true;
+        _stage = Stage.Handling;
         target.AddUse();
         Handle(AwaitContext.Exists ? BeginOutsideContext(target) : Begin(target));
     }
@@ -60,14 +96,15 @@ internal sealed class LocalRun
     {
         lock (_call.Gate)
         {
-            if (!_isHandling)
+            if (_stage == Stage.NoHandler)
             {
                 return false;
             }
 
+            Invariant.Check(_stage == Stage.Handling && _call.HasTail);
             _tailResults = results;
             _tailError = error;
-            _isTailSettled = true;
+            _stage = Stage.OutcomeKept;
             return true;
         }
     }
@@ -99,9 +136,8 @@ internal sealed class LocalRun
     /// <summary>Clears the object for its next use.</summary>
     public void Reset()
     {
-        Invariant.Check(_target is null && _held is null);
+        Invariant.Check(_stage == Stage.NoHandler && _target is null && _held is null);
         _tailError = null;
-        _isTailSettled = false;
         _holdsLaterCalls = false;
     }
 
@@ -149,10 +185,13 @@ internal sealed class LocalRun
         }
     }
 
+    /// <summary>Continues when the handler has returned its task, which is at its first await that suspends, or at its end.</summary>
     private void Handle(ValueTask handling)
     {
         _handler = handling.ConfigureAwait(false).GetAwaiter();
         var isCompleted = _handler.IsCompleted;
+
+        // A handler that has completed without a tail call ends its call on this stack, so later calls need no queue.
         if (_holdsLaterCalls && (!isCompleted || _call.HasTail))
         {
             _held = _target!.HoldCalls();
@@ -168,6 +207,10 @@ internal sealed class LocalRun
         }
     }
 
+    /// <summary>
+    /// Runs when the handler's task has completed. If the handler has made a tail call, the outcome of that call counts, even if the
+    /// handler has thrown afterwards.
+    /// </summary>
     private void Handled()
     {
         var handler = _handler;
@@ -188,22 +231,24 @@ internal sealed class LocalRun
             error = RpcException.From(thrown);
         }
 
+        // Copy the fields first. Once the lock is released, the tail call's thread may end the call, and this object may serve another.
         var target = _target;
         _target = null;
         bool hasTail;
-        bool isTailSettled;
+        Stage before;
         lock (_call.Gate)
         {
-            _isHandling = false;
+            before = _stage;
+            _stage = Stage.NoHandler;
             hasTail = _call.HasTail;
-            isTailSettled = _isTailSettled;
         }
 
+        Invariant.Check(before != Stage.NoHandler);
         if (!hasTail)
         {
             End(null, error);
         }
-        else if (isTailSettled)
+        else if (before == Stage.OutcomeKept)
         {
             End(_tailResults, _tailError);
         }

@@ -12,6 +12,16 @@ namespace Wetware.Rpc.Hooks;
 /// when both have released it. <see cref="Version"/> distinguishes a stale handle from a valid one. Once sent over a connection, a call is
 /// a question: an entry of that connection's question table.
 /// </summary>
+/// <remarks>
+/// The outcome (the results or the error) goes to one receiver: the stream of a streaming call, the outer call of a tail call, or else the
+/// code that awaits the answer. The first two have no user who would dispose the answer, so the call disposes itself.
+/// Invariants:
+/// 1. A call gets at most one outcome, and only after it was sent. A question whose answer is disposed first gets none.
+/// 2. The code that settles the call owns it until it has announced the outcome. So a call never returns to the pool halfway through.
+/// 3. The version changes under <c>Gate</c> before the user's ownership ends. So code that finds its version under that lock knows that the
+///    object still serves the same call.
+/// When both locks are taken, the connection's comes before <c>Gate</c>. <see cref="Recycle"/> needs neither, because no owner is left.
+/// </remarks>
 internal sealed class OutgoingCall : CallContext
 {
     private static readonly GuardedCancellation<OutgoingCall> s_abort = new(Guard.Unowned, static call =>
@@ -19,29 +29,79 @@ internal sealed class OutgoingCall : CallContext
     );
     private static readonly ObjectPool<OutgoingCall> s_pool = new(Limits.PooledObjectsMax);
 
+    // The next four fields need no lock. The sender writes them before it delivers the call.
+
+    /// <summary>The target of the request, to which the call holds a reference. Null once the request is sent or disposed.</summary>
     private ClientHook? _destination;
+
+    /// <summary>The call that takes over the outcome; null unless this is a tail call.</summary>
     private CallContext? _outer;
+
+    /// <summary>The flow-control window that receives the outcome; null unless this is a streaming call.</summary>
     private StreamGate? _stream;
+
+    /// <summary>The state of that window when the call was sent. Valid only for a streaming call.</summary>
     private FlowStamp _stamp;
+
+    /// <summary>The code that awaits the answer. It synchronizes itself.</summary>
     private Continuations _continuations;
+
+    /// <summary>It leaves <c>Pending</c> under <c>Gate</c>. The step to <c>Settled</c> and <see cref="IsSettled"/> take no lock.</summary>
+    private volatile Stage _stage;
+
+    // The outcome. Written under Gate, and readable without it once the call is settled. Both are null while the call is pending, and
+    // after a tail call has given its results to the outer call.
     private RpcMessage? _response;
     private RpcException? _error;
+
+    /// <summary>
+    /// The connection on which the call is a question. Written under <c>Gate</c>. Invariant: null once the call has an outcome.
+    /// </summary>
     private ILink? _link;
-    private CancellationTokenRegistration _abort;
+
+    /// <summary>
+    /// Whether the code that waits for the outcome continues on the thread pool, not on the thread that settles the call. It is an option
+    /// of the connection. Written before the outcome exists: by <see cref="BindTo"/>, or by this call's tail call.
+    /// </summary>
+    private bool _continuesElsewhere;
+
+    // The caller's token, and the version of the call that it cancels. The sender writes both without a lock before it registers.
     private CancellationToken _token;
     private uint _abortVersion;
+
+    /// <summary>The registration with the caller's token. Guarded by <c>Gate</c>.</summary>
+    private CancellationTokenRegistration _abort;
+
+    /// <summary>
+    /// Counts the user's handle, the deliverer, and each thread that is in <see cref="Abandon"/>. Changed with atomic operations.
+    /// Invariant: zero in the pool.
+    /// </summary>
     private int _owners;
-    private bool _hasOutcome;
-    private bool _settled;
-    private bool _continuesElsewhere;
+
+    /// <summary>How far the outcome has got. Only <see cref="Settle"/> advances it, one step at a time.</summary>
+    private enum Stage : byte
+    {
+        /// <summary>There is no outcome. The request is being filled in, waits for its target, or is in progress.</summary>
+        Pending,
+
+        /// <summary>
+        /// The outcome is stored and can no longer be canceled. The pipelined calls are being forwarded, so the caller must not see it yet.
+        /// </summary>
+        Forwarding,
+
+        /// <summary>The caller may read the outcome.</summary>
+        Settled,
+    }
+
+    private bool HasOutcome => _stage != Stage.Pending;
 
     private Guard ConnectionGuard => _link?.Guard ?? Guard.Unowned;
 
     /// <summary>The id of the question. Valid only while the question is in the connection's table.</summary>
     public uint QuestionId { get; set; }
 
-    /// <summary>Whether the call has its results or its error.</summary>
-    public bool IsSettled => Volatile.Read(ref _settled);
+    /// <summary>Whether the caller may read the results or the error.</summary>
+    public bool IsSettled => _stage == Stage.Settled;
 
     /// <summary>
     /// Whether this tail call went back to the peer that made the original call. That peer keeps the results for itself, so that this side
@@ -165,10 +225,13 @@ internal sealed class OutgoingCall : CallContext
         var abort = s_abort.Register(this, token);
         lock (Gate)
         {
-            _abort = _hasOutcome && abort.Unregister() ? default : abort;
+            // If the outcome came first, Settle has found no registration to remove. If this one cannot be removed, its callback has
+            // started. Then it is kept, so that Recycle waits for the callback before the object serves another call.
+            _abort = HasOutcome && abort.Unregister() ? default : abort;
         }
     }
 
+    // The token was canceled. A call that still waits in a promise is taken out of its queue, and any other is aborted.
     private void AbortRegistered()
     {
         if (Promise?.TryCancel(this) != true)
@@ -182,7 +245,7 @@ internal sealed class OutgoingCall : CallContext
     {
         lock (Gate)
         {
-            Invariant.Check(_link is null && !_hasOutcome);
+            Invariant.Check(_link is null && _destination is null && !HasOutcome);
             _link = link;
             _continuesElsewhere = link.ContinuesElsewhere;
             QuestionId = questionId;
@@ -254,7 +317,7 @@ internal sealed class OutgoingCall : CallContext
     }
 
     private protected override ClientHook? SettledAt(PipelinePath path) =>
-        !_hasOutcome ? null
+        !HasOutcome ? null
         : _error is null ? _response!.GetHook(path)
         : new BrokenHook(_error);
 
@@ -282,13 +345,24 @@ internal sealed class OutgoingCall : CallContext
         }
     }
 
-    // The code that aborts a call need not own it. The version ensures that it does not abort a later use of the object.
+    /// <summary>Signals the cancellation to the callee, and withdraws the question from its connection.</summary>
+    /// <remarks>
+    /// The code that aborts a call need not own it. Suppose thread 1 cancels an outer call, and has read that its tail call is this object
+    /// with version 7. Thread 2 receives the answer, disposes the tail call, and rents the object for an unrelated call.
+    /// - If thread 2 is first, thread 1 finds a version above 7, and does nothing.
+    /// - If thread 1 is first, it becomes an owner before it leaves the lock. Otherwise thread 2 could do all of that between the lock and
+    ///   <c>Cancel</c>, which would then cancel the unrelated call.
+    /// </remarks>
+    /// <returns>
+    /// Whether the question was withdrawn. If so, the connection's ownership passes to the code that called this method, which must settle
+    /// the call or drop that owner. If not, the deliverer settles the call, or has done so.
+    /// </returns>
     private bool Abandon(uint version)
     {
         ILink? link;
         lock (Gate)
         {
-            if (Version != version || _hasOutcome)
+            if (Version != version || HasOutcome)
             {
                 return false;
             }
@@ -305,7 +379,13 @@ internal sealed class OutgoingCall : CallContext
         return isOurs;
     }
 
-    // Forward the pipelined calls before the caller sees the results, so that the caller's later calls cannot overtake them.
+    /// <summary>Stores the outcome, announces it, and ends the deliverer's ownership.</summary>
+    /// <remarks>
+    /// The pipelined calls are forwarded before the caller can see the outcome. Suppose the caller sends <c>open()</c>, and at once
+    /// <c>write(1)</c> to the file that it will return. That call waits in a promise. When the caller sees the results, it sends
+    /// <c>write(2)</c> to the file in them, which bypasses the promise. Without <see cref="Stage.Forwarding"/>, a caller on another thread
+    /// could do that while <c>write(1)</c> still waits, and the file would get 2 before 1.
+    /// </remarks>
     private void Settle(RpcMessage? response, RpcException? error)
     {
         error = error is not null && IsCanceled && _token.IsCancellationRequested ? error.CanceledBy(_token) : error;
@@ -313,12 +393,12 @@ internal sealed class OutgoingCall : CallContext
         Pipelined.Entry[] waiting = [];
         lock (Gate)
         {
-            Invariant.Check(!_hasOutcome);
+            Invariant.Check(_stage == Stage.Pending && _destination is null);
             _abort.Unregister();
             _response = response;
             _error = error;
             _link = null;
-            _hasOutcome = true;
+            _stage = Stage.Forwarding;
             if (PipelinedCount > 0)
             {
                 waiting = PipelinedSoFar();
@@ -327,11 +407,12 @@ internal sealed class OutgoingCall : CallContext
 
         Span?.End(IsAnsweredElsewhere ? null : error?.TypeName, error?.Message, IsCanceled);
         SettleAll(waiting, response, error);
-        Volatile.Write(ref _settled, true);
+        _stage = Stage.Settled;
         Announce(response, error);
         DropOwner();
     }
 
+    /// <summary>Gives the outcome to its receiver: the stream, the outer call, or the code that awaits the answer.</summary>
     private void Announce(RpcMessage? response, RpcException? error)
     {
         if (_stream is { } stream)
@@ -350,6 +431,7 @@ internal sealed class OutgoingCall : CallContext
                 version = ++Version;
             }
 
+            // Each call of a chain of tail calls settles the next from within this method. A long chain would overflow the stack.
             if (!Nesting.TryEnter())
             {
                 PassOnElsewhere(outer, response, error, version);
@@ -397,6 +479,7 @@ internal sealed class OutgoingCall : CallContext
 
     private void Recycle()
     {
+        Invariant.Check(_stage != Stage.Forwarding && _destination is null);
         _abort.Dispose();
         (_abort, _token, Promise, Origin) = (default, default, null, null);
         _outer = null;
@@ -404,8 +487,7 @@ internal sealed class OutgoingCall : CallContext
         _continuations = default;
         _link = null;
         _error = null;
-        _hasOutcome = false;
-        _settled = false;
+        _stage = Stage.Pending;
         _continuesElsewhere = false;
         IsAnsweredElsewhere = false;
         _response?.Release();
