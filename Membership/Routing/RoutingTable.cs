@@ -18,23 +18,53 @@ public sealed class RoutingTable
     private const int BulkMin = 64;
     private const int BulkShare = 16;
 
-    private readonly Dictionary<PeerId, int> _slots = [];
+    // Each record is stored in a numbered slot, and the indexes and deadlines refer to that number. A slot is in one of three states:
+    // - Live: it is in _liveSlots, has a deadline, and has rows in the indexes.
+    // - Expired: it is in _expired. No lookup finds its record, which stays only until TryExpire has returned it.
+    // - Free: it is in _free, and has neither a record nor a name.
+    // Invariant: each slot below _createdCount is in exactly one of them (see AreSlotsAccountedFor).
+    private readonly Dictionary<PeerId, int> _liveSlots = [];
     private readonly TimingWheel _deadlines;
     private readonly int _recordsMax;
+
+    // The trees that snapshots share with the table. They are copied on write (see _epoch).
     private SlotStore _records;
     private OrderedIndex _byPeer;
     private OrderedIndex _byServer;
     private OrderedIndex _byHost;
     private OrderedIndex _byMeta;
+
+    // The next four arrays have the same length, which is at least _createdCount. So the two stacks never overflow.
+
+    /// <summary>The peer's name for each slot that is not free. It orders the index rows that have the same key.</summary>
     private Label[] _names = [];
+
+    /// <summary>The stack of free slots, with <see cref="_freeCount"/> entries.</summary>
     private int[] _free = [];
+
+    /// <summary>The stack of expired slots, with <see cref="_expiredCount"/> entries. The one that expired first is on top.</summary>
     private int[] _expired = [];
+
+    /// <summary>For each slot, whether a bulk removal drops its rows. Invariant: all false outside <see cref="Expire"/>.</summary>
     private bool[] _marked = [];
     private int _freeCount;
     private int _expiredCount;
-    private int _used;
+
+    /// <summary>The number of slots that have ever been used. It never decreases.</summary>
+    private int _createdCount;
+
+    /// <summary>
+    /// Each tree node carries the epoch in which it was created. A node of the current epoch is changed in place, and an older one is
+    /// copied first. Invariant: no snapshot has a node of the current epoch.
+    /// </summary>
+    /// <remarks>
+    /// Suppose peer A is added in epoch 1, and a query takes a snapshot, which starts epoch 2. An update of A finds a node of epoch 1, so
+    /// it changes a copy, and the query still reads the old record. Further updates change that copy in place, and allocate nothing.
+    /// </remarks>
     private ulong _epoch = 1;
-    private bool _changed;
+
+    /// <summary>Whether nodes of the current epoch may exist. If none does, a snapshot need not start a new epoch.</summary>
+    private bool _isChangedSinceSnapshot;
 
     /// <summary>An empty table.</summary>
     /// <param name="now">The present, in milliseconds.</param>
@@ -47,7 +77,9 @@ public sealed class RoutingTable
     }
 
     /// <summary>How many records there are.</summary>
-    public int Count => _slots.Count;
+    public int Count => _liveSlots.Count;
+
+    private bool AreSlotsAccountedFor => _freeCount + _liveSlots.Count + _expiredCount == _createdCount;
 
     /// <summary>
     /// Offers a record. The table stores it if it <see cref="PeerRecord.Supersedes"/> the peer's current record, and keeps it for its TTL.
@@ -57,7 +89,7 @@ public sealed class RoutingTable
     public UpsertResult Upsert(in PeerRecord record, ulong now)
     {
         var profile = record.Profile;
-        if (!_slots.TryGetValue(profile.Peer, out var slot))
+        if (!_liveSlots.TryGetValue(profile.Peer, out var slot))
         {
             return Add(in record, now);
         }
@@ -80,7 +112,7 @@ public sealed class RoutingTable
     /// <summary>Restarts the TTL of a peer's record at <paramref name="now"/>. Returns false if the peer has no record.</summary>
     public bool Renew(in PeerId peer, ulong now)
     {
-        if (!_slots.TryGetValue(peer, out var slot))
+        if (!_liveSlots.TryGetValue(peer, out var slot))
         {
             return false;
         }
@@ -92,7 +124,7 @@ public sealed class RoutingTable
     /// <summary>Returns the record of a peer; false if there is none.</summary>
     public bool TryGet(in PeerId peer, out PeerRecord record)
     {
-        if (_slots.TryGetValue(peer, out var slot))
+        if (_liveSlots.TryGetValue(peer, out var slot))
         {
             record = _records.Read(slot);
             return true;
@@ -105,7 +137,7 @@ public sealed class RoutingTable
     /// <summary>Removes a peer; false if it had no record.</summary>
     public bool Remove(in PeerId peer, out PeerRecord removed)
     {
-        if (!_slots.TryGetValue(peer, out var slot))
+        if (!_liveSlots.TryGetValue(peer, out var slot))
         {
             removed = default;
             return false;
@@ -139,10 +171,10 @@ public sealed class RoutingTable
     /// </summary>
     public RoutingSnapshot Snapshot()
     {
-        if (_changed)
+        if (_isChangedSinceSnapshot)
         {
             _epoch++;
-            _changed = false;
+            _isChangedSinceSnapshot = false;
         }
 
         return new RoutingSnapshot(_records, Count, _byPeer.Root, _byServer.Root, _byHost.Root, _byMeta.Root);
@@ -155,12 +187,14 @@ public sealed class RoutingTable
             return UpsertResult.Full;
         }
 
-        _changed = true;
+        _isChangedSinceSnapshot = true;
         var slot = TakeSlot();
         var profile = record.Profile;
         var name = profile.Name;
+        Invariant.Check(_names[slot] is null && !_marked[slot]);
         _names[slot] = name;
-        CollectionsMarshal.GetValueRefOrAddDefault(_slots, profile.Peer, out _) = slot;
+        CollectionsMarshal.GetValueRefOrAddDefault(_liveSlots, profile.Peer, out _) = slot;
+        Invariant.Check(AreSlotsAccountedFor);
         _byPeer.Add(new IndexEntry(0, name, slot), _epoch);
         _byServer.Add(new IndexEntry(record.Server.Value, name, slot), _epoch);
         AddLabel(ref _byHost, profile.Host, slot);
@@ -175,13 +209,14 @@ public sealed class RoutingTable
 
     private void Write(int slot, in PeerRecord record, ulong now)
     {
-        Invariant.Check((uint)slot < (uint)_used);
-        _changed = true;
+        Invariant.Check((uint)slot < (uint)_createdCount);
+        _isChangedSinceSnapshot = true;
         var ttl = record.TtlMs == 0 ? Limits.TtlMsDefault : Math.Min(record.TtlMs, Limits.TtlMsMax);
         _records.Edit(slot, _epoch) = record with { TtlMs = ttl };
         _deadlines.Set(slot, now + ttl);
     }
 
+    /// <summary>Takes a slot from live to free, and returns its record.</summary>
     private PeerRecord Release(int slot)
     {
         var record = _records.Read(slot);
@@ -191,9 +226,16 @@ public sealed class RoutingTable
         return record;
     }
 
-    /// <summary>Removes the expired records from the indexes. Their storage slots are freed when <c>TryExpire</c> returns them.</summary>
+    /// <summary>Takes all slots whose TTL has ended from live to expired. Returns whether there were any.</summary>
+    /// <remarks>
+    /// The caller may change the table between two calls of <see cref="TryExpire"/>. Suppose peers A and B, in slots 0 and 1, expire
+    /// together. The caller gets A, and then offers a record of B. B is no longer live, so it is added as a new peer, in the freed slot 0.
+    /// The next call returns B's old record and frees slot 1, which does not affect the new record. If slot 1 were free from the start, a
+    /// new record could overwrite the old one before it is returned.
+    /// </remarks>
     private bool Expire(ulong now)
     {
+        Invariant.Check(_expiredCount == 0);
         while (_deadlines.TryExpire(now, out var due))
         {
             _expired[_expiredCount++] = due;
@@ -228,7 +270,7 @@ public sealed class RoutingTable
             }
         }
 
-        Invariant.Check(_freeCount + _slots.Count + _expiredCount == _used);
+        Invariant.Check(AreSlotsAccountedFor);
         // TryExpire takes from the end, so reverse the list to return the records in the order in which they expired.
         slots.Reverse();
         return slots.Length > 0;
@@ -246,27 +288,28 @@ public sealed class RoutingTable
         }
     }
 
+    /// <summary>Ends the live state of a slot. The caller makes it expired or free.</summary>
     private void Forget(int slot, in PeerRecord record)
     {
-        _changed = true;
-        var known = _slots.Remove(record.Peer, out var found);
+        _isChangedSinceSnapshot = true;
+        var known = _liveSlots.Remove(record.Peer, out var found);
         Invariant.Check(known && found == slot);
     }
 
     private void Free(int slot)
     {
-        _changed = true;
+        Invariant.Check(_names[slot] is not null);
+        _isChangedSinceSnapshot = true;
         _records.Edit(slot, _epoch) = default;
         _names[slot] = null!;
         _free[_freeCount++] = slot;
-        // Every slot is free, contains a record, or contains an expired record that has not been returned.
-        Invariant.Check(_freeCount + _slots.Count + _expiredCount == _used);
+        Invariant.Check(AreSlotsAccountedFor);
     }
 
     /// <summary>Moves only the index rows whose keys changed.</summary>
     private void Reindex(int slot, PeerRecord old, in PeerRecord record)
     {
-        _changed = true;
+        _isChangedSinceSnapshot = true;
         if (old.Server != record.Server)
         {
             _byServer.Remove(new IndexEntry(old.Server.Value, _names[slot], slot), _epoch);
@@ -335,15 +378,15 @@ public sealed class RoutingTable
             return _free[--_freeCount];
         }
 
-        if (_used == _names.Length)
+        if (_createdCount == _names.Length)
         {
-            var capacity = Math.Max(16, _used * 2);
+            var capacity = Math.Max(16, _createdCount * 2);
             Array.Resize(ref _names, capacity);
             Array.Resize(ref _free, capacity);
             Array.Resize(ref _expired, capacity);
             Array.Resize(ref _marked, capacity);
         }
 
-        return _used++;
+        return _createdCount++;
     }
 }
