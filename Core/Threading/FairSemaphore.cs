@@ -2,8 +2,8 @@ namespace Wetware.Core.Threading;
 
 /// <summary>
 /// A weighted semaphore that is fair between keys, such as accounts. The waiters of one key are served in order, and the keys round-robin,
-/// however many waiters each has. A caller is admitted while the weight in use is below the capacity, whatever its own weight. So the
-/// caller that was admitted last can take the total above the capacity, and a heavy caller never starves. Safe for concurrent use.
+/// however many waiters each has. A caller acquires the semaphore while the weight in use is below the capacity, whatever its own weight.
+/// So the latest holder can take the total above the capacity, and a heavy caller never starves. Safe for concurrent use.
 /// Invariant: a caller waits only while the capacity is used up or its key has the most holders allowed.
 /// </summary>
 /// <param name="capacity">Callers wait while the total weight in use is at least this.</param>
@@ -35,7 +35,7 @@ internal sealed class FairSemaphore<TKey>(long capacity, int holdersPerKey)
         }
     }
 
-    /// <summary>Waits until the caller is admitted. Unless the wait is canceled, the caller must later release the same weight.</summary>
+    /// <summary>Waits to acquire the semaphore. Unless the wait is canceled, the caller must later release the same weight.</summary>
     public async Task AcquireAsync(TKey key, long weight, CancellationToken cancellationToken)
     {
         LinkedListNode<Waiter> waiter;
@@ -101,7 +101,7 @@ internal sealed class FairSemaphore<TKey>(long capacity, int holdersPerKey)
         }
     }
 
-    /// <returns>Whether the waiter was still queued. False if it has been admitted already.</returns>
+    /// <returns>Whether the waiter was still queued. False if it holds the semaphore already.</returns>
     private bool Withdraw(TKey key, LinkedListNode<Waiter> waiter)
     {
         lock (_lock)

@@ -25,10 +25,11 @@ internal struct PooledTaskBuilder<T>
     /// <summary>
     /// Runs the async method until it first suspends, and then restores the thread's execution and synchronization contexts.
     /// </summary>
-    public readonly void Start<TMachine>(ref TMachine machine)
-        where TMachine : IAsyncStateMachine => default(AsyncValueTaskMethodBuilder).Start(ref machine);
+    public readonly void Start<TStateMachine>(ref TStateMachine stateMachine)
+        where TStateMachine : IAsyncStateMachine => default(AsyncValueTaskMethodBuilder).Start(ref stateMachine);
 
-    public readonly void SetStateMachine(IAsyncStateMachine machine) => default(AsyncValueTaskMethodBuilder).SetStateMachine(machine);
+    public readonly void SetStateMachine(IAsyncStateMachine stateMachine) =>
+        default(AsyncValueTaskMethodBuilder).SetStateMachine(stateMachine);
 
     public void SetResult(T result)
     {
@@ -49,23 +50,23 @@ internal struct PooledTaskBuilder<T>
         suspended.Resume();
     }
 
-    public void AwaitOnCompleted<TAwaiter, TMachine>(ref TAwaiter awaiter, ref TMachine machine)
+    public void AwaitOnCompleted<TAwaiter, TStateMachine>(ref TAwaiter awaiter, ref TStateMachine stateMachine)
         where TAwaiter : INotifyCompletion
-        where TMachine : IAsyncStateMachine => awaiter.OnCompleted(Suspend(ref machine));
+        where TStateMachine : IAsyncStateMachine => awaiter.OnCompleted(Suspend(ref stateMachine));
 
-    public void AwaitUnsafeOnCompleted<TAwaiter, TMachine>(ref TAwaiter awaiter, ref TMachine machine)
+    public void AwaitUnsafeOnCompleted<TAwaiter, TStateMachine>(ref TAwaiter awaiter, ref TStateMachine stateMachine)
         where TAwaiter : ICriticalNotifyCompletion
-        where TMachine : IAsyncStateMachine => awaiter.UnsafeOnCompleted(Suspend(ref machine));
+        where TStateMachine : IAsyncStateMachine => awaiter.UnsafeOnCompleted(Suspend(ref stateMachine));
 
-    private Action Suspend<TMachine>(ref TMachine machine)
-        where TMachine : IAsyncStateMachine
+    private Action Suspend<TStateMachine>(ref TStateMachine stateMachine)
+        where TStateMachine : IAsyncStateMachine
     {
-        if (_suspended is not Suspended<TMachine> suspended)
+        if (_suspended is not Suspended<TStateMachine> suspended)
         {
             // This builder is a field of the async state machine, so set _suspended before the state machine is copied into the pooled
             // object.
-            _suspended = suspended = Pool<Suspended<TMachine>>.Rent();
-            suspended.Machine = machine;
+            _suspended = suspended = Pool<Suspended<TStateMachine>>.Rent();
+            suspended.StateMachine = stateMachine;
         }
 
         suspended.Context = ExecutionContext.Capture();
@@ -74,10 +75,10 @@ internal struct PooledTaskBuilder<T>
 
     private class Suspended : Completion<T>;
 
-    private sealed class Suspended<TMachine> : Suspended
-        where TMachine : IAsyncStateMachine
+    private sealed class Suspended<TStateMachine> : Suspended
+        where TStateMachine : IAsyncStateMachine
     {
-        public TMachine Machine = default!;
+        public TStateMachine StateMachine = default!;
 
         public Suspended() => Continue = MoveNext;
 
@@ -87,19 +88,19 @@ internal struct PooledTaskBuilder<T>
 
         protected override void Consumed()
         {
-            (Machine, Context) = (default!, null);
-            Pool<Suspended<TMachine>>.Return(this);
+            (StateMachine, Context) = (default!, null);
+            Pool<Suspended<TStateMachine>>.Return(this);
         }
 
         private void MoveNext()
         {
             if (Context is { } context)
             {
-                ExecutionContext.Run(context, static self => ((Suspended<TMachine>)self!).Machine.MoveNext(), this);
+                ExecutionContext.Run(context, static self => ((Suspended<TStateMachine>)self!).StateMachine.MoveNext(), this);
             }
             else
             {
-                Machine.MoveNext();
+                StateMachine.MoveNext();
             }
         }
     }

@@ -44,14 +44,14 @@ internal sealed class BodyPermit(CrawlBudget budget, CancellationToken stop) : I
     public async Task GrowAsync(int bytes, CancellationToken cancellationToken)
     {
         Invariant.Check(!_isDecoding && bytes >= 0);
-        var admitted = budget.GrowAsync(_download, bytes);
-        if (admitted.IsCompleted)
+        var granted = budget.GrowAsync(_download, bytes);
+        if (granted.IsCompleted)
         {
             return;
         }
 
         Deadline?.Pause();
-        await admitted.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await granted.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         budget.Withdraw(_download);
         Deadline?.Resume();
         cancellationToken.ThrowIfCancellationRequested();

@@ -84,7 +84,7 @@ internal sealed class CrawlBudget
         }
     }
 
-    /// <summary>Releases all memory of a download, and admits the waiting downloads that then fit.</summary>
+    /// <summary>Releases all memory of a download, and resumes the waiting downloads that then fit.</summary>
     public void Release(Download download)
     {
         lock (_lock)

@@ -22,7 +22,7 @@ internal sealed class SocketLimit(int descriptorsMax, Action waits)
 
     /// <summary>
     /// The requests that wait, in order. Invariant: it is empty unless at least <see cref="RequestsMin"/> requests are in progress, so one
-    /// of them will end and admit the next.
+    /// of them will end and let the next one start.
     /// </summary>
     private readonly LinkedList<TaskCompletionSource> _waiting = new();
     private long _tightUntil;
@@ -83,7 +83,7 @@ internal sealed class SocketLimit(int descriptorsMax, Action waits)
 
     private bool TryEnter()
     {
-        // Add the admitted requests to the descriptors in use, because they may not have opened their sockets yet.
+        // Add the requests in progress to the descriptors in use, because they may not have opened their sockets yet.
         var fits = _requests < RequestsMin || (!IsTight && _waiting.Count == 0) || LowestFree() + _requests < descriptorsMax;
         _requests += fits ? 1 : 0;
         return fits;

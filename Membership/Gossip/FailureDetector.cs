@@ -28,7 +28,7 @@ internal sealed class FailureDetector
     private readonly MemberView _view;
     private readonly Rings _rings;
     private readonly Contacts _contacts;
-    private readonly SendQueue _outbox;
+    private readonly SendQueue _sendQueue;
     private readonly Probes _probes;
     private readonly Dictionary<ulong, Doubt> _doubts = [];
     private readonly List<ulong> _observers = [];
@@ -48,7 +48,7 @@ internal sealed class FailureDetector
         MemberView view,
         Rings rings,
         Contacts contacts,
-        SendQueue outbox,
+        SendQueue sendQueue,
         Probes probes
     )
     {
@@ -58,7 +58,7 @@ internal sealed class FailureDetector
         _view = view;
         _rings = rings;
         _contacts = contacts;
-        _outbox = outbox;
+        _sendQueue = sendQueue;
         _probes = probes;
     }
 
@@ -173,7 +173,7 @@ internal sealed class FailureDetector
         var age = _contacts.Age(word.Subject, now);
         if (age <= (ulong)_options.DoubtProbeMs && !_doubts.ContainsKey(word.Subject))
         {
-            _outbox.Say(from, new Word(WordKind.Vouch, word.Subject, word.Seq, (uint)age));
+            _sendQueue.Say(from, new Word(WordKind.Vouch, word.Subject, word.Seq, (uint)age));
             return;
         }
 
@@ -237,7 +237,7 @@ internal sealed class FailureDetector
         {
             if (age <= (ulong)_options.UnanimousMs && _view.Contains(voter))
             {
-                _outbox.Say(voter, new Word(WordKind.Vouch, tail, doubt.Seq, (uint)age));
+                _sendQueue.Say(voter, new Word(WordKind.Vouch, tail, doubt.Seq, (uint)age));
             }
         }
     }
@@ -254,7 +254,7 @@ internal sealed class FailureDetector
                 var relay = _view.Random(ref prng).Tail;
                 if (relay != tail && relay != _self && !_doubts.ContainsKey(relay))
                 {
-                    _outbox.Say(relay, new Word(WordKind.Reach, tail, doubt.Seq, 0));
+                    _sendQueue.Say(relay, new Word(WordKind.Reach, tail, doubt.Seq, 0));
                 }
             }
         }
@@ -270,7 +270,7 @@ internal sealed class FailureDetector
         {
             if (observer != _self)
             {
-                _outbox.Say(observer, new Word(WordKind.Alert, tail, doubt.Seq, 0));
+                _sendQueue.Say(observer, new Word(WordKind.Alert, tail, doubt.Seq, 0));
             }
         }
     }

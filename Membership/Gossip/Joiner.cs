@@ -7,7 +7,7 @@ namespace Wetware.Membership.Gossip;
 /// Loads a new node's first view (its list of live members): it contacts a seed address, and then requests the seed's view page by page.
 /// Seeds that are not in the view are contacted again and again, at growing intervals.
 /// </summary>
-internal sealed class Joiner(GossipOptions options, MemberView view, SendQueue outbox)
+internal sealed class Joiner(GossipOptions options, MemberView view, SendQueue sendQueue)
 {
     private readonly List<Multiaddr> _seeds = [];
     private ulong _source;
@@ -50,7 +50,7 @@ internal sealed class Joiner(GossipOptions options, MemberView view, SendQueue o
         _waitMs = Math.Min(_waitMs * 2, view.Count > 1 ? options.SeedMsMax : options.SeedMsMax / 5);
         if (NextSeed(own) is { } seed)
         {
-            var frame = outbox.Stranger(seed);
+            var frame = sendQueue.Stranger(seed);
             frame.Records.Add(own);
             frame.PullAt = 1;
         }
@@ -76,7 +76,7 @@ internal sealed class Joiner(GossipOptions options, MemberView view, SendQueue o
     /// <summary>Sends a page of this node's view.</summary>
     internal void Serve(ulong to, uint at, SignedRecord own)
     {
-        var frame = outbox.Page(to);
+        var frame = sendQueue.Page(to);
         var start = (int)Math.Min(at - 1, (uint)view.Count);
         var end = start;
         if (start == 0)
@@ -102,7 +102,7 @@ internal sealed class Joiner(GossipOptions options, MemberView view, SendQueue o
     private void Pull(ulong now)
     {
         _retryAt = now + (ulong)options.SeedMs;
-        outbox.Urgent(_source).PullAt = _pullAt;
+        sendQueue.Urgent(_source).PullAt = _pullAt;
     }
 
     /// <summary>The next seed that is neither in the view nor this node itself.</summary>

@@ -7,7 +7,7 @@ namespace Wetware.Membership.Gossip;
 /// The failure detector's unanswered ("open") probes, and the order in which members are probed. Invariant: at most <see cref="OpenMax"/>
 /// probes are open.
 /// </summary>
-internal sealed class Probes(GossipOptions options, ulong self, MemberView view, Rings rings, SendQueue outbox)
+internal sealed class Probes(GossipOptions options, ulong self, MemberView view, Rings rings, SendQueue sendQueue)
 {
     /// <summary>
     /// The maximum number of open probes, far more than a healthy cluster has. At the limit, the oldest probe is dropped.
@@ -59,7 +59,7 @@ internal sealed class Probes(GossipOptions options, ulong self, MemberView view,
             _open.RemoveAt(0);
         }
 
-        var frame = outbox.Urgent(to);
+        var frame = sendQueue.Urgent(to);
         if (frame.Ping == 0)
         {
             _number = _number == uint.MaxValue ? 1 : _number + 1;

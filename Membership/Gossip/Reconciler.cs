@@ -7,7 +7,7 @@ namespace Wetware.Membership.Gossip;
 /// steps. If one node has a member that the other declared dead, both probe it before they change their view. So two halves of a cluster
 /// can merge without losing members.
 /// </summary>
-internal sealed class Reconciler(GossipOptions options, MemberView view, Tombstones tombstones, SendQueue outbox)
+internal sealed class Reconciler(GossipOptions options, MemberView view, Tombstones tombstones, SendQueue sendQueue)
 {
     /// <summary>
     /// A part of the view with at most this many members is sent as a list of its members, instead of being divided further.
@@ -35,7 +35,7 @@ internal sealed class Reconciler(GossipOptions options, MemberView view, Tombsto
         }
 
         _comparedAt = now;
-        outbox.Compare(from, Describe(0, 0));
+        sendQueue.Compare(from, Describe(0, 0));
     }
 
     /// <summary>
@@ -65,7 +65,7 @@ internal sealed class Reconciler(GossipOptions options, MemberView view, Tombsto
 
             foreach (var child in _differing)
             {
-                outbox.Compare(from, Describe(range.Depth + 1, (range.Prefix << 4) | (uint)child));
+                sendQueue.Compare(from, Describe(range.Depth + 1, (range.Prefix << 4) | (uint)child));
             }
 
             return;
@@ -125,22 +125,22 @@ internal sealed class Reconciler(GossipOptions options, MemberView view, Tombsto
                 var order = (int)(digest.SeqLow - (uint)known.Record.Seq);
                 if (order > 0)
                 {
-                    outbox.Ask(from, digest.Tail);
+                    sendQueue.Ask(from, digest.Tail);
                 }
                 else if (order < 0)
                 {
-                    outbox.Send(from, known);
+                    sendQueue.Send(from, known);
                 }
             }
             else if (tombstones.Blocks(digest, out var buried))
             {
                 // The other node has a member that was declared dead here. Both probe it, because it may only have been unreachable.
-                outbox.Say(from, new Word(WordKind.Buried, digest.Tail, buried.Record.Seq, 0));
+                sendQueue.Say(from, new Word(WordKind.Buried, digest.Tail, buried.Record.Seq, 0));
                 verify.Add(digest.Tail);
             }
             else
             {
-                outbox.Ask(from, digest.Tail);
+                sendQueue.Ask(from, digest.Tail);
             }
         }
 
@@ -161,7 +161,7 @@ internal sealed class Reconciler(GossipOptions options, MemberView view, Tombsto
             var record = view[i];
             if (range.Covers(record.Tail) && !listed.Contains(record.Tail) && record.Tail != from)
             {
-                outbox.Send(from, record);
+                sendQueue.Send(from, record);
             }
         }
     }

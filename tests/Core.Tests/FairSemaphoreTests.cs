@@ -37,7 +37,7 @@ public sealed class FairSemaphoreTests
     }
 
     [Fact]
-    public async Task One_heavy_holder_may_exceed_the_capacity_and_its_release_admits_several_in_turn()
+    public async Task One_heavy_holder_may_exceed_the_capacity_and_its_release_serves_several_in_turn()
     {
         var semaphore = new FairSemaphore<char>(capacity: 10, holdersPerKey: int.MaxValue);
         Assert.True(semaphore.TryAcquire('x', 100));

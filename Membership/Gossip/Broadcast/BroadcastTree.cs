@@ -16,7 +16,7 @@ internal sealed class BroadcastTree(
     Tombstones tombstones,
     Rings rings,
     Links links,
-    SendQueue outbox
+    SendQueue sendQueue
 )
 {
     /// <summary>
@@ -53,10 +53,10 @@ internal sealed class BroadcastTree(
             }
             else
             {
-                outbox.Send(to, record);
+                sendQueue.Send(to, record);
                 if (_pushed <= HastyMax)
                 {
-                    outbox.Urgent(to);
+                    sendQueue.Urgent(to);
                 }
             }
         }
@@ -71,7 +71,7 @@ internal sealed class BroadcastTree(
         if (rings.Neighbours.Contains(from))
         {
             links.Repeated(from);
-            outbox.For(from).Prune = true;
+            sendQueue.For(from).Prune = true;
         }
     }
 
@@ -105,8 +105,8 @@ internal sealed class BroadcastTree(
     {
         if (TryGet(tail, out var record))
         {
-            outbox.Send(from, record);
-            outbox.Urgent(from);
+            sendQueue.Send(from, record);
+            sendQueue.Urgent(from);
         }
     }
 
@@ -154,8 +154,8 @@ internal sealed class BroadcastTree(
         }
 
         links.Graft(source);
-        outbox.Ask(source, tail);
-        outbox.For(source).Graft = true;
+        sendQueue.Ask(source, tail);
+        sendQueue.For(source).Graft = true;
     }
 
     private void SendHeld(ulong now)
@@ -168,7 +168,7 @@ internal sealed class BroadcastTree(
             // Skip a digest whose record was replaced or removed while the digest was held back.
             if (view.Contains(to) && TryGet(digest.Tail, out var record) && digest.Names(record))
             {
-                outbox.Announce(to, digest);
+                sendQueue.Announce(to, digest);
             }
         }
 

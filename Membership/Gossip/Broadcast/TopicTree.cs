@@ -7,7 +7,7 @@ namespace Wetware.Membership.Gossip.Broadcast;
 /// Sends pub/sub messages to all members, over the broadcast tree that also carries membership updates. The application receives each
 /// message at most once. There is no order between publishers. If the application is too slow, the oldest messages are dropped and counted.
 /// </summary>
-internal sealed class TopicTree(GossipOptions options, Rings rings, Links links, SendQueue outbox, GossipCounters counters)
+internal sealed class TopicTree(GossipOptions options, Rings rings, Links links, SendQueue sendQueue, GossipCounters counters)
 {
     /// <summary>
     /// How many times the node requests a message that a neighbour has announced by its id. After that, the node gives up, because delivery
@@ -32,7 +32,7 @@ internal sealed class TopicTree(GossipOptions options, Rings rings, Links links,
             if (rings.Neighbours.Contains(from))
             {
                 links.Repeated(from);
-                outbox.For(from).Prune = true;
+                sendQueue.For(from).Prune = true;
             }
 
             return;
@@ -56,11 +56,11 @@ internal sealed class TopicTree(GossipOptions options, Rings rings, Links links,
 
             if (links.IsLazy(to))
             {
-                outbox.Announce(to, message.Id);
+                sendQueue.Announce(to, message.Id);
             }
             else
             {
-                outbox.Send(to, message);
+                sendQueue.Send(to, message);
             }
         }
     }
@@ -88,7 +88,7 @@ internal sealed class TopicTree(GossipOptions options, Rings rings, Links links,
     {
         if (_seen.TryGet(in id, out var message))
         {
-            outbox.Send(from, message);
+            sendQueue.Send(from, message);
         }
     }
 
@@ -115,8 +115,8 @@ internal sealed class TopicTree(GossipOptions options, Rings rings, Links links,
                 var source = missing.Sources[missing.Tries++ % missing.Sources.Count];
                 missing.DueAt = now + (ulong)options.GraftMs;
                 links.Graft(source);
-                outbox.Ask(source, id);
-                outbox.For(source).Graft = true;
+                sendQueue.Ask(source, id);
+                sendQueue.For(source).Graft = true;
             }
         }
 

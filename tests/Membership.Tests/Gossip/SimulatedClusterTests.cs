@@ -53,7 +53,7 @@ public sealed class SimulatedClusterTests
     }
 
     [Fact]
-    public void Nodes_that_start_together_on_a_slow_machine_accuse_no_others() =>
+    public void Nodes_that_start_together_on_a_slow_host_accuse_no_others() =>
         Assert.Empty(new Scenarios(Property.Seed(), 24, GossipOptions.Default).Run("crowd"));
 
     [Fact]
