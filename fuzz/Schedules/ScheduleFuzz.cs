@@ -72,7 +72,7 @@ internal static class ScheduleFuzz
         (
             "semaphore",
             new(
-                "cancels-admitted-waiter",
+                "cancels-served-waiter",
                 "Core/Threading/FairSemaphore.cs",
                 "Withdraw(key, waiter) && waiter.Value.TrySetCanceled(cancellationToken)",
                 "waiter.Value.TrySetCanceled(cancellationToken) && Withdraw(key, waiter)"

@@ -42,7 +42,7 @@ public static class Record
         /// <summary>Whether host is set.</summary>
         public bool HasHost => _raw.HasPointer(1);
 
-        /// <summary>The name of the machine.</summary>
+        /// <summary>The name of the host.</summary>
         public global::Wetware.Capnp.TextReader Host => _raw.GetPointer(1).GetText();
 
         /// <summary>Whether meta is set.</summary>
@@ -121,7 +121,7 @@ public static class Record
         /// <summary>Whether host is set.</summary>
         public bool HasHost => _raw.HasPointer(1);
 
-        /// <summary>The name of the machine.</summary>
+        /// <summary>The name of the host.</summary>
         public global::Wetware.Capnp.TextBuilder Host => _raw.GetPointer(1).Get<global::Wetware.Capnp.TextBuilder>();
 
         /// <summary>Copies text into the field.</summary>

@@ -10,7 +10,7 @@ struct Heartbeat {
   # Identifies a run of the peer's process.
 
   host @2 :Text;
-  # The name of the machine.
+  # The name of the host.
 
   meta @3 :List(Text);
   # Labels, each "key=value".

@@ -17,7 +17,7 @@ struct Record {
   # How many milliseconds a heartbeat is valid.
 
   host @4 :Text;
-  # The name of the machine.
+  # The name of the host.
 
   meta @5 :List(Text);
   # Labels, each "key=value".

@@ -29,7 +29,7 @@ internal static class Heartbeat
         /// <summary>Whether host is set.</summary>
         public bool HasHost => _raw.HasPointer(0);
 
-        /// <summary>The name of the machine.</summary>
+        /// <summary>The name of the host.</summary>
         public global::Wetware.Capnp.TextReader Host => _raw.GetPointer(0).GetText();
 
         /// <summary>Whether meta is set.</summary>
@@ -122,7 +122,7 @@ internal static class Heartbeat
         /// <summary>Whether host is set.</summary>
         public bool HasHost => _raw.HasPointer(0);
 
-        /// <summary>The name of the machine.</summary>
+        /// <summary>The name of the host.</summary>
         public global::Wetware.Capnp.TextBuilder Host => _raw.GetPointer(0).Get<global::Wetware.Capnp.TextBuilder>();
 
         /// <summary>Copies text into the field.</summary>
