@@ -27,7 +27,7 @@ public partial class DeadCodeTests
     [Fact]
     public void Every_internal_member_is_used_by_what_ships()
     {
-        // The compiler has no public members. Its users are two programs.
+        // The schema compiler has no public members. Its users are two programs: ww and the code generator.
         var tools = Words("Cli/Schemas/", "Rpc/Generator/");
         var cli = Words("Cli/");
         var pooled = Sources

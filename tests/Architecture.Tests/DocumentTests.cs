@@ -60,7 +60,7 @@ public partial class DocumentTests
             .Replace(' ', '-')
             .ToLowerInvariant();
 
-    /// <summary>Code, which is skipped, or a link without a scheme.</summary>
+    /// <summary>Matches a link without a URL scheme. It also matches code, so that text in code is not taken for a link.</summary>
     [GeneratedRegex(@"```[\s\S]*?```|`[^`\n]*`|\]\((?<file>[^):#\s]*)(#(?<anchor>[^)]*))?\)", RegexOptions.ExplicitCapture, 10_000)]
     private static partial Regex Link();
 

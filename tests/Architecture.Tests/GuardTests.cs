@@ -5,8 +5,9 @@ using Wetware.Architecture.Tests.Code;
 namespace Wetware.Architecture.Tests;
 
 /// <summary>
-/// No exception of the library reaches a thread that the host cannot guard: only the types of <c>Guard</c> start threads, timers, work items
-/// and callbacks. A task needs no guard, because it keeps its exception. Nor does the timer of a token source, which only runs callbacks.
+/// No exception of the library reaches a thread on which the application cannot catch it: only the types of <c>Guard</c> start threads,
+/// timers, work items and callbacks. A task needs no guard, because it keeps its exception. Nor does the timer of a token source, which
+/// only runs callbacks.
 /// </summary>
 public class GuardTests
 {

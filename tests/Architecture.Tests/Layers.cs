@@ -1,6 +1,6 @@
 namespace Wetware.Architecture.Tests;
 
-/// <summary>The packed assemblies, and the assemblies that each of them may use.</summary>
+/// <summary>The assemblies that ship in packages, and the assemblies that each of them may use.</summary>
 internal static class Layers
 {
     private static readonly string[] Runtime =

@@ -39,7 +39,9 @@ public class PackageTests
         );
     }
 
-    /// <summary>The target relies on internal names of the SDK, and would have no effect if they changed.</summary>
+    /// <summary>
+    /// The build target UseExactProjectVersions relies on internal names of the SDK, and would have no effect if they changed.
+    /// </summary>
     [Fact]
     public async Task A_package_depends_on_exactly_its_own_version_of_the_others()
     {

@@ -5,7 +5,7 @@ namespace Wetware.Architecture.Tests;
 
 /// <summary>
 /// Pure code uses no clock, no random numbers of its own, and no socket, file, lock, task or log, neither directly nor through our other
-/// code. A call through an interface ends the search.
+/// code. The check does not follow calls through an interface.
 /// </summary>
 public class PurityTests
 {
@@ -16,7 +16,7 @@ public class PurityTests
             .Select(line => Prefix(line[..line.IndexOf(';', StringComparison.Ordinal)])),
     ];
 
-    /// <summary>The pools of objects and arrays. Their locks protect lists of spares, and do not change any result.</summary>
+    /// <summary>The pools of objects and arrays. Their locks protect lists of unused items, and do not change any result.</summary>
     private static readonly string[] s_exempt = ["Wetware.Core.Threading.ObjectPool`1", "Wetware.Core.Threading.ArrayShelf"];
 
     /// <summary>Each pure namespace, with the inner namespaces that may do I/O.</summary>
@@ -42,7 +42,7 @@ public class PurityTests
         Assert.True(offences.Count == 0, string.Join("\n", offences));
     }
 
-    /// <summary>Code in a turn must use the loop's own time, which is fixed for the whole turn.</summary>
+    /// <summary>Code in a turn (one iteration of the Raft loop) must use the loop's own time, which is fixed for the whole turn.</summary>
     [Theory]
     [InlineData("Wetware.Host.Consensus.RaftGroups.")]
     [InlineData("Wetware.Host.Consensus.RaftGroup.")]

@@ -4,7 +4,10 @@ using Wetware.Architecture.Tests.Code;
 
 namespace Wetware.Architecture.Tests;
 
-/// <summary>A library is a guest: it has no state outside its objects, and leaves the process's settings and collector alone.</summary>
+/// <summary>
+/// The library shares its process with an application. So it has no state outside its objects, and leaves the process's settings and
+/// garbage collector alone.
+/// </summary>
 public class StaticStateTests
 {
     /// <summary>The types that may have static state, grouped by the reason.</summary>

@@ -5,7 +5,7 @@ namespace Wetware.Architecture.Tests;
 
 /// <summary>
 /// No package uses the calls of <c>BannedSymbols.Sync.txt</c>. The analyzer has one switch for all lists, and it is off in the folders that
-/// do the I/O of a core. So only this test checks those folders.
+/// do the I/O of otherwise pure projects, such as <c>Core/Files</c>. So only this test checks those folders.
 /// </summary>
 public class SyncTests
 {

@@ -53,7 +53,7 @@ internal sealed class RandomMessage(ulong seed)
                 var bytes = new byte[_random.Below(20)];
                 for (var i = 0; i < bytes.Length; i++)
                 {
-                    // The tool cannot find the end of a text message if its strings contain brackets.
+                    // The C++ tool capnp cannot find the end of a text message if its strings contain brackets.
                     var b = (byte)_random.Next();
                     bytes[i] = b is (byte)'(' or (byte)')' or (byte)'[' or (byte)']' or (byte)'"' ? (byte)'x' : b;
                 }
@@ -97,7 +97,7 @@ internal sealed class RandomMessage(ulong seed)
             _ => _random.Below(4) == 0 ? ulong.MaxValue << 63 : _random.Next() >> (int)_random.Below(64),
         };
 
-    // Few digits, because the tool prints some floats one digit short.
+    // Few digits, because the C++ tool capnp prints some floats one digit short.
     private ulong Float32() =>
         BitConverter.SingleToUInt32Bits(
             _random.Below(5) == 0

@@ -2,7 +2,7 @@ using Wetware.Core.Threading;
 
 namespace Wetware.Core.Tests;
 
-/// <summary>Exceptions on threads that the host cannot guard. Each of these would end the process of the tests.</summary>
+/// <summary>Exceptions on threads where the application cannot catch them. Without a guard, each would end the test process.</summary>
 public sealed class GuardTests
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);

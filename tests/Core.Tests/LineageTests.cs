@@ -2,7 +2,10 @@ namespace Wetware.Core.Tests;
 
 public class LineageTests
 {
-    /// <summary>Each pair of lineages that can occur, and what the first is to the second.</summary>
+    /// <summary>
+    /// Each kind of pair of lineages that can occur, and the relation of the first to the second. A lineage is a cluster's id, followed by
+    /// the ids of the clusters from which it was recovered, and a flag for whether the cluster has been written to.
+    /// </summary>
     public static TheoryData<ulong[], bool, ulong[], bool, Kinship> Pairs { get; } =
         new()
         {

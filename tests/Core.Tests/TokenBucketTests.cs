@@ -123,7 +123,10 @@ public class TokenBucketTests
         }
     }
 
-    /// <summary>A request: the pause before it and its share of the capacity, both in thousandths.</summary>
+    /// <summary>
+    /// A request. <c>Rest</c> is the pause before it, in thousandths of twice the time that refills the bucket. <c>Share</c> is its size,
+    /// in thousandths of the capacity.
+    /// </summary>
     private sealed record Ask(int Rest, int Share, bool Waits);
 
     /// <summary>A bucket and its requests.</summary>
@@ -133,7 +136,7 @@ public class TokenBucketTests
 
         public TimeSpan Rest(Ask ask) => TimeSpan.FromSeconds(ask.Rest / 1_000.0 * 2 * Burst / Rate);
 
-        /// <param name="bits">The bits of the rate and of the capacity.</param>
+        /// <param name="bits">The base-2 logarithms of the rate and of the capacity.</param>
         public static Arbitrary<Traffic> Of(Gen<(int Rate, int Burst)> bits) =>
             Arb.From(
                 from size in bits

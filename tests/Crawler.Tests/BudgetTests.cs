@@ -51,7 +51,7 @@ public class BudgetTests
     [InlineData(0, 60)]
     public async Task A_trap_that_branches_ends_at_a_budget_and_the_counts_say_so(ulong pages, ulong hostPages)
     {
-        // No segment repeats, so the budget alone refuses links, in whatever order the pages arrive.
+        // No path segment repeats, so only the page budget refuses links, in whatever order the pages arrive.
         var last = 0;
         using var server = new RawServer(_ => Links([.. Enumerable.Range(0, 4).Select(_ => $"p{Interlocked.Increment(ref last)}/")]));
         await using var crawl = new Crawl(server.Url(), pagesMax: pages, rules: new([]) { HostPagesMax = hostPages });

@@ -3,7 +3,7 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Crawler.Tests;
 
-/// <summary>A whole crawl in one process: a queue machine, some workers, and a site.</summary>
+/// <summary>A whole crawl in one process: a <c>QueueMachine</c>, some workers, and a site.</summary>
 internal sealed class Crawl : IAsyncDisposable
 {
     private readonly List<(CancellationTokenSource Stop, Task Run)> _workers = [];

@@ -8,7 +8,7 @@ using Wetware.Queue;
 
 namespace Wetware.Crawler.Tests;
 
-/// <summary>A queue machine in memory that can lose answers.</summary>
+/// <summary>A <c>QueueMachine</c> in memory that can lose answers.</summary>
 /// <param name="now">Returns the time in Unix milliseconds; null for the system's clock.</param>
 internal sealed class LocalQueue(Func<ulong>? now = null) : ICrawlStore, IDisposable
 {
@@ -16,7 +16,7 @@ internal sealed class LocalQueue(Func<ulong>? now = null) : ICrawlStore, IDispos
     private readonly QueueMachine _machine = new();
     private TaskCompletionSource _applied = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Has an item for each wait for keys.</summary>
+    /// <summary>Gets an item whenever a caller begins to wait for keys.</summary>
     public Channel<bool> Waits { get; } = Channel.CreateUnbounded<bool>();
 
     /// <summary>Called before each command. If it returns true, the command takes effect, but its answer is lost.</summary>
@@ -68,7 +68,7 @@ internal sealed class LocalQueue(Func<ulong>? now = null) : ICrawlStore, IDispos
 
     public async Task WhenReadyAsync(QueueId queue, bool isIdleOnly, CancellationToken cancellationToken)
     {
-        // Stands for the leader's timer, which moves the clock of the machine.
+        // Stands for the leader's timer, which moves the clock of the queue state.
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(2));
         while (!IsReady() && await timer.WaitForNextTickAsync(cancellationToken))
         {

@@ -3,7 +3,7 @@ using Wetware.Crawler.Fetch;
 
 namespace Wetware.Crawler.Tests;
 
-/// <summary>Resolves no name and reaches only this machine, even if a proxy or the address guard is broken.</summary>
+/// <summary>Resolves no name and reaches only this host, even if a proxy or the address guard is broken.</summary>
 internal static class LoopbackNetwork
 {
     public static HttpFetcher Fetcher(FetcherOptions options, TimeProvider? time = null, SocketLimit? sockets = null)

@@ -80,7 +80,7 @@ public class OutageTests
 
     private static string Error(int status) => RawServer.Response("Server: proxy", status: status);
 
-    /// <summary>Each command moves the clock by a second, so rests pass quickly.</summary>
+    /// <summary>Each command moves the clock by a second, so the crawl's pauses for a host that is down pass quickly.</summary>
     private static async Task<List<PageItem>> CrawlAsync(CrawlRequest rules, Func<string, string?> trouble)
     {
         var (links, now) = (string.Concat(Enumerable.Range(0, Pages).Select(static i => $"<a href=/{i}>x</a>")), 0UL);

@@ -51,7 +51,7 @@ public class PolicyTests
         Assert.True(PageItemCodec.TryDecode(operations[3].Payload, out var item));
         Assert.Equal(("t", 1u, 2u, "r", PageOutcome.Page), (item.Title, item.Links, item.Depth, item.Referrer, item.Outcome));
 
-        // One link deeper the scope ends: the page counts, its links do not.
+        // The page is at the maximum depth, so it gets a result, but its links are not followed.
         Assert.Equal(0u, Decide(Plain with { DepthMax = 2 }, visit).Item!.Links);
     }
 

@@ -89,7 +89,7 @@ public sealed class QueueVerbTests
 
         public void Abandon(ulong number)
         {
-            // The command can still be applied.
+            // The call is kept, because an abandoned command can still be applied.
         }
 
         public void End() => calls.Clear();

@@ -4,7 +4,7 @@ using Wetware.Testing;
 
 namespace Wetware.Fuzz.Tests;
 
-/// <summary>Payloads are written once, and snapshots write what has changed. The counts do not depend on the machine.</summary>
+/// <summary>Payloads are written once, and snapshots write what has changed. The counts do not depend on the host.</summary>
 public sealed class StorageTests : IDisposable
 {
     private readonly StorageTrial _trial = new(seed: 1);
@@ -84,7 +84,8 @@ public sealed class StorageTests : IDisposable
         _trial.Publish(queue: 2, count: 1, bytes: 40);
         _trial.Store();
 
-        // A message takes 10 bytes of index. With these small parts, their table takes about two.
+        // The index takes 10 bytes per message, and is in parts: separate files to which the snapshot refers. The snapshot's own file has
+        // only the table of these small parts, which takes about two bytes per message.
         Assert.InRange(_trial.Disk.Contents(Assert.Single(_trial.FilesOf(".snapshot"))).Length, 0, 3 * Messages);
         Assert.InRange(ReferredParts().Except(before).Count(), 0, 8);
         Assert.InRange(before.Length, (Messages / 256) - 1, int.MaxValue);

@@ -108,7 +108,7 @@ public sealed class CodecLimitTests
     {
         var input = Encode("binary", $"(base64 = \"{Repeat("a", 3000)}\", presets = [])");
         var size = Convert("binary", to, input).Length;
-        // The canonical form is measured before its zeros are cut off.
+        // The canonical form is measured before its trailing zero words are removed.
         var needed = to == "canonical" ? input.Length - 8 : size;
         Assert.Equal(2 * size, Convert("binary", to, [.. input, .. input], needed).Length);
         Assert.Throws<SchemaException>(() => Convert("binary", to, input, needed - 1));

@@ -21,7 +21,7 @@ public sealed class CompilerOracleTests
 
     private static int Cases => int.TryParse(Environment.GetEnvironmentVariable("WW_CASES"), out var cases) ? cases : 100;
 
-    // This test needs no tool. Change the hash only while the next test passes.
+    // This test runs without the C++ compiler. Change the hash only if RealSchemasGiveTheSameRequest passes.
     [Fact]
     public void TheCornersOfTheLanguageGiveTheKnownRequest()
     {

@@ -16,7 +16,7 @@ public sealed class DifferentialTests
     private static readonly string[] Formats = ["binary", "packed", "flat", "flat-packed", "canonical", "text", "json"];
     private static readonly Root Everything = new("Capnp.Tests/everything.capnp", "Everything");
 
-    // Pieces of both notations.
+    // Pieces of the text notation and of JSON.
     private static readonly string[] Pieces =
     [
         .. "()[]{}\",:=\\x019e-+._ \n".Select(letter => $"{letter}"),

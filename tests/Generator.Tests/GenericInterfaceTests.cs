@@ -26,7 +26,9 @@ public sealed class GenericInterfaceTests
         Assert.Equal("there, converted", (await converted).First.ToString());
     }
 
-    /// <summary>By ordinal, not by the order in the text, and without the changes that C# needs.</summary>
+    /// <summary>
+    /// Methods are listed by ordinal, not by their order in the schema. Names are those of the schema, not those of the generated C#.
+    /// </summary>
     [Fact]
     public void TracesKnowInterfacesAndMethodsAsTheSchemaNamesThem()
     {

@@ -7,7 +7,7 @@ internal static class KnownDifferences
 {
     private static readonly string[] Patterns =
     [
-        // C++ moves a target outside its segment to the end of that, where an empty object fits.
+        // If a pointer's target is outside its segment, C++ uses the end of the segment instead, where an empty object fits.
         "only we refuse: a pointer refers to an empty object outside",
         // C++ ignores bits of a landing pad that the encoding prescribes.
         "only we refuse: (the landing pad|a far pointer leads to another)",

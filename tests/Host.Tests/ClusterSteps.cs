@@ -83,7 +83,7 @@ internal static class ClusterSteps
 
         public async Task<bool> HasAsync(int node, string key) => await cluster[node].Session.Keys.GetAsync(key, Limit) is not null;
 
-        /// <summary>Polls, because a note changes without a signal.</summary>
+        /// <summary>Polls, because the note (the text about problems in a node's status) changes without a signal.</summary>
         public Task UntilAsync(int node, Predicate<GroupStatus> holds) =>
             Eventually.TrueAsync(
                 () => holds(cluster[node].Groups[0] with { Note = cluster[node].Note }),

@@ -1,6 +1,6 @@
 namespace Wetware.Host.Tests;
 
-/// <summary>The note that a node has in its status.</summary>
+/// <summary>The note in a node's status: the text that describes its health conditions.</summary>
 internal static class NodeNotes
 {
     extension(WetwareNode node)

@@ -60,7 +60,7 @@ public sealed class OldProgramTests : IDisposable
         using var submitted = await http.PostAsync(tasks, form, _limit.Token);
         submitted.EnsureSuccessStatusCode();
 
-        // The API has no call that waits for a task.
+        // Poll, because the sample's REST API has no call that waits for a task.
         var runs = await Eventually.ReturnsAsync(
             async () => (await http.GetFromJsonAsync<JsonElement>(greet, _limit.Token)).GetProperty("runs"),
             static found => found.GetArrayLength() > 0

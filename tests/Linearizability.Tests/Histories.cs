@@ -2,7 +2,7 @@ namespace Wetware.Linearizability.Tests;
 
 internal static class Histories
 {
-    /// <summary>Budgets that no load on the machine exhausts.</summary>
+    /// <summary>Budgets that no load on the host exhausts.</summary>
     public static CheckOptions Patient { get; } = new() { MinimizeTimeout = TimeSpan.FromMinutes(1) };
 
     /// <summary>Checks calls that do not overlap.</summary>

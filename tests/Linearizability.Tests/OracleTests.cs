@@ -6,7 +6,10 @@ using Property = Wetware.Testing.Property;
 
 namespace Wetware.Linearizability.Tests;
 
-/// <summary>Compares each model, with its monitor, its pruning and its partitions, with trying every order.</summary>
+/// <summary>
+/// Compares the checker's verdict for each model with that of trying every order of the calls. This covers the model's monitor (a faster
+/// check for that model alone), its pruning and its partitions.
+/// </summary>
 public sealed class OracleTests
 {
     private static readonly Gen<Draw> Draws =
@@ -73,7 +76,7 @@ public sealed class OracleTests
             (one, _) => one.Value % 3
         );
 
-        // Its states are equal as sets, but it returns the oldest element.
+        // This model returns the oldest element. So two of its states can be equal as sets, and still behave differently.
         Compare(
             Model.Create([], (HashSet<int> state, int call) =>
                 (new HashSet<int>(state.Where(one => one != call).Append(call)), state.FirstOrDefault())

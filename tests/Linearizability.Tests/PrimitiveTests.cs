@@ -70,7 +70,7 @@ public sealed class PrimitiveTests
         Comparison.RequireWitnesses(primitive, program, transcripts, TimeSpan.FromSeconds(30));
     }
 
-    /// <summary>Each wrong transcript lets the right number of waiters pass.</summary>
+    /// <summary>Each wrong transcript lets the right number of waiters pass, but has a wrong waiter or a wrong result.</summary>
     [Theory]
     [InlineData("SemaphoreSlim", "wait async,wait async,release", "~,~ ~,True ~ 0", "~ True 0")]
     [InlineData("several handles", "any,any,set second", "-,- -,- 1 True", "- 0 True")]

@@ -32,7 +32,7 @@ public sealed class OutageTests : IDisposable
         await host.StartAsync(Stop);
         await Task.WhenAll(cluster.Nodes.Select(cluster.KillAsync));
 
-        // Each retry of Orleans would take as long as this whole timeout.
+        // If the silo waited for the retries of Orleans, a single one would use up this timeout.
         await host.StopAsync(Stop).WaitAsync(TimeSpan.FromMinutes(1), Stop);
     }
 

@@ -4,7 +4,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Queue.Tests;
 
-/// <summary>In steady state, the machine must not allocate.</summary>
+/// <summary>In steady state, the <c>QueueMachine</c> must not allocate.</summary>
 public class AllocationTests
 {
     [Theory]

@@ -7,7 +7,7 @@ using Property = Wetware.Testing.Property;
 
 namespace Wetware.Queue.Tests;
 
-/// <summary>A captured state must not change, whatever the machine does after it.</summary>
+/// <summary>A captured state must not change, whatever the <c>QueueMachine</c> does after it.</summary>
 public sealed class CaptureTests
 {
     [Fact]

@@ -3,7 +3,10 @@ using Wetware.Queue.Storage;
 
 namespace Wetware.Queue.Tests;
 
-/// <summary>Asks as a node does: the first reads from a file happen outside the machine.</summary>
+/// <summary>
+/// Runs a query as a node does. The first three reads from files that it needs happen outside the <c>QueueMachine</c>, and the query is
+/// repeated after each.
+/// </summary>
 internal sealed class ColdQueries(QueueMachine machine)
 {
     public int Reads { get; private set; }

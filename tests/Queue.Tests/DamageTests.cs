@@ -97,7 +97,7 @@ public sealed class DamageTests : IDisposable
         Do(QueueCommand.Tick);
         Assert.Equal((20UL, _sound.Machine.Digest), (_damaged.Stats(_dead).Ready, _damaged.Machine.Digest));
         Assert.Matches("^message [0-9]+ of queue 'dead'$", Assert.Single(Repair.List(0, 9)).Name);
-        // A release of level 1 could not load the snapshot.
+        // Writing a snapshot must fail, because a release of cluster level 1 could not load one with a damaged payload.
         var capture = _damaged.Machine.Capture();
         Assert.ThrowsAny<IOException>(() => capture.Write(new System.Buffers.ArrayBufferWriter<byte>()));
         capture.Release();
@@ -201,7 +201,7 @@ public sealed class DamageTests : IDisposable
         }
     }
 
-    /// <summary>Like a part: a read of the whole file verifies its checksum.</summary>
+    /// <summary>A file that behaves like a part (a separate file of a snapshot): a read of the whole file verifies its checksum.</summary>
     private sealed class StoredFile(byte[] bytes) : IStoredBytes
     {
         private readonly uint _checksum = Crc32C.Of(bytes);

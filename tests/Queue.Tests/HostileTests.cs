@@ -113,7 +113,7 @@ public class HostileTests
             {
                 replica.Machine.Restore(new BytesInMemory(bytes.AsMemory(0, length)));
 
-                // Only the index may have changed, because nothing can detect this.
+                // If the snapshot loads, the damage can only have changed its applied log index, which nothing can verify.
                 Assert.Equal(digest, replica.Machine.Digest);
             }
             catch (QueueSnapshotException)

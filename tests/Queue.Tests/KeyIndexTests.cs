@@ -22,7 +22,10 @@ public sealed class KeyIndexTests
         Freeze,
     }
 
-    /// <summary>Kinds of keys, each of which is hard for the prefixes and heads in another way.</summary>
+    /// <summary>
+    /// Kinds of keys, each of which is hard in its own way for the tree, whose nodes store a common prefix and the next eight bytes of each
+    /// key.
+    /// </summary>
     public enum Shape
     {
         Scattered,

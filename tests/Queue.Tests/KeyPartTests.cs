@@ -207,7 +207,9 @@ public sealed class KeyPartTests
         return replica;
     }
 
-    /// <summary>The first snapshot finds the keys changed, and the second one stores them as parts.</summary>
+    /// <summary>
+    /// Only the second snapshot stores the keys as parts (separate files), because the first one finds them recently changed.
+    /// </summary>
     private static Replica WithIdleKeys(out PartedSnapshot stored, int level = ClusterLevel.Eighth)
     {
         var replica = Create(ChunkBytes, ChunkBytes, level);
@@ -293,7 +295,7 @@ public sealed class KeyPartTests
             Assert.Equal(plain.Machine.Digest, sharing.Machine.Digest);
         }
 
-        // A new machine loads the snapshot, and must then have the bytes that the other replica had at the capture.
+        // A new QueueMachine loads the snapshot, and must then have the bytes that the other replica had at the capture.
         PartedSnapshot Check(PartedSnapshot stored, Action meanwhile)
         {
             var expected = plain.Snapshot();
@@ -316,7 +318,7 @@ public sealed class KeyPartTests
         }
     }
 
-    /// <summary>Whether a part starts with the length of a name, and then with one.</summary>
+    /// <summary>Whether a part starts with the length of a key's name, followed by such a name.</summary>
     private static bool HasKeys(PartedSnapshot.Part part) => part.Bytes is [_, _, _, _, 5 or 6, 0, 0, 0, (byte)'0' or (byte)'x', ..];
 
     private static IEnumerable<QueueOperation> OperationsOf(Step step) =>

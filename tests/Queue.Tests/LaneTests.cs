@@ -4,7 +4,9 @@ using Wetware.Testing;
 
 namespace Wetware.Queue.Tests;
 
-/// <summary>Lanes take turns, and each keeps its pace.</summary>
+/// <summary>
+/// Lanes are parts of a queue with their own rate limits, such as the hosts of a crawl. They take turns, and each keeps its rate.
+/// </summary>
 public sealed class LaneTests
 {
     private readonly Replica _replica = new();

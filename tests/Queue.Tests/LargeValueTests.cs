@@ -14,7 +14,9 @@ public sealed class LargeValueTests : IDisposable
     private readonly MemoryPayloadFiles _files = new();
     private readonly Replica _replica;
 
-    /// <summary>The first files are for payloads, and the second for the index.</summary>
+    /// <summary>
+    /// Counts the sets of files that the QueueMachine has opened. The first set is for payloads, and the second for the index.
+    /// </summary>
     private int _opened;
 
     public LargeValueTests()

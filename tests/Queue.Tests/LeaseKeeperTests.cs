@@ -99,7 +99,9 @@ public sealed class LeaseKeeperTests
 
         public Task<TaskCompletionSource<QueueReply>> NextAsync() => _asked.Reader.ReadAsync(Limit).AsTask().WaitAsync(s_patience, Limit);
 
-        /// <summary>Answers the next command, on the keeper's side before this returns. Null: the queues are unavailable.</summary>
+        /// <summary>
+        /// Answers the next command. The keeper handles the reply before this returns. A null status fails the command as unavailable.
+        /// </summary>
         public async Task ReplyAsync(QueueStatus? status)
         {
             var reply = await NextAsync();

@@ -40,7 +40,9 @@ internal sealed class ModelMessage
     /// </summary>
     public LeaseSharing Sharing { get; set; }
 
-    /// <summary>Whether it is leased alone.</summary>
+    /// <summary>
+    /// Whether one of its leases has expired, so that it may have crashed its consumer. It is then leased without other messages.
+    /// </summary>
     public bool IsSuspect { get; set; }
 
     public DeadLetter? Letter { get; set; }

@@ -3,7 +3,7 @@ using Property = Wetware.Testing.Property;
 
 namespace Wetware.Queue.Tests;
 
-/// <summary>Compares the machine with the model, and with a replica that is restored from snapshots.</summary>
+/// <summary>Compares the <c>QueueMachine</c> with the model, and with a replica that is restored from snapshots.</summary>
 [Long]
 public class ModelTests
 {
@@ -18,7 +18,7 @@ public class ModelTests
 
     [Fact]
     public void A_model_in_which_an_expired_lease_still_acks_is_detected_in_a_few_steps() =>
-        // Enqueue, lease, wait until it has expired, lease again, ack with the first lease.
+        // The shortest failing program: enqueue, lease, wait until it has expired, lease again, ack with the first lease.
         Property.Finds(new QueuePrograms(() => new ModelThatForgives()), stepsMax: 10);
 
     [Fact]

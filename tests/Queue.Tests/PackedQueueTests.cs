@@ -6,7 +6,9 @@ using Wetware.Testing;
 
 namespace Wetware.Queue.Tests;
 
-/// <summary>Packed queues behave like those whose keys and messages have places in memory.</summary>
+/// <summary>
+/// A packed queue keeps its deduplication keys and waiting messages in blocks on disk. It behaves like a queue that is not packed.
+/// </summary>
 public sealed class PackedQueueTests
 {
     private static readonly QueueId s_urls = new(1);

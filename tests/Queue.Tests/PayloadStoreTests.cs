@@ -121,7 +121,7 @@ public sealed class PayloadStoreTests
         Assert.ThrowsAny<IOException>(() => messages.ForEach(message => message.Verify(store)));
     }
 
-    /// <summary>A payload with what the machine knows about it.</summary>
+    /// <summary>A payload with what the queue state knows about it.</summary>
     private sealed class Stored(PayloadStore store, ulong offset, byte[] payload)
     {
         public byte[] Payload => payload;

@@ -4,7 +4,9 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Queue.Tests;
 
-/// <summary>Two replicas without a page cache get the same commands. One prefetches, and must wait for few of the other's reads.</summary>
+/// <summary>
+/// Two replicas without a page cache get the same commands. One of them prefetches, so it must wait for far fewer reads than the other.
+/// </summary>
 public sealed class PrefetchTests : IDisposable
 {
     private const int Count = 20_000;

@@ -4,7 +4,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Queue.Tests;
 
-/// <summary>A machine under test: applies commands with consecutive indexes, and decodes the replies.</summary>
+/// <summary>A <c>QueueMachine</c> under test: applies commands with consecutive indexes, and decodes the replies.</summary>
 internal sealed class Replica(QueueMachine? machine = null)
 {
     private readonly ArrayBufferWriter<byte> _command = new();
@@ -51,7 +51,7 @@ internal sealed class Replica(QueueMachine? machine = null)
         return QueueCodec.DecodeReply(_reply.WrittenMemory);
     }
 
-    /// <summary>Answers in place of the machine.</summary>
+    /// <summary>If set, it answers queries in place of the <c>QueueMachine</c>.</summary>
     public Action<ReadOnlySpan<byte>, IBufferWriter<byte>>? Query { get; init; }
 
     public QueueAnswer Ask(QueueQuery query)
@@ -86,7 +86,7 @@ internal sealed class Replica(QueueMachine? machine = null)
         return bytes.WrittenSpan.ToArray();
     }
 
-    /// <summary>Continues with a new machine that is restored from this one's snapshot.</summary>
+    /// <summary>Continues with a new <c>QueueMachine</c> that is restored from this one's snapshot.</summary>
     public void Reincarnate()
     {
         var snapshot = Snapshot();

@@ -7,7 +7,10 @@ namespace Wetware.Queue.Tests;
 /// <summary>Messages leave a queue that keeps them for a time, and can be found by their time until then.</summary>
 public sealed class RetentionTests
 {
-    /// <summary>The length of the spans in a timeline: a second, or a hundredth of their age.</summary>
+    /// <summary>
+    /// The largest error of a publication time, in milliseconds. A queue records these times in spans, each of which covers at most a
+    /// second or a hundredth of its age.
+    /// </summary>
     private static ulong Error(ulong time) => 1_000 + (time / 100);
 
     [Fact]

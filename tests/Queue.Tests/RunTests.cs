@@ -10,7 +10,9 @@ using Wire = Wetware.Protocol.Queues.Generated;
 
 namespace Wetware.Queue.Tests;
 
-/// <summary>Runs and ranges of acks have the effect of their single operations.</summary>
+/// <summary>
+/// Runs (consecutive publishes to one queue, encoded as one operation) and ranges of acks have the effect of their single operations.
+/// </summary>
 public sealed class RunTests
 {
     private static readonly QueueOptions[] s_options =

@@ -5,8 +5,8 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Queue.Tests;
 
 /// <summary>
-/// Assigns sequence numbers to a client's commands, by which the machine recognizes retries. A retry has the number of the first attempt.
-/// At most a window of commands, counted from the oldest unanswered one, can be in flight. Not safe for concurrent use.
+/// Assigns sequence numbers to a client's commands, by which the queue state recognizes retries. A retry has the number of the first
+/// attempt. At most a window of commands, counted from the oldest unanswered one, can be in flight. Not safe for concurrent use.
 /// Invariant: a number is not assigned while the number one window before it is unanswered.
 /// </summary>
 /// <param name="id">The session from the reply to <see cref="QueueCommand.OpenSession"/>.</param>

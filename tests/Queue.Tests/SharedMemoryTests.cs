@@ -4,7 +4,7 @@ using Wetware.Queue.Storage;
 
 namespace Wetware.Queue.Tests;
 
-/// <summary>A node can have thousands of machines, so each must hold little more than it needs.</summary>
+/// <summary>A node can have thousands of <c>QueueMachine</c>s, so each must hold little more than it needs.</summary>
 public sealed class SharedMemoryTests
 {
     [Fact]

@@ -22,7 +22,10 @@ public sealed class FlowControlTests
 
     private Progress Follower => Leader.Core.Tracker.Find(new(2))!;
 
-    /// <summary>An append is "previous index+entries!index to repair".</summary>
+    /// <summary>
+    /// An expected append is written "A+B!C": A is its previous index, and B its number of entries. C is the last index that the follower
+    /// once acknowledged and may have lost, or 0.
+    /// </summary>
     [Theory]
     [InlineData("reject4", "")]
     [InlineData("reject6", "4+4!0")]

@@ -1,6 +1,9 @@
 namespace Wetware.Raft.Tests;
 
-/// <summary>The edges of the two ways to answer a read without a round of heartbeats.</summary>
+/// <summary>
+/// Edge cases of the two ways to answer a read without a round of heartbeats: by a lease, and when the leader and the asking follower are a
+/// quorum.
+/// </summary>
 public sealed class ReadQuorumTests
 {
     [Theory]

@@ -21,7 +21,7 @@ internal sealed class TestNode
             }
         );
         Raft = new(config);
-        // After a restart, entries are applied again. The earlier copy contains the expected ones.
+        // After a restart, entries are applied again. So Data starts empty, and Before keeps the commands from before the restart.
         Before = data ?? [];
     }
 

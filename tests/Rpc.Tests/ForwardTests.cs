@@ -4,9 +4,9 @@ using Wetware.Rpc.Tests.Generated;
 namespace Wetware.Rpc.Tests;
 
 /// <summary>
-/// Three vats in a row: near, middle and far. Their messages are moved one at a time. The middle forwards a call of the near one, and the
-/// results lead back to the middle while a pipelined call is still in flight. For the near vat, the pipelined result and the returned one
-/// are the same reference.
+/// Three vats (parties of Cap'n Proto RPC) in a row: near, middle and far. Their messages are moved one at a time. The middle forwards a
+/// call of the near one, and the results lead back to the middle while a pipelined call is still in flight. For the near vat, the pipelined
+/// result and the returned one are the same reference.
 /// </summary>
 public sealed class ForwardTests : IDisposable
 {

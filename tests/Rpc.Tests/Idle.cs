@@ -1,6 +1,9 @@
 namespace Wetware.Rpc.Tests;
 
-/// <summary>Waits until connections have no calls in progress and no references. The messages in flight lead to this.</summary>
+/// <summary>
+/// Waits until connections have no calls in progress and no references. The messages that are still in flight must bring them to this
+/// state.
+/// </summary>
 internal static class Idle
 {
     public static Task Async(params RpcConnection[] connections) =>

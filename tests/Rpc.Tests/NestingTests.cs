@@ -87,7 +87,7 @@ public sealed class NestingTests
         return request;
     }
 
-    /// <summary>Calls the next object with one less. The last call waits until it is canceled.</summary>
+    /// <summary>Calls the next object with the depth reduced by one. The last call waits until it is canceled.</summary>
     private sealed class Endless(bool isTail) : ICapabilityServer
     {
         public Capability Next { get; set; } = null!;
@@ -134,7 +134,7 @@ public sealed class NestingTests
         }
     }
 
-    /// <summary>Calls the next object with one less until nothing is left. Returns how deep that was.</summary>
+    /// <summary>Calls the next object with the depth reduced by one, until it is zero. Returns how deep that was.</summary>
     private sealed class Recursive(bool isTail) : ICapabilityServer
     {
         public Capability Next { get; set; } = null!;

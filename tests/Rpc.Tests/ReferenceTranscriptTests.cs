@@ -172,7 +172,7 @@ public sealed class ReferenceTranscriptTests
         await peer.SendAsync(message => FillRelease(message.InitRelease(), 0, 1));
         await peer.SendAsync(message => FillTo(message, 2, 0));
         await peer.NextAsync();
-        // The last reference count is part of the results that contained the capability.
+        // This Finish releases the results of question 1, and with them the last reference to the export.
         await peer.SendAsync(message => Fill(message.InitFinish(), 1));
         await peer.SendAsync(message => FillTo(message, 3, 0));
         await peer.NextAsync();

@@ -6,8 +6,8 @@ namespace Wetware.Rpc.Tests;
 using Bench = Wetware.Bench.Rpc.Generated.Bench;
 
 /// <summary>
-/// Vats in a row, on several threads. Calls and answers of both ends meet in the vats between them. The timing differs from run to run, so
-/// a seed cannot replay it. Each test repeats its case for one or two seconds.
+/// Vats (parties of Cap'n Proto RPC) in a row, on several threads. Calls and answers of both ends meet in the vats between them. The timing
+/// differs from run to run, so a seed cannot replay it. Each test repeats its case for one or two seconds.
 /// </summary>
 [Long]
 public sealed class RelayTests : IAsyncLifetime
@@ -86,7 +86,7 @@ public sealed class RelayTests : IAsyncLifetime
 
                     break;
                 case 1:
-                    // The calls whose results are no longer needed.
+                    // A call that is dropped while it may still be in flight.
                     using (next.Pipeline.Node.Ping(i))
                     {
                         SpinMicroseconds(random.Next(64));
@@ -124,7 +124,7 @@ public sealed class RelayTests : IAsyncLifetime
         }
     }
 
-    // The reason why a connection ended. Its calls only know that it did.
+    // Awaits a ping. A failure lists the reasons why connections ended, because a call only learns that its connection did.
     private async Task<ulong> AnswerAsync(Answer<Bench.PingResults.Reader, NoPipeline> ping)
     {
         try
@@ -151,7 +151,9 @@ public sealed class RelayTests : IAsyncLifetime
         }
     }
 
-    /// <summary>Adds one more vat in front, and the capability that the next one offers to it.</summary>
+    /// <summary>
+    /// Adds one more vat at the near end of the row, and returns its reference to the capability that its neighbour offers.
+    /// </summary>
     private Bench.Client Connect(Bench.Client offered, RpcOptions options)
     {
         var (near, far) = Transports.InMemory();
@@ -170,7 +172,7 @@ public sealed class RelayTests : IAsyncLifetime
         var until = Stopwatch.GetTimestamp() + (count * Stopwatch.Frequency / 1_000_000);
         while (Stopwatch.GetTimestamp() < until)
         {
-            // The round trip to the far side takes about as long.
+            // Spin, because the round trip to the far side takes only about as many microseconds.
         }
     }
 }

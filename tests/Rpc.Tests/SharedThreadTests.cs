@@ -15,7 +15,7 @@ public sealed class SharedThreadTests
     [Fact]
     public async Task A_handler_that_blocks_stops_only_its_own_connection()
     {
-        // More handlers than pollers wait for each other, so two of them share one.
+        // The handlers wait for each other. There are more of them than polling threads, so at least two share a thread.
         var count = Environment.ProcessorCount + 1;
         using var meeting = new Barrier(count);
         await Task.WhenAll(Enumerable.Range(0, count).Select(_ => MeetAsync())).WaitAsync(s_patience);

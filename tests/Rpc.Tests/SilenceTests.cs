@@ -67,7 +67,7 @@ public class SilenceTests
     {
         var hasty = RpcOptions.Default with { SilenceMax = TimeSpan.FromMilliseconds(20) };
 
-        // The start lasts until another connection with the same interval has made all its checks.
+        // The transport's start blocks until a second connection with the same SilenceMax has been closed for silence.
         var transport = new SlowTransport(() =>
         {
             using var witness = RpcConnection.Start(Transports.InMemory().One, hasty);

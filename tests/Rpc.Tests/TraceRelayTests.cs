@@ -6,7 +6,9 @@ namespace Wetware.Rpc.Tests;
 
 using Bench = Wetware.Bench.Rpc.Generated.Bench;
 
-/// <summary>Traces across several vats: A calls B, which forwards the call to C, in every possible way.</summary>
+/// <summary>
+/// Traces across several vats (parties of Cap'n Proto RPC): A calls B, which forwards the call to C, in every possible way.
+/// </summary>
 [Collection(nameof(Listening))]
 public sealed class TraceRelayTests
 {
@@ -96,7 +98,7 @@ public sealed class TraceRelayTests
             await answer;
         }
 
-        // tail: client and server. held: returned by the server as a tail call, and served here.
+        // Each of two calls has a client span and a server span: "tail", and "held", which the server sends back here as a tail call.
         var ended = await spans.TakeAsync(4);
         Assert.All(ended, static span => Assert.Equal(ActivityStatusCode.Unset, span.Status));
         var one = Assert.Single(ended, static span => span is { DisplayName: "Worker/tail", Kind: ActivityKind.Client });

@@ -58,7 +58,7 @@ public sealed class TraceTests
         Assert.Same(serving, server.WentOn);
         Assert.Null(Activity.Current);
 
-        // On the same loop as the first, but without a caller, so it starts its own trace.
+        // This call runs on the same loop as the first, but has no parent span, so it starts its own trace.
         await bench.Ping(1).WhenDoneAsync();
         ended = await spans.TakeAsync(2);
         var root = Assert.Single(ended, static span => span.Kind == ActivityKind.Client);

@@ -67,7 +67,7 @@ public sealed class TraceWireTests
         Assert.Null(server.Carried?.State);
     }
 
-    /// <summary>An invalid pointer in place of the field. A transcript cannot express it, so the bytes do.</summary>
+    /// <summary>An invalid pointer in place of the trace context. A transcript cannot express it, so the test sends raw bytes.</summary>
     [Theory]
     [InlineData(0x0002_0003_7fff_fffcUL)]
     [InlineData(0x0000_0007_ffff_fffaUL)]

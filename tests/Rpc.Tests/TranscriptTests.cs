@@ -16,7 +16,8 @@ public sealed class TranscriptTests
         await peer.SendAsync(message => FillNext(message, 1, 0, expected: 0));
         await peer.SendAsync(message => FillNext(message, 2, 0, expected: 1));
         await peer.NextAsync(3);
-        // A peer that does not know the flag finishes the question anyway, and may then use the id again.
+        // The returns have the flag noFinishNeeded. A peer that does not know this flag finishes the question anyway, and may then use the
+        // id again.
         await peer.SendAsync(message => Fill(message.InitFinish(), 1));
         await peer.SendAsync(message => FillNext(message, 1, 0, expected: 2));
         await peer.NextAsync();
@@ -91,7 +92,7 @@ public sealed class TranscriptTests
         await using var peer = await ScriptedPeer.StartAsync(new WorkerServer());
         await peer.SendAsync(message => message.InitBootstrap().QuestionId = 0);
         await peer.NextAsync();
-        // echoCap(cap: the peer's 5), then a call through its result: the cap comes back, so the call does too.
+        // echoCap(cap: the peer's export 5), then a call through its result: the cap comes back, so the call does too.
         await peer.SendAsync(message =>
         {
             FillCall(message, 1, 0, Worker.TypeId, 0);
@@ -116,7 +117,7 @@ public sealed class TranscriptTests
         await peer.NextAsync();
         using var remote = peer.Connection.Bootstrap<Worker.Client>();
         await HostBootstrapAsync(peer, remote.Capability);
-        // The server holds a capability of results to come, which turns out to be the peer's 9.
+        // The server holds a pipelined capability, which later resolves to the peer's export 9.
         using var held = remote.Held();
         using var local = Worker.Client.Serve(server);
         using var holding = local.Hold(held.Pipeline.Cap);

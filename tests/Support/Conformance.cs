@@ -11,7 +11,10 @@ internal static class Conformance
     /// <summary>The full path of a file or folder of the data, which need not exist.</summary>
     public static string PathOf(string relative) => Path.Combine(ConformanceFolder.FullPath, relative);
 
-    /// <summary>Like <see cref="PathOf"/>, but skips the running test if it is missing. In CI, a folder that exists must have it.</summary>
+    /// <summary>
+    /// Like <see cref="PathOf"/>, but skips the running test if it is missing. In CI, missing data fails the test if the conformance folder
+    /// exists.
+    /// </summary>
     public static string Require(string relative)
     {
         var path = PathOf(relative);

@@ -34,12 +34,12 @@ internal static class Property
             string.Join('\n', ((T[])list).Select(one => $"    {one}"))
         );
 
-    /// <summary>Runs programs of up to <paramref name="steps"/> steps on a machine and its model.</summary>
+    /// <summary>Runs programs of up to <paramref name="steps"/> steps on the tested object and its model.</summary>
     public static void Check<TActual, TModel>(Machine<TActual, TModel> machine, int cases = 200, int steps = 100) =>
         Run(StateMachine.ToProperty(machine), cases, steps, Program<TActual, TModel>);
 
     /// <summary>
-    /// For a machine with a planted bug: asserts that the bug is found, and that the reduced program has at most <paramref
+    /// For an FsCheck state machine with a planted bug: asserts that the bug is found, and that the reduced program has at most <paramref
     /// name="stepsMax"/> steps. Returns the report.
     /// </summary>
     public static string Finds<TActual, TModel>(Machine<TActual, TModel> machine, int stepsMax, int cases = 500, int steps = 100)

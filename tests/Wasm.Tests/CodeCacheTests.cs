@@ -22,7 +22,7 @@ public sealed class CodeCacheTests : IDisposable
         Assert.Equal(1, Run(1));
         Assert.Equal(2, _warnings.Count);
 
-        // With a valid seal, the other module's code does run. That proves that the cache is used at all.
+        // With a valid checksum, the other module's code does run. That proves that the cache is used at all.
         var cache = new CodeCache(_folder.FullName, 1 << 20);
         cache.Write(Path.GetFileNameWithoutExtension(first), cache.Read(Path.GetFileNameWithoutExtension(second)).Span);
         Assert.Equal(2, Run(1));

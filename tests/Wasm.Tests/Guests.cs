@@ -59,7 +59,9 @@ internal static class Guests
         return module.ToArray();
     }
 
-    /// <summary>The text of a module whose go(n) runs some code n calls deep. On the way back, it sets its first byte.</summary>
+    /// <summary>
+    /// The text of a module whose go(n) runs some code n calls deep. On the way back, each call sets the first byte of the memory to 1.
+    /// </summary>
     public static string Descent(string bottom) =>
         $"""
             (import "h" "f" (func $host)) (memory (export "memory") 1) (tag $t) (table funcref (elem $host))

@@ -14,7 +14,7 @@ public class InterruptTests
         var kind = TrapKind.Unreachable;
         var guest = new Thread(() =>
         {
-            // Compiled before the interrupt.
+            // This call makes sure that the code is compiled before the interrupt.
             instance.Call("div", Value.From(4), Value.From(2));
             running.Set();
             kind = Guests.TrapOf(() => instance.Call("spin"));

@@ -216,8 +216,7 @@ public class LimitTests
     {
         var module = new ModuleWriter();
         var unit = module.Type([], []);
-        // 49,000 vectors that are all used. A simple "local.get n; drop" would not keep them, so each is set from its neighbor, and the sum
-        // passes through calls.
+        // The function declares 49,000 locals of type v128, and only calls itself.
         byte[] code = [0x10, 0];
         module.Function(unit, [(49_000, 0x7b)], code, "huge");
         var huge = Guests.Instantiate(module.ToArray()).Function<Action>("huge")!;

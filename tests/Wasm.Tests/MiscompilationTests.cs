@@ -61,7 +61,8 @@ public class MiscompilationTests
         }
     }
 
-    // Only the result of a combination is hidden. If the JIT knows the other operand, the result is the rotation.
+    // The emitter hides only the result of a combining operation from the JIT, by adding a zero that the JIT does not know. If the other
+    // operand is a neutral constant, the JIT can reduce that operation to the rotation.
     [Theory]
     [InlineData(0x6a, 0)]
     [InlineData(0x6b, 0)]

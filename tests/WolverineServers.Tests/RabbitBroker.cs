@@ -30,7 +30,7 @@ internal sealed class RabbitBroker : IBroker, IDisposable
             ["ERL_EPMD_PORT"] = mapper,
             ["RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS"] = "-start_epmd false -kernel inet_dist_use_interface {127,0,0,1}",
 
-            // Schedulers that spin for each other take minutes to boot on a busy machine.
+            // Schedulers that spin for each other take minutes to boot on a busy host.
             ["ERL_FLAGS"] = "+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none",
             ["RABBITMQ_ALLOW_INPUT"] = "1",
             ["RABBITMQ_NODENAME"] = $"test{_port}@localhost",

@@ -24,7 +24,7 @@ internal sealed class CodeGraph
         }
     }
 
-    /// <summary>The graph of the packed assemblies, read once for all tests.</summary>
+    /// <summary>The graph of the assemblies that ship in packages, read once for all tests.</summary>
     public static CodeGraph Instance => Loaded.Value;
 
     public IReadOnlyList<Assembly> Assemblies { get; }

@@ -37,7 +37,7 @@ internal sealed class Liveness
 
     public bool IsLive(MethodBase method) => _methods.Contains(method);
 
-    /// <summary>Whether other code than ours can call it: because it is public, or is found by an attribute.</summary>
+    /// <summary>Whether code outside our assemblies can call a method: because it is public, or is found by an attribute.</summary>
     private static bool IsSeen(MethodBase method) =>
         (method.DeclaringType!.IsVisible && (method.IsPublic || method.IsFamily || method.IsFamilyOrAssembly))
         || method.DeclaringType.IsSubclassOf(typeof(Attribute))
@@ -54,7 +54,7 @@ internal sealed class Liveness
                     Mark(used);
                 }
 
-                // Code that is found by its name. Emitted code finds its helpers like this.
+                // A string literal may name a method for reflection, so that method counts as used. Emitted IL finds its helpers like this.
                 foreach (var named in graph.StringsOf(method).SelectMany(name => _byName[name]))
                 {
                     Mark(named);

@@ -24,7 +24,7 @@ public sealed class AdvertiseTests : IDisposable
             "its own address"
         );
         await Patience.Until(first.StatusAsync, static status => status?.Voters.Length == 2, "two voters");
-        // Heartbeats are sent to the address of the name, and come from there.
+        // Gossip heartbeats are sent to the address that the advertised name resolves to, and come from that address.
         await Patience.Until(() => Ww.RunAsync("ls", "--join", second.Address), list => list.OutputLines.Count == 2, "both in the table");
     }
 
@@ -45,7 +45,7 @@ public sealed class AdvertiseTests : IDisposable
     {
         using var relay = new WwNode("relay", _folder.FullPath);
         await relay.StartAsync();
-        // Their own ports are known to no other node.
+        // Both nodes advertise only the relay, so no other node knows their own ports.
         using var first = new WwNode("a", _folder.FullPath, relay.Address) { Advertised = _ => relay.Address + "/p2p-circuit" };
         using var second = new WwNode("b", _folder.FullPath, relay.Address) { Advertised = _ => relay.Address + "/p2p-circuit" };
         await Task.WhenAll(first.StartAsync(), second.StartAsync());

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace Wetware.Cli.Tests.Addresses;
 
-/// <summary>Forwards connections from one port of this machine to another, as a router or a container's host does.</summary>
+/// <summary>Forwards connections from one port of this host to another, as a router or a container's host does.</summary>
 internal sealed class Door : IDisposable
 {
     private readonly TcpListener _listener;

@@ -22,7 +22,7 @@ public sealed class RelayTests : IDisposable
         using var right = Node("b", net.Right, "10.77.2.2", $"/ip4/10.77.2.1/tcp/{middle.Port}/p2p/{middle.Peer}");
         await right.StartAsync();
 
-        // One node needs data of the other, so they find a path to each other.
+        // The left node stores an anchor on the right one, so it must find a path through the middle node.
         var inside = Namespaces.Launcher(net.Left);
         await Patience.Until(
             () => Ww.RunUnderAsync(inside, "ls", "--join", left.Address),
@@ -41,7 +41,7 @@ public sealed class RelayTests : IDisposable
         );
         Assert.Contains("hello", read.Succeeded().Output, StringComparison.Ordinal);
 
-        // A client does the same through the node that it knows.
+        // A client also reaches the right node through the middle one.
         var through = $"/ip4/10.77.1.1/tcp/{middle.Port}/p2p/{middle.Peer}/p2p-circuit/p2p/{right.Peer}";
         (await Ww.RunUnderAsync(inside, "status", "--join", through)).Succeeded();
         (await Ww.RunUnderAsync(inside, "status", "--join", right.Address, "--timeout", "2")).Refused(3, "cannot connect");

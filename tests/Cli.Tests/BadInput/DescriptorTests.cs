@@ -4,7 +4,7 @@ using Wetware.Cli.Tests.Programs;
 
 namespace Wetware.Cli.Tests.BadInput;
 
-/// <summary>Silent connections, more than a node may have descriptors.</summary>
+/// <summary>A node gets more silent connections than it may have file descriptors.</summary>
 [Long]
 public sealed class DescriptorTests : IDisposable
 {

@@ -28,7 +28,8 @@ public sealed class HostileBytesTests(LiveNode live) : IClassFixture<LiveNode>
         var prng = new Prng(Property.Seed());
         var bytes = new byte[64 << 10];
         prng.Fill(bytes);
-        // If the number of segments is small by chance, the node correctly waits for the rest.
+        // The first four bytes are the number of segments. Make it large: if it were small by chance, the node would correctly wait for the
+        // rest of the message.
         bytes[3] |= 0x80;
         await RefusesAsync(bytes);
     }

@@ -130,7 +130,9 @@ public sealed class MemoryTests
     /// <summary>Long keys, which take 250 KB together with small values.</summary>
     private static IEnumerable<string> Batch(int number) => Enumerable.Range(0, 150).Select(i => $"{number}/{i}".PadRight(1000));
 
-    /// <summary>Messages with timers and groups cannot leave memory.</summary>
+    /// <summary>
+    /// Publishes until the node refuses. The messages have a time to live and a group, so the node must keep them in memory.
+    /// </summary>
     private static async Task<WetwareException> FillAsync(QueueClient queues)
     {
         var (queue, options) = (

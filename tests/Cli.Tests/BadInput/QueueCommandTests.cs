@@ -118,7 +118,10 @@ public sealed class QueueCommandTests(LiveNode live) : IClassFixture<LiveNode>
         Assert.Equal(["61ff0a"], (await InShellAsync(Out, "kv", "get", "binary")).OutputLines);
     }
 
-    /// <summary>The first lease returns fewer messages than asked for. A message that is given back would lose its place.</summary>
+    /// <summary>
+    /// The four messages are in two partitions, so the first lease returns fewer than the three that are wanted. The next lease must not
+    /// take too many, because a message that is given back loses its place in the queue.
+    /// </summary>
     [Fact]
     public async Task A_count_leases_no_message_that_is_not_printed()
     {

@@ -18,7 +18,7 @@ internal static class CommandSurface
 
     private static IEnumerable<SurfaceItem> Of(Command command, string path) =>
         [
-            // A new required flag breaks existing command lines, so it is a part of the name.
+            // A new required flag breaks existing command lines, so the required flags are a part of the command's item name.
             new(
                 string.Join(
                     ' ',

@@ -7,7 +7,9 @@ using Wetware.Testing;
 
 namespace Wetware.Cli.Tests.Compatibility;
 
-/// <summary>The commands, flags, variables and fields of commit 11057b5 that have other names still work, and no help shows them.</summary>
+/// <summary>
+/// The commands, flags, variables and fields of commit 11057b5 that were renamed still work under their old names, and no help shows them.
+/// </summary>
 [Long]
 public sealed class DeprecatedNameTests : IDisposable
 {

@@ -13,8 +13,8 @@ namespace Wetware.Cli.Tests.Compatibility;
 internal static class JsonFields
 {
     /// <param name="owner">The command or the route.</param>
-    /// <param name="methods">All that it can run.</param>
-    /// <param name="options">The options with which it serializes.</param>
+    /// <param name="methods">All methods that the owner can run.</param>
+    /// <param name="options">The options with which the owner serializes.</param>
     public static IEnumerable<SurfaceItem> Of(string owner, IEnumerable<MethodBase> methods, JsonSerializerOptions options)
     {
         var bodies = methods.Select(static method => CompiledCode.Operands(method).ToArray()).ToArray();
@@ -30,7 +30,7 @@ internal static class JsonFields
             from field in Fields(type, "", options)
             select new SurfaceItem($"json {owner} {field.Path}", Kind(options.GetTypeInfo(field.Type)));
 
-        // A JsonObject has no type. Its fields, and their fixed values, are the words in the method that builds it.
+        // A JsonObject has no type. Its fields, and their fixed values, are the string literals in the method that builds it.
         var untyped =
             from body in bodies
             where body.OfType<MethodBase>().Any(static call => UsesNodes(call.DeclaringType!))

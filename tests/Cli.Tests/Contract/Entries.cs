@@ -13,7 +13,9 @@ namespace Wetware.Cli.Tests.Contract;
 /// </summary>
 public sealed class Entries : IAsyncLifetime
 {
-    /// <summary>A client gives up after a minute, and the quorum of a stream is checked some time before that.</summary>
+    /// <summary>
+    /// The time limit of a scenario. It must outlast a stream's check of the quorum, and the minute after which a client gives up.
+    /// </summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(3);
 
     private ApiApp _web = null!;

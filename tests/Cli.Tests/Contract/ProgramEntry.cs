@@ -6,7 +6,10 @@ internal sealed record Job(string Text, object Lease);
 /// <summary>The parts of a transaction.</summary>
 internal sealed record Change(Job? Ack = null, string? PublishTo = null, string? Create = null, string Text = "result");
 
-/// <summary>An entry for programs, which also has leases, transactions, logs, machines and idempotency keys.</summary>
+/// <summary>
+/// A way into a cluster for applications: the C# API or HTTP. Unlike ww, it also has leases, transactions, logs, machines and idempotency
+/// keys.
+/// </summary>
 internal abstract class ProgramEntry : Entry
 {
     /// <summary>Waits for a batch of messages. Nothing renews their leases, as if the worker had died.</summary>

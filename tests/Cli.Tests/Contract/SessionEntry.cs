@@ -59,7 +59,7 @@ internal sealed class SessionEntry(WetwareSession session) : ProgramEntry
 
     public override async Task<Job[]> ReceiveAsync(string queue, TimeSpan visibility, int max = 1)
     {
-        // The steps of ConsumeAsync, which does not show where a batch ends.
+        // This repeats the steps of ConsumeAsync, because ConsumeAsync does not show where a batch ends.
         var (found, leases) = (await FindAsync(queue), new Queue<Lease>());
         using var source = new LeaseSource(found, new() { Prefetch = max, Visibility = visibility });
         await source.FillAsync(default);

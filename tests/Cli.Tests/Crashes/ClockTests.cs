@@ -105,7 +105,10 @@ public sealed class ClockTests : IDisposable
             await client.Session.Queues.Commands.ExecuteAsync(QueueCommand.Lease(queue.Id, 2, visibilityMilliseconds: 3_600_000), limit);
     }
 
-    /// <summary>The environment of a process with another time. The command faketime itself would survive a kill.</summary>
+    /// <summary>
+    /// The environment variables that give a process a wrong clock. They preload libfaketime directly, because the command faketime runs
+    /// the node as a child, which would survive a kill.
+    /// </summary>
     private static Dictionary<string, string> Pretend(string variable, string value) =>
         new(StringComparer.Ordinal)
         {

@@ -52,7 +52,7 @@ public sealed class CrawlCrashTests
         var before = (
             await Patience.Until(survivor.StatusAsync, status => status?.Leader == NodeId.None, "the survivor to miss its leader")
         )!;
-        // On a busy machine, the short timeout can end before the command has connected.
+        // On a busy host, the short timeout can end before the command has connected.
         string[] results = ["results", "1", "--timeout", "2", "--join", survivor.Address];
         var asked = await Patience.Until(() => Ww.RunAsync(results), ended => ended.Code != 3, "a connection to the survivor");
         asked.Refused(5, "did not answer within 2 s");

@@ -26,7 +26,7 @@ public sealed class FailoverTests
         leader.Pause();
         for (var i = 1; i <= 100; i++)
         {
-            // The leader never continues, so a write that waits for it fails.
+            // The old leader stays frozen, so a write that waited for it would fail the test.
             await queue.PublishAsync(Bytes(i), default, Limit);
         }
 

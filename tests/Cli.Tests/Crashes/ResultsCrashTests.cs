@@ -17,7 +17,8 @@ namespace Wetware.Cli.Tests.Crashes;
 [Long]
 public sealed class ResultsCrashTests
 {
-    // More than fits into a pipe, a window and a reader's queue, so that the node dies before it has sent all.
+    // More than fits into the output pipe, the flow control window and the reader's queue together, so that the node dies before it has
+    // sent all.
     private const int Results = 4_000;
     private const int ResultBytes = 2_000;
     private const int Batch = 100;
@@ -80,7 +81,9 @@ public sealed class ResultsCrashTests
         Ended.NoTrace(await error);
     }
 
-    /// <summary>An empty crawl with results that the test wrote, as a node, because clients cannot write them.</summary>
+    /// <summary>
+    /// Starts a crawl that finds nothing, and writes its results. The test connects as a node, because clients cannot write results.
+    /// </summary>
     private static async Task PublishAsync(WwNode leader)
     {
         await using var client = await WetwareClient.ConnectAsync(

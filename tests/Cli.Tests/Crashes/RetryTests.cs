@@ -13,7 +13,9 @@ using Wetware.Testing;
 
 namespace Wetware.Cli.Tests.Crashes;
 
-/// <summary>The same bytes of a command, sent twice. The session and the number in them make it count once.</summary>
+/// <summary>
+/// The same bytes of a command, sent twice. They contain a command session and a sequence number, so the command takes effect only once.
+/// </summary>
 [Long]
 public sealed class RetryTests : IDisposable
 {
@@ -50,7 +52,7 @@ public sealed class RetryTests : IDisposable
             node.Kill();
         }
 
-        // The founder does not wait, and the others wait for it.
+        // The nodes restart in order: the founder starts without waiting for the others, and the others wait for the founder.
         foreach (var node in cluster.Nodes)
         {
             await node.StartAsync();

@@ -58,7 +58,7 @@ public sealed class SignalTests : IDisposable
         Assert.Equal(0, await node.StopAsync());
     }
 
-    /// <returns>Its thumbprint.</returns>
+    /// <returns>The certificate's thumbprint.</returns>
     private static string WriteCertificate(string file)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);

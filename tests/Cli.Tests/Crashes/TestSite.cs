@@ -12,7 +12,7 @@ using Wetware.Core;
 namespace Wetware.Cli.Tests.Crashes;
 
 /// <summary>
-/// A random web site: a tree of HTML pages with additional links, and some pages without links to them. It knows the expected result of a
+/// A random web site: a tree of HTML pages with additional links, and some pages to which no page links. It knows the expected result of a
 /// crawl, and can run an action when a certain page is requested.
 /// </summary>
 internal sealed class TestSite : IAsyncDisposable
@@ -55,7 +55,7 @@ internal sealed class TestSite : IAsyncDisposable
     /// <summary>The URLs that a crawl must find, in order.</summary>
     public IReadOnlyList<string> Reachable { get; private set; }
 
-    /// <summary>Completes when the action has run.</summary>
+    /// <summary>Completes when the action of <c>StrikeAt</c> has run.</summary>
     public Task<bool> Struck => _struck.Task.ContinueWith(task => task.IsCompletedSuccessfully, TaskScheduler.Default);
 
     public static async Task<TestSite> StartAsync(Prng prng, int pages)

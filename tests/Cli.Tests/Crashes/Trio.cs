@@ -17,7 +17,7 @@ internal sealed class Trio : IDisposable
     public string[] Join => [.. _nodes.SelectMany(node => new[] { "--join", node.Address })];
 
     /// <param name="environment">Environment variables of all three; null for none.</param>
-    /// <param name="isMixed">Whether the first one has the managed provider of cryptography.</param>
+    /// <param name="isMixed">Whether the first node uses the managed cryptography provider.</param>
     public static async Task<Trio> StartAsync(IReadOnlyDictionary<string, string>? environment = null, bool isMixed = false)
     {
         environment ??= new Dictionary<string, string>(StringComparer.Ordinal);

@@ -4,7 +4,7 @@ using Wetware.Core;
 
 namespace Wetware.Cli.Tests.Crawling;
 
-/// <summary>The files that people give to a crawl, and the cells that they get.</summary>
+/// <summary>The input files of a crawl, and the table cells in its output.</summary>
 public sealed class CrawlFileTests
 {
     [Theory]

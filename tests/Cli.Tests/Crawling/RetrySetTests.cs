@@ -3,7 +3,7 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Tests.Crawling;
 
-/// <summary>A page whose extraction timed out on a busy machine is fetched again by a retry, so that it still gets its row.</summary>
+/// <summary>A page whose extraction timed out on a busy host is fetched again by a retry, so that it still gets its row.</summary>
 public class RetrySetTests
 {
     [Fact]

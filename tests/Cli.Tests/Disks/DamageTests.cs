@@ -43,7 +43,7 @@ public sealed class DamageTests
     [Fact]
     public async Task A_node_that_cannot_read_its_log_any_more_repairs_it_and_goes_on()
     {
-        // The leader must stay the leader on a busy machine: another one would send the missing entries from its own log.
+        // The leader must stay the leader on a busy host: another one would send the missing entries from its own log.
         using var trio = await Trio.StartAsync(
             new Dictionary<string, string>(StringComparer.Ordinal) { ["WW_ELECTION_TICKS"] = "40", ["WW_SCRUB_INTERVAL"] = "0s" }
         );

@@ -7,8 +7,8 @@ using Wetware.Core;
 namespace Wetware.Cli.Tests.Disks;
 
 /// <summary>
-/// A node whose files can temporarily not be written, as after the system has made a failing disk read-only. A limit of its process has the
-/// same effect.
+/// A node whose files can temporarily not be written, as after the system has made a failing disk read-only. The tests get the same effect
+/// from a limit on the file size of the node's process.
 /// </summary>
 [Long]
 public sealed class FailedDiskTests : IDisposable

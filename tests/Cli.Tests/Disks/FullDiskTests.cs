@@ -205,7 +205,8 @@ public sealed class FullDiskTests : IDisposable
             await CommitAsync(batch, static key => QueueOperation.Put(key, new byte[500]));
         }
 
-        // No snapshot may be due while the disk fills, because the filling would take its room.
+        // A backup makes the node take its snapshot here. If one were due while the test fills the disk, the filling would take the
+        // snapshot's space.
         using (var settled = await client.Session.OpenBackupAsync(0, Limit))
         {
             await settled.FinishAsync(Limit);
@@ -215,7 +216,7 @@ public sealed class FullDiskTests : IDisposable
         await Patience.Until(() => Task.FromResult(log.GetFiles("ballast-state-*").Length), static count => count >= 10, "the ballast");
         await disk.FillAsync(Limit, freeBytes: 0);
 
-        // Keys that do not exist fill the log several times, and free nothing.
+        // Deletions of keys that do not exist fill the log several times, and free nothing.
         for (var batch = 500; batch >= 0; batch--)
         {
             await CommitAsync(batch, QueueOperation.Delete);

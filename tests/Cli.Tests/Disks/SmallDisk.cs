@@ -22,7 +22,7 @@ internal sealed class SmallDisk : IDisposable
 
     private string Ballast => System.IO.Path.Combine(Path, "ballast");
 
-    /// <summary>Fills it, except for some bytes.</summary>
+    /// <summary>Fills the disk until only <c>freeBytes</c> are free.</summary>
     public async Task FillAsync(CancellationToken cancellationToken, int freeBytes = 4 << 20)
     {
         await using var file = File.Create(Ballast, bufferSize: 0);
@@ -35,7 +35,7 @@ internal sealed class SmallDisk : IDisposable
             }
             catch (IOException failure) when (DiskSync.IsFull(failure))
             {
-                // The node has taken the rest.
+                // The node under test has used the remaining space in the meantime.
                 return;
             }
         }

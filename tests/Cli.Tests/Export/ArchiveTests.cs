@@ -72,7 +72,9 @@ public sealed class ArchiveTests
             );
     }
 
-    /// <summary>The fields of each record, and its block under the empty name. Checks lengths and digests.</summary>
+    /// <summary>
+    /// Returns the header fields of each WARC record, and its content block under the empty name. Checks lengths and digests.
+    /// </summary>
     private static List<Dictionary<string, string>> Read(string path)
     {
         using var reader = new StreamReader(new GZipStream(File.OpenRead(path), CompressionMode.Decompress), Encoding.Latin1);

@@ -44,7 +44,7 @@ public sealed class DashboardTests(ServedNode served) : IClassFixture<ServedNode
         Assert.Equal(0, await page.Locator("main img").CountAsync());
         Assert.Empty((await page.RunAxe()).Violations.Select(static violation => violation.Help));
 
-        // An update must not take the focus away.
+        // A live update of the page must not take the keyboard focus from the button.
         await page.GetByText("Retry dead").FocusAsync();
         await queue.PublishAsync("newcomer"u8.ToArray());
         await page.GetByText("newcomer").WaitForAsync();

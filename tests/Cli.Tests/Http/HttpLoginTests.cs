@@ -6,7 +6,7 @@ using static Wetware.Cli.Tests.Http.ServedNode;
 
 namespace Wetware.Cli.Tests.Http;
 
-/// <summary>The HTTP port for other machines.</summary>
+/// <summary>The HTTP port with a login, as it is offered to other hosts.</summary>
 [Long]
 public sealed class HttpLoginTests
 {

@@ -15,7 +15,7 @@ public sealed class NoQuorumTests
         using var folder = new Folder();
         using var survivor = new WwNode("a", folder.FullPath);
         using var other = new WwNode("b", folder.FullPath);
-        // The page must have its answer long before the node gives up.
+        // The proposal timeout is an hour, so the page must learn of the lost majority without waiting for that timeout.
         await survivor.StartAsync(null, "--http", "http://127.0.0.1:0", "--proposal-timeout", "1h");
         await other.StartAsync(survivor.Address);
         await Patience.Until(other.StatusAsync, static status => status?.Voters.Length == 2, "two voters");

@@ -3,7 +3,7 @@ using Wetware.Cli.Tests.Programs;
 
 namespace Wetware.Cli.Tests.Members;
 
-/// <summary>Machines lose their disks and return with empty folders, as the documentation recommends.</summary>
+/// <summary>Hosts lose their disks and return with empty folders, as the documentation recommends.</summary>
 [Long]
 public class LostMachineTests
 {
@@ -18,7 +18,7 @@ public class LostMachineTests
             lost.Kill();
             Directory.Delete(lost.Data, recursive: true);
             // Its identity was in the folder too, so it is a new peer at the same address.
-            // The address to join may be that of a machine that was retired long ago.
+            // The address to join may be that of a host that was retired long ago.
             await lost.StartAsync(lost == trio.Nodes[2] ? "/ip4/127.0.0.1/tcp/1" : others[0].Address, "--found-after", "1m");
             foreach (var node in trio.Nodes)
             {

@@ -7,7 +7,7 @@ namespace Wetware.Cli.Tests.Members;
 [Long]
 public class OldFolderTests
 {
-    /// <summary>According to the copy, the node can decide everything alone. It must not do so.</summary>
+    /// <summary>According to the copy, the node is the only voter, and could commit alone. It must not do so.</summary>
     [Fact]
     public async Task A_copy_from_when_the_node_was_alone_does_not_start_a_second_cluster()
     {
@@ -51,11 +51,11 @@ public class OldFolderTests
         founder.Kill();
         Directory.Delete(founder.Data, recursive: true);
         await CopyAsync(folder.File("copy"), founder.Data);
-        // An older copy was last in use long ago.
+        // The file "alone" says when the node last ran as the only voter. Without it, the copy looks as if it was last used long ago.
         File.Delete(Path.Combine(founder.Data, "alone"));
         await founder.StartAsync();
         await Patience.Until(founder.StatusAsync, static status => status is { IsReady: true, Voters.Length: 3 }, "the other voters");
-        // A quick leader reaches the node before it begins to listen.
+        // The log line is missing if the leader reaches the node before the node begins to listen for a leader.
         var log = founder.Log.ToString();
         if (log.Contains("the node listens for a leader before it leads", StringComparison.Ordinal))
         {

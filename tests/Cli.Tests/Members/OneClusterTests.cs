@@ -5,13 +5,13 @@ using Wetware.Protocol;
 
 namespace Wetware.Cli.Tests.Members;
 
-/// <summary>Machines lose their disks and start again with the same command. There must be one cluster, and no data may be lost.</summary>
+/// <summary>Hosts lose their disks and start again with the same command. There must be one cluster, and no data may be lost.</summary>
 [Long]
 public class OneClusterTests
 {
     private static readonly string[] s_patient = ["--found-after", "1m"];
 
-    /// <param name="isHasty">Whether it founds another cluster at once, and has to give it up.</param>
+    /// <param name="isHasty">Whether the founder founds another cluster at once, and has to give that cluster up.</param>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

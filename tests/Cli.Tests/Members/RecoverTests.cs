@@ -39,7 +39,7 @@ public class RecoverTests
         await lost.StartAsync(survivor.Address);
         await LedAsync(survivor, voters: 2);
         await WriteAsync(lost);
-        // A node with data of the old cluster says so, because the data cannot be merged.
+        // A node that still has data of the old cluster reports this in its log, because the data cannot be merged.
         await old.StartAsync(survivor.Address);
         await Patience.Until(
             () => Task.FromResult(old.Log.ToString()),
@@ -99,7 +99,7 @@ public class RecoverTests
         }
     }
 
-    /// <summary>Runs a command and does not answer its question.</summary>
+    /// <summary>Runs a command and does not answer its confirmation prompt.</summary>
     private static async Task<string> DeclineAsync(string[] command)
     {
         var start = Ww.StartInfo(command);

@@ -35,7 +35,7 @@ public class TwinTests
         ended = await Ww.RunAsync(["start", "--listen", $"/ip4/127.0.0.1/tcp/{Ports.Take()}", "--data", copy, .. bare]);
         Assert.Contains("another process runs with the identity of this node", ended.Error, StringComparison.Ordinal);
 
-        // Without the log, the copy would be another member, but still the same peer.
+        // Without the log, the copy would be another Raft member, but its key still gives it the same peer id.
         var key = Directory.CreateDirectory(folder.File("key")).FullName;
         File.Copy(Path.Combine(original.Data, "identity.pem"), Path.Combine(key, "identity.pem"));
         ended = await Ww.RunAsync(["start", "--listen", $"/ip4/127.0.0.1/tcp/{Ports.Take()}", "--data", key, .. trio.Join]);

@@ -1,6 +1,6 @@
 namespace Wetware.Cli.Tests.Programs;
 
-/// <summary>Programs that a machine may not have.</summary>
+/// <summary>Programs that might not be installed on the host.</summary>
 internal static class Tools
 {
     /// <summary>Returns the path of a program, or skips the test.</summary>
@@ -12,7 +12,7 @@ internal static class Tools
         return path;
     }
 
-    /// <summary>Skips the test without a program, except in CI, where its start then fails.</summary>
+    /// <summary>Skips the test if a program is missing, except in CI. There, the test fails when it starts the program.</summary>
     public static void RequireInCi(string name)
     {
         if (Environment.GetEnvironmentVariable("CI") != "true")

@@ -89,7 +89,7 @@ internal static class Ww
             }
         }
 
-        // The contexts of the developer must not apply.
+        // The developer's own ww configuration, such as saved contexts, must not apply.
         start.Environment["XDG_CONFIG_HOME"] = Path.Combine(AppContext.BaseDirectory, "no-configuration");
         start.ArgumentList.Add(s_program);
         foreach (var argument in arguments)

@@ -42,7 +42,7 @@ internal sealed class WwNode(string name, string folder, string? join = null, bo
     /// <summary>Returns its advertised address for a port; null to advertise the listen address.</summary>
     public Func<int, string>? Advertised { get; init; }
 
-    /// <summary>A program that starts it and is replaced by it, with its arguments: prlimit, faketime, ip netns exec.</summary>
+    /// <summary>A command, with its arguments, that replaces itself with the node's process: prlimit, faketime, ip netns exec.</summary>
     public string[] Launcher { get; init; } = [];
 
     /// <summary>Its log.</summary>
@@ -129,7 +129,9 @@ internal sealed class WwNode(string name, string folder, string? join = null, bo
         }
     }
 
-    /// <summary>The state of its Raft group; null if it does not answer. The output of the test gets the reason.</summary>
+    /// <summary>
+    /// The status of the node's first Raft group; null if the node does not answer. The reason is written to the test's output.
+    /// </summary>
     public async Task<GroupStatus?> StatusAsync()
     {
         try

@@ -90,7 +90,7 @@ public sealed class ProcessTreeTests : IAsyncLifetime
         using var client = Start("exec", [], _nodes[1], _nodes[2]);
         await RunsAsync(1, 1, 1);
 
-        // Kills the middle one: its child ends, its parent does not.
+        // Kills the middle node. The child of its program ends, and the parent does not.
         _nodes[1].Kill();
         await RunsAsync(1, null, 0);
         Assert.False(client.HasExited);

@@ -61,7 +61,7 @@ public sealed class RegistryTests : IDisposable
         var found = (await Ww.RunAsync("find", "--join", one.Address, "s")).Succeeded();
         Assert.Equal(["/x  on " + NodeName.Of(PeerId.Parse(one.Peer))], found.OutputLines);
 
-        // On a slow machine, the silence may have lasted so long that the node was declared dead. Then it is not reported.
+        // On a slow host, the silence may have lasted so long that the node was declared dead. Then it is not reported.
         if ((await Ww.RunAsync("anchor", "ls", "--join", one.Address)).Succeeded().OutputLines.Count == _nodes.Count)
         {
             Assert.Contains("ww: 1 of 2 nodes did not answer", found.Error, StringComparison.Ordinal);

@@ -57,7 +57,7 @@ public sealed class AuthTests : IDisposable
         (await Ww.RunAsync("auth", "issue", identity, "--key", key, "--days", "1")).Succeeded();
         var operatorId = await IssueAsync(key, admin, "admin");
 
-        // A copy of the key has another record of what it has signed.
+        // A copy of the authority's key file has its own ledger of issued certificates, so the original's ledger lacks this one.
         File.Copy(key, _folder.File("copy.pem"));
         var unrecorded = await IssueAsync(_folder.File("copy.pem"), _folder.File("other.pem"), "admin");
         await node.StartAsync(null, "--authority", authority);

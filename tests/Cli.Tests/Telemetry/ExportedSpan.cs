@@ -10,7 +10,7 @@ namespace Wetware.Cli.Tests.Telemetry;
 /// <param name="Start">The start time in nanoseconds.</param>
 /// <param name="End">The end time in nanoseconds.</param>
 /// <param name="Attributes">The attributes by their keys.</param>
-/// <param name="IsError">Whether its status says so.</param>
+/// <param name="IsError">Whether its status is an error.</param>
 internal sealed record ExportedSpan(
     string Node,
     string Trace,

@@ -88,7 +88,8 @@ public sealed class ExportedStory : IAsyncLifetime
             "the queues of three nodes"
         );
 
-        // A visit ends after its request, and a node that stops has little time for its last export.
+        // Wait for the spans of the crawl's visits. Each ends after the span of its HTTP request, and a node that stops has little time for
+        // its last export.
         await Patience.Until(
             () => Task.FromResult(collector.Spans.ToArray()),
             static spans =>

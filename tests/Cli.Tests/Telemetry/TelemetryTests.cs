@@ -48,7 +48,7 @@ public sealed class TelemetryTests(ExportedStory story) : IClassFixture<Exported
     [Fact]
     public void A_visit_of_a_crawl_and_a_run_of_a_program_are_traces_too()
     {
-        // The first turn of a site fetches only its robots.txt, and the nodes export in any order. So start from the pages.
+        // The first visit to a site fetches only its robots.txt, and the nodes export in any order. So start from the pages.
         var pages = story.Spans.Where(static span => span.Name == "GET" && !IsRobots(span)).ToArray();
         foreach (var page in pages)
         {

@@ -38,7 +38,7 @@ internal sealed record Site(int[][] Links, int[] Failures)
         }
     }
 
-    /// <summary>The result of a visit.</summary>
+    /// <summary>The result of a visit to a page that was visited <c>earlier</c> times before.</summary>
     public Visit Visit(int page, int earlier) =>
         new()
         {

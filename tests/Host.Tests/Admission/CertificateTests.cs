@@ -7,7 +7,10 @@ using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Admission;
 
-/// <summary>The time that certificates have left, and what a node accepts as a renewal. The drills of the simulator have the rest.</summary>
+/// <summary>
+/// The time that certificates have left, and what a node accepts as a renewal. The drills of the cluster simulator test the other uses of
+/// certificates.
+/// </summary>
 public sealed class CertificateTests : IAsyncDisposable
 {
     private readonly TestCluster _cluster = new();

@@ -66,7 +66,7 @@ internal static class ClosedNodes
             Join = [.. join.Select(static node => node.Addresses[0].ToString())],
             JoinTimeout = TimeSpan.FromSeconds(20),
             PolicyFile = policy,
-            // Every cluster mixes the providers, unless WW_CRYPTO forces the managed one.
+            // Every cluster mixes the cryptography providers, unless WW_CRYPTO forces the managed one.
             Crypto = join.Length > 0 ? CryptoProvider.Managed : cluster.Common.Crypto,
         };
         var started = await WetwareNode.StartAsync(options, cancellationToken: Limit);

@@ -49,7 +49,7 @@ internal sealed class GossipStranger : IDisposable
     /// <summary>The received messages of topics.</summary>
     public IReadOnlyList<string> Heard => _heard;
 
-    /// <summary>Takes part in the protocol for some of its ticks, or until it has what it wants.</summary>
+    /// <summary>Takes part in the protocol for a number of gossip ticks, or until the condition holds.</summary>
     public async Task TakePartAsync(int ticks, Func<GossipStranger, bool>? until = null)
     {
         var buffer = new byte[65_536];
@@ -109,7 +109,7 @@ internal sealed class GossipStranger : IDisposable
         }
         catch (WetwareException)
         {
-            // It is not let in.
+            // The node has refused the stranger's connection.
         }
     }
 }

@@ -114,7 +114,7 @@ public sealed class PolicyTests : IAsyncDisposable
         await keys.PutAsync("shop/a", new byte[3_000], default, Limit);
         await RefusedAsync();
 
-        // The split does not rename the outbox.
+        // The split moves the queue to a new group without renaming the outbox. The outbox must still count towards the tenant's quota.
         await node.Session.Groups.SplitAsync(new(1), new() { Queues = ["shop/full"] }, TimeSpan.FromMinutes(1), Limit);
         await RefusedAsync();
         await keys.PutAsync("shop/small", new byte[500], default, Limit);
@@ -218,7 +218,9 @@ public sealed class PolicyTests : IAsyncDisposable
         await DeniedAsync(() => worker.Members.SetPolicyAsync("", Limit));
     }
 
-    /// <summary>The other node decides by itself what the client may do there, also if the way leads through the first one.</summary>
+    /// <summary>
+    /// Node two decides by itself what the client may do with its anchors, even if the client's calls arrive through node one.
+    /// </summary>
     [Fact]
     public async Task Anchors_are_limited_by_path_on_every_node()
     {
@@ -244,7 +246,7 @@ public sealed class PolicyTests : IAsyncDisposable
 
             await DeniedAsync(() => anchors.StoreAsync($"/{node.Peer}/jobs/1", "d"u8.ToArray(), overwrite: true, Limit));
 
-            // This path leads above the node, where there are only nodes.
+            // This path resolves to /secret. The root of the anchor tree contains only nodes, so it is not found.
             var above = await Assert.ThrowsAnyAsync<WetwareException>(() => anchors.LoadAsync($"/{node.Peer}/jobs/../../secret", Limit));
             Assert.Equal(FailureReason.NotFound, above.Reason);
 

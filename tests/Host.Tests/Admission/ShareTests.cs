@@ -7,7 +7,7 @@ using Wetware.Host.Sessions;
 
 namespace Wetware.Host.Tests.Admission;
 
-/// <summary>One account leaves room for others.</summary>
+/// <summary>One account cannot use up a resource of a node that other accounts need too.</summary>
 public sealed class ShareTests
 {
     [Fact]

@@ -7,7 +7,7 @@ using Wetware.Rpc.Transport;
 
 namespace Wetware.Host.Tests.Anchors;
 
-/// <summary>The registers of one node over a connection in memory.</summary>
+/// <summary>The anchors of one node over a connection in memory.</summary>
 public sealed class AnchorTests : IAsyncDisposable
 {
     private readonly AnchorTree _tree = new();

@@ -9,7 +9,7 @@ using Wetware.Membership.Boot;
 
 namespace Wetware.Host.Tests.Boot;
 
-/// <summary>Searches over the real loopback interface.</summary>
+/// <summary>Searches for peers over the real loopback interface.</summary>
 [Long]
 public sealed class BootLoopTests : IDisposable
 {
@@ -95,7 +95,7 @@ public sealed class BootLoopTests : IDisposable
             socket.Send(datagram, socket.Group!);
         }
 
-        // The true answer may be lost like any datagram, so it is sent until it is received.
+        // The valid response may be lost like any datagram, so it is sent until it is received.
         var met = searching.MeetAsync(Limit);
         while (!met.IsCompleted)
         {

@@ -15,7 +15,7 @@ public sealed class ChannelStateTests
 
     [Fact]
     public void A_model_that_loses_returned_values_is_detected_in_a_few_steps() =>
-        // Send, receive, close, receive: the first receiver may return its value, and the second gets it.
+        // The shortest failing program is send, receive, close, receive. The first receiver may return its value, and the second gets it.
         Property.Finds(new ChannelPrograms((items, bytes) => new HastyWorld(items, bytes, WaitersMax)), stepsMax: 4);
 
     [Fact]

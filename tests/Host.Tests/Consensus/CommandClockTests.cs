@@ -22,7 +22,7 @@ public class CommandClockTests
     {
         var clock = new CommandClock(hours * Hour);
         clock.Hear((10 * Hour) + 100, now: 100);
-        // This message was delayed for long.
+        // This message from the leader arrives 1.8 s late.
         clock.Hear((10 * Hour) + 200, now: 2_000);
         Assert.InRange(clock.Read(now: 3_000, applied: (10 * Hour) + 150), (10 * Hour) + 2_990, (10 * Hour) + 3_000);
     }

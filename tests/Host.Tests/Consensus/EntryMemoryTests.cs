@@ -23,7 +23,7 @@ public class EntryMemoryTests
             Array.ForEach(envelope.Entries.ToArray(), live.Enqueue);
             envelope.Return();
 
-            // The bound often falls inside a message.
+            // The index below which entries are freed is often in the middle of one message's entries.
             for (var kept = random.Next(1, 60); live.Count > kept; )
             {
                 var oldest = live.Dequeue();

@@ -97,7 +97,7 @@ internal sealed class MemberLab
         return info.Node;
     }
 
-    /// <summary>Stops a host, with or without its disk.</summary>
+    /// <summary>Stops a host. Its disk counts as lost unless the test calls <c>Return</c>.</summary>
     public void Stop(NodeId node) => Find(node).IsUp = false;
 
     /// <summary>Restarts a host with its old disk.</summary>
@@ -131,7 +131,7 @@ internal sealed class MemberLab
         }
     }
 
-    /// <summary>Has an order carried out.</summary>
+    /// <summary>Gives the leader an order to change the members, and ticks until it is carried out or refused.</summary>
     /// <returns>Why the order was refused; null if it was carried out.</returns>
     public string? Order(MemberOrderKind kind, NodeId node, NodeId with = default)
     {
@@ -205,7 +205,10 @@ internal sealed class MemberLab
         Assert.All(_hosts, host => Assert.Equal(this[LeaderOf(group)].Cores[group].LastIndex, host.Cores[group].Applied));
     }
 
-    /// <summary>Gives a host a turn for each event and one more, before any other has one. Then handles all resulting events.</summary>
+    /// <summary>
+    /// Gives a host a turn (one iteration of its Raft loop) for each event and one more, before any other host has a turn. Then handles all
+    /// resulting events.
+    /// </summary>
     public void Deliver(int host, IEnumerable<RaftEvent> events)
     {
         foreach (var happened in events)
@@ -223,7 +226,7 @@ internal sealed class MemberLab
         Now += TickMilliseconds;
         foreach (var host in _hosts.Where(host => host.IsUp).ToArray())
         {
-            // Nodes do this if they are not members, or have no leader.
+            // Like a real node, a host asks to join if it is not a member, or has no leader.
             if (!host.Raft.ConfState.Contains(host.Id) || host.Raft.SoftState.Leader == NodeId.None)
             {
                 _hosts.ForEach(other => other.Arrived.Enqueue([new RaftEvent(RaftEventKind.Join, s_group) { Subject = host.Info }]));

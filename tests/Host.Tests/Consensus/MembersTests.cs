@@ -123,7 +123,7 @@ public class MembersTests
     public void A_machine_with_an_empty_disk_replaces_its_former_member(bool hasIdentity)
     {
         var lab = MemberLab.Grown(3);
-        // Replace two machines. A cluster that kept its dead voters would lose its majority at the second one.
+        // Replace two hosts. A cluster that kept its dead voters would lose its majority at the second one.
         for (var i = 0; i < 2; i++)
         {
             var lost = lab.Voters.First(voter => voter != lab.Leader.Id);

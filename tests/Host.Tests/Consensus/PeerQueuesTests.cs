@@ -111,7 +111,10 @@ public sealed class PeerQueuesTests
         Send,
     }
 
-    /// <summary>What happens next, how a request on its way ends, and what becomes of the next ones.</summary>
+    /// <summary>
+    /// One step of a program. <c>HasFailed</c> says whether a request that is under way fails when it lands. <c>Fate</c> is the outcome of
+    /// sending the next requests.
+    /// </summary>
     private sealed record Move(MoveKind Kind, ulong To, int Count, bool HasFailed, SendOutcome Fate);
 
     private sealed class Run

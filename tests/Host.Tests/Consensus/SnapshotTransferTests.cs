@@ -139,7 +139,7 @@ public sealed class SnapshotTransferTests : IDisposable
         var backups = new Backups(loop: null!, _sender.Snapshots, TimeSpan.Zero, Rate, clock);
         using var backup = Wire.Backup.Client.Serve(new Borrowed(new BackupServer(backups, s_group, reader)));
 
-        // A tenth of a second's worth is sent at once.
+        // The rate limit lets the bytes of a tenth of a second pass without a wait.
         await ReadAsync(Rate / 10).WaitAsync(TimeSpan.FromSeconds(60));
         var second = ReadAsync(Rate / 20);
         Assert.Equal(TimeSpan.FromMilliseconds(50), await clock.NextTimerAsync());

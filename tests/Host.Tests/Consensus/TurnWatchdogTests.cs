@@ -5,7 +5,9 @@ namespace Wetware.Host.Tests.Consensus;
 
 public sealed class TurnWatchdogTests
 {
-    /// <summary>A parenthesis begins or ends a turn, and a dot is a check.</summary>
+    /// <summary>
+    /// In the steps, "(" begins a turn (one iteration of the Raft loop), ")" ends it, and "." is a check by the watchdog.
+    /// </summary>
     [Theory]
     [InlineData("(...", true)]
     [InlineData("(.....", true)]

@@ -8,8 +8,8 @@ using Wetware.Testing;
 namespace Wetware.Host.Tests.Consensus;
 
 /// <summary>
-/// The guarantees for a loop's turns, independently of the thread that runs them. Not simulated, because the simulator runs only one thread
-/// at a time.
+/// The guarantees for a loop's turns (iterations), independently of the thread that runs them. Not simulated, because the simulator runs
+/// only one thread at a time.
 /// </summary>
 public sealed class TurnsTests
 {

@@ -9,7 +9,7 @@ using static Wetware.Host.Tests.Declarations.Copies;
 
 namespace Wetware.Host.Tests.Declarations;
 
-/// <summary>Health sees consumers and singletons.</summary>
+/// <summary>The health checks cover an application's consumers and singleton services.</summary>
 [Simulated]
 public sealed class ApplicationHealthTests : IAsyncDisposable
 {

@@ -83,7 +83,7 @@ internal sealed class Copies : IAsyncDisposable
     }
 }
 
-/// <summary>Public, because this build records only for such types what can be null.</summary>
+/// <summary>This type is public, because this build emits nullability annotations only for public types.</summary>
 public sealed record Parcel(string Item, int Count = 1);
 
 /// <summary>Calls the function that the test has registered.</summary>

@@ -11,7 +11,9 @@ using static Wetware.Host.Tests.Declarations.Copies;
 
 namespace Wetware.Host.Tests.Declarations;
 
-/// <summary>The options of a queue have one owner.</summary>
+/// <summary>
+/// The options of a queue have one owner, the application that declares them. Other programs open the queue without options.
+/// </summary>
 [Simulated]
 public sealed class DeclaredQueueTests : IAsyncDisposable
 {

@@ -6,7 +6,10 @@ using static Wetware.Host.Tests.Declarations.Copies;
 
 namespace Wetware.Host.Tests.Declarations;
 
-/// <summary>The first copy of a new build runs its singleton before it is ready. Here, each class of a service is a build.</summary>
+/// <summary>
+/// The first copy of a new build must run its singleton service before the copy reports ready. In these tests, each service class stands
+/// for one build.
+/// </summary>
 [Simulated]
 public sealed class SingletonCanaryTests : IAsyncDisposable
 {

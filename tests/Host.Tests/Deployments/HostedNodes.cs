@@ -81,7 +81,8 @@ internal sealed class HostedNodes : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        // The cluster stops its nodes without a handover, for which a host would wait in vain.
+        // Dispose the cluster first, which stops its nodes without handing over their votes. Otherwise, each .NET host would wait in vain
+        // for a node to take its vote.
         await Cluster.DisposeAsync();
         foreach (var copy in _hosts.Keys.ToArray())
         {

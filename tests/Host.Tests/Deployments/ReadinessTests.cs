@@ -4,7 +4,7 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Tests.Deployments;
 
-/// <summary>Ready means that the next copy may be stopped.</summary>
+/// <summary>A copy of an application reports ready only when a rollout can safely stop the next copy.</summary>
 [Long]
 [Simulated]
 public sealed class ReadinessTests : IAsyncDisposable

@@ -16,7 +16,9 @@ using Wetware.Host.Tests.Queues;
 
 namespace Wetware.Host.Tests.Extensions;
 
-/// <summary>The adapters under Microsoft's own consumers. Each container stands for one instance of an application.</summary>
+/// <summary>
+/// The adapters for Microsoft.Extensions, as Microsoft's own libraries use them. Each container stands for one instance of an application.
+/// </summary>
 public class ConsumerTests(QueueNode fixture) : IClassFixture<QueueNode>
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

@@ -6,7 +6,9 @@ using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Extensions;
 
-/// <summary>The adapters in the grace period, in which the cluster keeps expired keys.</summary>
+/// <summary>
+/// The adapters for Microsoft.Extensions after a long stop of the cluster, which then keeps expired keys for a grace period.
+/// </summary>
 public sealed class LongStopTests
 {
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
@@ -85,7 +87,7 @@ public sealed class LongStopTests
         var configuration = Load();
         Assert.Equal("1", configuration["later"]);
 
-        // No node is left that could announce the expiry.
+        // The configuration must drop the expired key although no node is left that could announce the expiry.
         var reloaded = new TaskCompletionSource();
         using var change = configuration.GetReloadToken().RegisterChangeCallback(_ => reloaded.TrySetResult(), null);
         await cluster.KillAsync(cluster.Nodes[0]);

@@ -10,7 +10,7 @@ using Wetware.Extensions;
 
 namespace Wetware.Host.Tests.Extensions;
 
-/// <summary>The adapters of a client that has no connection.</summary>
+/// <summary>The adapters for Microsoft.Extensions, on a client that has no connection.</summary>
 public class OutageTests
 {
     [Theory]

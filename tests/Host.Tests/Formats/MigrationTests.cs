@@ -134,7 +134,7 @@ public sealed class MigrationTests : IDisposable
                 step();
             }
 
-            // Within the first step, files are torn.
+            // A crash within the first step can leave half-written files.
             foreach (var file in steps == 1 ? Directory.GetFiles(log + ".migrating", "*.log") : [])
             {
                 File.WriteAllText(file, "torn");

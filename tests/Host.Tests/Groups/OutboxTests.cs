@@ -15,7 +15,10 @@ using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Groups;
 
-/// <summary>Outboxes between real machines, with any order of the steps of two couriers, and after a recovery.</summary>
+/// <summary>
+/// Outboxes between groups with real <c>QueueMachine</c>s. Two couriers, which move the messages from the outbox to their queue, take their
+/// steps in any order. Also covers outboxes after a recovery.
+/// </summary>
 public sealed class OutboxTests
 {
     private enum Move

@@ -17,7 +17,10 @@ using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Groups;
 
-/// <summary>A queue that is split off answers like a twin that stays, with any order of the steps of clients and two nodes.</summary>
+/// <summary>
+/// A queue that a split moves to a new group answers like a twin queue that is never moved, with any order of the steps of clients and two
+/// nodes.
+/// </summary>
 public sealed class SplitterTests
 {
     private static readonly PayloadOptions s_small = PayloadOptions.InMemory with { ChunkBytes = 4096 };
@@ -71,7 +74,8 @@ public sealed class SplitterTests
             node.Step(isLost: false);
         }
 
-        // The purge leaves copies to remove, and gives the next message of each group a late place.
+        // The purge deletes messages that were already copied, so the new group must remove its copies. It also unblocks the next message
+        // of each message group, which gets a late place in the delivery order.
         world.Both(QueueCommand.Purge(World.Queue, 32_000));
         while (world.Plan?.IsAt(SplitPlan.Closed) == true)
         {
@@ -202,7 +206,10 @@ public sealed class SplitterTests
         world.Compare();
     }
 
-    /// <summary>The source with the directory, the new group, and the twin. Every request is answered at once.</summary>
+    /// <summary>
+    /// Three groups: the source of the split, which also has the directory of groups; the new group; and the group of the twin queue. Every
+    /// request is answered at once.
+    /// </summary>
     private sealed class World : IGroupRouter, IDisposable
     {
         public static readonly QueueId Queue = new(1);

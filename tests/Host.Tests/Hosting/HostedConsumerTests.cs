@@ -89,7 +89,7 @@ public sealed class HostedConsumerTests(QueueNode shared) : IClassFixture<QueueN
         public TaskCompletionSource Go { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 
-    /// <summary>Waits for the test when it gets a 2.</summary>
+    /// <summary>A handler that blocks on a message with the value 2, until the test lets it continue.</summary>
     private sealed class Handler(Journal journal) : IQueueHandler, IQueueHandler<byte>, IDisposable
     {
         private string _seen = "";

@@ -245,7 +245,7 @@ public sealed class HostedLifecycleTests : IDisposable
     [Fact]
     public async Task An_open_node_that_others_can_reach_says_so_and_stays_ready()
     {
-        // A relay with a name makes the node public, though it listens on loopback.
+        // The node advertises a relay with a DNS name, so it counts as reachable by others, although it listens on loopback.
         using var relay = Core.Identity.PeerKey.Create();
         var options = Options("a") with { Advertise = [$"/dns4/localhost/tcp/{Ports.Take()}/p2p/{relay.Peer}/p2p-circuit"] };
         using var host = Build(services => services.AddWetware(_ => options));

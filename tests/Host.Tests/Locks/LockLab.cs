@@ -11,8 +11,8 @@ using Wetware.Queue;
 namespace Wetware.Host.Tests.Locks;
 
 /// <summary>
-/// The real queue machine on a fake clock, with clients whose connections can fail. Like a leader, it ticks when a key is due. Calls return
-/// synchronously, so timers and renewals have run when <see cref="Advance"/> returns. Watchers continue on the thread pool.
+/// The real <c>QueueMachine</c> on a fake clock, with clients whose connections can fail. Like a leader, it ticks when a key is due. Calls
+/// return synchronously, so timers and renewals have run when <see cref="Advance"/> returns. Watchers continue on the thread pool.
 /// </summary>
 internal sealed class LockLab : IDisposable
 {
@@ -74,7 +74,7 @@ internal sealed class LockLab : IDisposable
         return QueueCodec.DecodeAnswer(answer.WrittenMemory);
     }
 
-    /// <summary>Waits for a condition on the machine or on a connection.</summary>
+    /// <summary>Waits for a condition on the queue state or on a connection.</summary>
     public async Task UntilAsync(Func<bool> holds, CancellationToken stop)
     {
         for (var changed = Volatile.Read(ref _changed); !holds(); changed = Volatile.Read(ref _changed))

@@ -33,7 +33,7 @@ public class NodeLockTests(QueueNode fixture) : IClassFixture<QueueNode>
         }
     }
 
-    /// <summary>A test cluster does this after a jump of its clock.</summary>
+    /// <summary>A test cluster renews all locks early like this after a jump of its clock.</summary>
     [Fact]
     public async Task A_renewal_out_of_turn_finds_the_lost_locks()
     {

@@ -55,7 +55,7 @@ public sealed class HeapRuleTests
         _heap = _heap with { Used = 180 * Megabyte, Allocated = 160 * Megabyte, Released = 160 * Megabyte };
         Assert.Equal(HeapWork.Collect, Look());
 
-        // That collection began before the last reference was dropped.
+        // The collection frees nothing, as if it had begun before the last reference to the released memory was dropped.
         _heap = _heap with { Collection = 2, Live = _heap.Used, Committed = _heap.Used };
         Assert.Contains(HeapWork.Collect, Enumerable.Range(0, 20).Select(_ => Look()).ToArray());
         Assert.InRange(Enumerable.Range(0, 1000).Count(_ => Look() != HeapWork.None), 1, 2);

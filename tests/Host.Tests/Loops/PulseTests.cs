@@ -4,7 +4,7 @@ using Wetware.Host.Platform.Loops;
 
 namespace Wetware.Host.Tests.Loops;
 
-/// <summary>Upkeep that the Raft tick wakes. The clock starts at a whole minute.</summary>
+/// <summary>Periodic background work whose waits are ended by the ticks of the Raft loop. The clock starts at a whole minute.</summary>
 public sealed class PulseTests
 {
     private readonly FakeTimeProvider _clock = new();

@@ -93,7 +93,7 @@ public sealed class MachineLimitTests : IAsyncDisposable
         await Session.DoAsync("add 1");
         var memory = _cluster[0].Consensus.States.Memory;
 
-        // Its session keeps this reply.
+        // The client's command session keeps this large reply for retries.
         await Session.DoAsync($"reply {MachineLimits.ReplyBytesMax}");
         await _cluster.UntilAsync(0, _ => IsShortWith(room: MachineLimits.ReplyBytesMax / 2));
         var others = new MemoryUse(0, 0, Held: _cluster[0].Options.Budget.State, 0);
@@ -135,7 +135,7 @@ public sealed class MachineLimitTests : IAsyncDisposable
         await Assert.ThrowsAsync<WetwareException>(() => Session.DoAsync("poison"));
         await Session.BackUpAsync(file);
 
-        // This snapshot is made from the one before it, which has entries.
+        // This build cannot load the state. So the next snapshot is made from the previous one, which also contains log entries.
         await StartAsync(Options.Hosting(static () => new ScriptedMachine { CannotLoad = true }));
         await Session.UntilAsync(static machine => machine.Replicas[0].Trouble.Contains("cannot load", StringComparison.Ordinal));
         await Session.BackUpAsync(file);

@@ -160,7 +160,7 @@ public sealed class MachineTests : IAsyncDisposable
         await Session.DoAsync("pad 700000");
         await Session.DoAsync("add 1");
 
-        // A machine that captures a copy applies commands while that is saved.
+        // A machine that captures a copy of its state keeps applying commands while the copy is saved.
         applied.Reset();
         var saved = _cluster[0].SaveAsync();
         await saving.WaitAsync(Limit);

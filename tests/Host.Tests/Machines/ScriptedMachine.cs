@@ -20,7 +20,7 @@ internal sealed class ScriptedMachine : IReplicatedMachine
     /// <summary>Called by the command "wait".</summary>
     public Action? Wait { get; init; }
 
-    /// <summary>Called while a copy is saved. Without it, the machine captures no copy.</summary>
+    /// <summary>Called while a captured copy of the state is saved. If this is null, the machine captures no copy.</summary>
     public Action? Saving { get; init; }
 
     public long Sum => _sum;

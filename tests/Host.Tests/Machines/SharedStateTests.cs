@@ -112,7 +112,7 @@ public sealed class SharedStateTests
     [Fact]
     public void A_part_that_is_shared_is_found_before_a_snapshot_also_if_it_changes_late()
     {
-        // The probe does not look into the types of the base library.
+        // The Lazy hides the shared object from Probe, which does not look into the types of the .NET base library.
         var hidden = new Lazy<Books>();
         var check = CheckOf(
             () =>

@@ -2,7 +2,7 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Tests.Machines;
 
-/// <summary>Save and Load disagree.</summary>
+/// <summary>A machine whose <c>Load</c> does not restore what its <c>Save</c> has written.</summary>
 [Simulated]
 public sealed class SnapshotCheckTests : ShopCluster
 {
@@ -16,7 +16,7 @@ public sealed class SnapshotCheckTests : ShopCluster
         await SellAsync(120);
         await UntilAsync(0, static one => one.Condition == ConditionKind.MachineSnapshotInvalid);
 
-        // The trial at the start finds it too, without any command.
+        // The check at the node's start finds the invalid snapshot too, without any command.
         await DeployAsync(broken);
         Assert.Equal(ConditionKind.MachineSnapshotInvalid, (await CheckedAsync()).Condition);
         Assert.Equal(120, await SoldAsync());

@@ -73,7 +73,10 @@ internal static class SumCalls
             .ToListAsync(Limit);
     }
 
-    /// <summary>Waits for the checks of a single node, and lets it save its state. A backup would keep the entries instead.</summary>
+    /// <summary>
+    /// Waits until a single node has checked its machine, and then sends commands until a snapshot saves the machine's state. The snapshot
+    /// that a backup causes would keep the log entries instead.
+    /// </summary>
     public static async Task SaveAsync(this WetwareNode node)
     {
         await node.Session.UntilAsync(static machine => machine.Replicas is [{ Version: > 0, Condition: null }]);

@@ -14,7 +14,9 @@ public sealed class CaptureTests : IAsyncLifetime
     private const int Nodes = 3;
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
 
-    /// <summary>Long, since the encoding puts a byte between some words of a text.</summary>
+    /// <summary>
+    /// The texts repeat a word, because the packed encoding inserts bytes into a text, which could hide a single occurrence.
+    /// </summary>
     private static readonly string s_label = string.Concat(Enumerable.Repeat("zanzibar", 8));
     private static readonly string s_secret = string.Concat(Enumerable.Repeat("sword-fish", 20));
     private static readonly string s_topic = string.Concat(Enumerable.Repeat("atlantis", 8));

@@ -62,7 +62,7 @@ public sealed class PeersFileTests : IDisposable
             await logs.Unsaved.Task.WaitAsync(s_patience, Limit);
         }
 
-        // The node has tried again when it stopped.
+        // The node tried to save the file again when it stopped, but logged only the first failure.
         Assert.Single(logs.Lines, static line => line.Contains("could not be saved", StringComparison.Ordinal));
     }
 

@@ -9,7 +9,7 @@ using Wetware.Samples.Echo;
 
 namespace Wetware.Host.Tests.Net;
 
-/// <summary>The managed provider changes its keys after 2^20 records, and asks its peer to do the same.</summary>
+/// <summary>The managed TLS provider changes its keys after 2^20 records, and asks its peer to do the same.</summary>
 [Long]
 public sealed class KeyUpdateTests
 {

@@ -3,7 +3,7 @@ using Wetware.Host.Platform.Net;
 
 namespace Wetware.Host.Tests.Net;
 
-/// <summary>Other machines can cause warnings, for example with refused connections. They must not fill the log.</summary>
+/// <summary>Other hosts can cause warnings, for example with refused connections. They must not fill the log.</summary>
 public class LogThrottleTests
 {
     [Fact]

@@ -123,7 +123,7 @@ public sealed class RelayTests
     /// <summary>Its time stands still, but its timers run.</summary>
     private sealed class StoppedClock : TimeProvider
     {
-        /// <summary>The time of the last timer.</summary>
+        /// <summary>The due time of the timer that was created last.</summary>
         public TimeSpan Wait { get; private set; }
 
         public override long GetTimestamp() => 0;

@@ -13,7 +13,7 @@ using Wetware.Samples.Echo;
 
 namespace Wetware.Host.Tests.Net;
 
-/// <summary>The same contract for each pair of providers.</summary>
+/// <summary>The same contract for each pair of cryptography providers.</summary>
 public abstract class TlsTests(CryptoProvider serving, CryptoProvider calling) : IDisposable
 {
     private readonly PeerKey _server = PeerKey.Create(KeyKind.Ecdsa, Supported(serving));
@@ -131,7 +131,10 @@ public abstract class TlsTests(CryptoProvider serving, CryptoProvider calling) :
         Assert.DoesNotContain('\n', refusal);
     }
 
-    /// <summary>A stream is the connection through a relay. The sizes lie around that of a record, and beyond a send.</summary>
+    /// <summary>
+    /// With isStream, TLS runs over a Stream, as on a connection through a relay. The message sizes lie around that of a TLS record (16
+    /// KiB), and beyond what one send takes.
+    /// </summary>
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -4,7 +4,9 @@ using Wetware.Rpc;
 
 namespace Wetware.Host.Tests.Processes;
 
-/// <summary>Waits for a number of handlers, and then calls all of them, the last one first. Every other handler refuses.</summary>
+/// <summary>
+/// Waits for a number of handlers, and then calls all of them, the last one first. Every second handler must fail its call.
+/// </summary>
 internal sealed class Gathering(int count) : View.IServer
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);

@@ -203,7 +203,7 @@ public abstract class ProcessTests : IAsyncDisposable
         Assert.Equal((ProcessEnding.Trapped, 134u), (outcome.Ending, outcome.ExitCode));
         Assert.StartsWith("time exhausted", outcome.Reason, StringComparison.Ordinal);
         Assert.Empty(await host.Processes.ListAsync(Limit));
-        // The place of the first program is free again. The result of the next one does not matter: it has 100 ms on a machine that may be
+        // The place of the first program is free again. The result of the next one does not matter: it has 100 ms on a host that may be
         // busy.
         using var next = await host.Processes.StartAsync(Roms.Worker, new ProcessRequest("exit", "5"), Limit);
         await next.WaitAsync(Limit).WaitAsync(s_patience, Limit);

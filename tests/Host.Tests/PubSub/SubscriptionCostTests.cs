@@ -6,7 +6,10 @@ using Wetware.Rpc.Transport;
 
 namespace Wetware.Host.Tests.PubSub;
 
-/// <summary>Compares the charge of a subscription with the heap. Runs alone, because the heap belongs to the whole process.</summary>
+/// <summary>
+/// Compares the bytes that a subscription is charged to a memory budget with the heap that it really takes. Runs alone, because the heap
+/// belongs to the whole process.
+/// </summary>
 [Collection(nameof(QuotaTests))]
 public sealed class SubscriptionCostTests(ITestOutputHelper output)
 {

@@ -78,7 +78,7 @@ public sealed class TopicHubTests : IAsyncDisposable
             Assert.Equal(1, _hub.Count);
         }
 
-        // The node releases the consumer after the queue.
+        // The node removes the subscription's queue before it releases the consumer, so the count is final after this wait.
         await gone.Task.WaitAsync(s_patience, Limit);
         Assert.Equal(0, _hub.Count);
     }

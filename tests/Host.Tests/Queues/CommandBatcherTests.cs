@@ -10,7 +10,7 @@ using Wire = Wetware.Protocol.Queues.Generated;
 
 namespace Wetware.Host.Tests.Queues;
 
-/// <summary>Concurrent transactions that are sent together, to a real machine that answers when the test lets it.</summary>
+/// <summary>Concurrent transactions that are sent together, to a real <c>QueueMachine</c> that answers when the test lets it.</summary>
 public sealed class CommandBatcherTests : IAsyncLifetime
 {
     private const int Callers = 40;
@@ -174,7 +174,7 @@ public sealed class CommandBatcherTests : IAsyncLifetime
 
     private Task<QueueReply> SendAsync(QueueOperation operation) => _sender.ExecuteAsync(QueueCommand.Transact(operation), Stop).AsTask();
 
-    /// <summary>Lets the machine answer after all callers have asked.</summary>
+    /// <summary>Lets the <c>QueueMachine</c> answer after all callers have asked.</summary>
     private Task<QueueReply[]> OpenAsync(IEnumerable<Task<QueueReply>> calls)
     {
         var all = Task.WhenAll(calls);

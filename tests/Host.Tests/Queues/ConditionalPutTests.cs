@@ -27,7 +27,9 @@ public class ConditionalPutTests(QueueNode fixture) : IClassFixture<QueueNode>
     [Fact]
     public async Task Each_creation_has_a_revision_of_its_own() => Assert.Equal(4, (await PutAsync("w x y z", 0)).Distinct().Count());
 
-    /// <summary>Returns the revisions of those that succeed. The first goes alone.</summary>
+    /// <summary>
+    /// Sends a conditional put for each key, and returns the revisions of the puts that succeed. The first put is sent alone.
+    /// </summary>
     private async Task<ulong[]> PutAsync(string keys, ulong expected)
     {
         var gate = new TaskCompletionSource();

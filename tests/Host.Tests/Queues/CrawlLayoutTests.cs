@@ -4,7 +4,10 @@ using Wetware.Protocol.Crawls;
 
 namespace Wetware.Host.Tests.Queues;
 
-/// <summary>Crawls take turns by keys only while another one has other lanes.</summary>
+/// <summary>
+/// Crawls coordinate their requests to a web host through keys only while another crawl has a different layout: another grouping of hosts
+/// by domain, or another number of partitions.
+/// </summary>
 public sealed class CrawlLayoutTests
 {
     [Fact]

@@ -28,7 +28,7 @@ public sealed class ForwarderTests
         var offset = (await queue.PublishAsync(new byte[8], default, Limit)).Offset + 1;
         for (var round = 0; round < Rounds; round++)
         {
-            // As many as one session of the queue machine takes, so that none of them waits at the client.
+            // As many as one command session may have in flight, so that none of them waits at the client.
             var results = await Task.WhenAll(
                 Enumerable.Range(0, QueueLimits.SessionWindow).Select(_ => queue.PublishAsync(new byte[8], default, Limit).AsTask())
             );

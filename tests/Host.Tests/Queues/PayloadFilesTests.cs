@@ -73,7 +73,7 @@ public sealed class PayloadFilesTests : IDisposable
         return (ended.Write, ended.File is not null);
     }
 
-    /// <summary>Counts the reports of a hung disk. Any other report, and a read, takes until this is disposed of.</summary>
+    /// <summary>Counts the reports of a hung disk. Logging any other message, or a read, blocks until this object is disposed.</summary>
     private sealed class Hang : ILogger, IStoredBytes
     {
         private readonly TaskCompletionSource _end = new();

@@ -84,7 +84,7 @@ public sealed partial class QueueVerbTests(QueueNode shared) : IClassFixture<Que
         await (await TakeAsync(queue)).ReleaseAsync();
         var last = await TakeAsync(queue);
 
-        // The released message does not count.
+        // The lease that was released does not count as an attempt.
         Assert.Equal(3U, last.Attempts);
         await last.AckAsync(Limit);
         await Assert.ThrowsAsync<InvalidOperationException>(() => last.AckAsync(Limit).AsTask());

@@ -12,7 +12,7 @@ using Wetware.Testing.Disks;
 
 namespace Wetware.Host.Tests.Queues;
 
-/// <summary>A machine whose snapshots refer to files on a disk that loses power is compared with one in memory.</summary>
+/// <summary>A <c>QueueMachine</c> whose snapshots refer to files on a disk that loses power is compared with one in memory.</summary>
 public sealed class SharedPayloadTests : IDisposable
 {
     private const int Keys = 40;
@@ -104,7 +104,8 @@ public sealed class SharedPayloadTests : IDisposable
         _log.Dispose();
         Start();
         _machine.Repair.SearchAll();
-        // The header of a record is not needed to save its payload.
+        // The overwritten bytes are only the header of a record, and its payload is usable without that. So only a missing file needs a
+        // repair.
         Assert.Equal(isMissing, _machine.Repair.Count > 0);
         Assert.True(_log.Snapshots.Parts.IsSuspect);
     }
@@ -221,7 +222,9 @@ public sealed class SharedPayloadTests : IDisposable
         _log.Snapshots.Prune(group);
     }
 
-    /// <summary>Writes a file only when the machine polls for the result, and sometimes reports that the write has not finished.</summary>
+    /// <summary>
+    /// Writes a file only when the <c>QueueMachine</c> polls for the result, and sometimes reports that the write has not finished.
+    /// </summary>
     private sealed class LateFiles(WriteAheadLog log) : IPayloadFiles
     {
         private readonly Queue<(long Write, ReadOnlyMemory<byte> Bytes)> _waiting = new();

@@ -3,7 +3,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Tests.Queues;
 
-/// <summary>What watchers, readers and commits tell on request.</summary>
+/// <summary>The optional signals of watches, readers and commits, such as the end of a watch's first listing.</summary>
 public sealed class SignalTests(QueueNode shared) : IClassFixture<QueueNode>
 {
     private static CancellationToken Limit => TestContext.Current.CancellationToken;

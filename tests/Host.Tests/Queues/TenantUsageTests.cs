@@ -4,7 +4,7 @@ using Wetware.Host.Services.Queues.Quotas;
 
 namespace Wetware.Host.Tests.Queues;
 
-/// <summary>A quota goes by recent measurements, and the keys of consumers have a reserve beyond it.</summary>
+/// <summary>An account's storage quota is checked against recent measurements. The keys of consumers may exceed it by a reserve.</summary>
 public sealed class TenantUsageTests
 {
     [Theory]

@@ -30,7 +30,7 @@ public sealed class LeastAuthorityTests : IDisposable
         Assert.True(client.Consensus.Capability.IsNull);
         Assert.True(client.Gossip.Capability.IsNull);
 
-        // The session does not lead to it either, because every program may get the whole session.
+        // The session does not lead to these services either, because every program may get the whole session.
         var all = new WetwareSession(client.Session).Granted;
         Assert.Equal(ServiceNames.All.Order(StringComparer.Ordinal), all.Order(StringComparer.Ordinal));
     }

@@ -219,7 +219,7 @@ public sealed class LoginTests : IDisposable
             }
             catch (Exception failure) when (failure is HandshakeException or OperationCanceledException)
             {
-                // The client refuses it.
+                // The client has refused this relay during the handshake, or the wait was cancelled.
             }
         }
 

@@ -100,7 +100,7 @@ public sealed class CancellationTests(QueueNode shared) : IClassFixture<QueueNod
         where !parameters.Any(static parameter => parameter.ParameterType == typeof(RemoteProcess))
         // Reflection cannot pass a span.
         where !parameters.Any(static parameter => parameter.ParameterType.IsByRefLike)
-        // Its token asks for a drain, after which it returns.
+        // ProcessAsync does not throw when it is cancelled: it drains its running handlers, and returns.
         where method.Name != nameof(MessageQueue.ProcessAsync)
         select (target, method);
 

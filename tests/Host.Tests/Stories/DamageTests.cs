@@ -252,7 +252,7 @@ public sealed class DamageTests
         await session.Keys.PutAsync("behind", new byte[200_000], default, Limit);
         (await session.OpenBackupAsync(cancellationToken: Limit)).Dispose();
 
-        // Only the blocks of the snapshot know that these are duplicates.
+        // These URLs are duplicates, but only the snapshot's blocks of deduplication keys show that.
         await AddUrlsAsync();
         await cluster.PutAsync(0, "last");
         await cluster.StopAsync(0);
@@ -350,7 +350,9 @@ public sealed class DamageTests
     private static string Snapshot(TestCluster cluster, int node) =>
         Directory.GetFiles(cluster.Log(node), "*.snapshot").Max(StringComparer.Ordinal)!;
 
-    /// <summary>Stores more than the caches hold. Further values keep the damaged one away from the index of the snapshot.</summary>
+    /// <summary>
+    /// Stores more than the caches hold. Further values separate the value that a test damages from the index in the snapshot's file.
+    /// </summary>
     private static async Task FillAsync(TestCluster cluster, params int[] nodes)
     {
         await cluster.UntilAsync(0, static status => status.IsReady);

@@ -129,7 +129,7 @@ public sealed class ItemTests : IDisposable
             );
         }
 
-        // A crawl has its status, mark, options, hosts, time for loading, robots.txt, and the two parts of its program.
+        // A running crawl has eight keys: its status, mark, options, hosts, time for loading, robots.txt, and the two parts of its program.
         await ReleasedAsync(1 + 8 + 8, node);
         await node.Session.Crawls.CancelAsync(crawls[0], Limit);
         await ReleasedAsync(1 + 1 + 8, node);
@@ -192,7 +192,7 @@ public sealed class ItemTests : IDisposable
             .ToDictionaryAsync(result => result.Item.Url, result => result.Item, cancellationToken: Limit);
     }
 
-    /// <summary>The status of a crawl remains, and the number of the last one.</summary>
+    /// <summary>Waits until only two keys remain: the status of the crawl, and the number of the last crawl.</summary>
     private static Task ReleasedAsync(params WetwareNode[] nodes) => ReleasedAsync(2, nodes);
 
     /// <summary>Waits until the replicated state contains the given number of keys.</summary>

@@ -74,7 +74,7 @@ public sealed class ProcessTreeTests : IAsyncLifetime
     public async Task Programs_of_a_client_end_with_its_connection_on_every_node()
     {
         await using var client = await WetwareClient.ConnectAsync([Nodes[0].Addresses[0].ToString()], WetwareClientOptions.Default, Limit);
-        // They run even without their handles.
+        // The programs keep running after the client has disposed its handle.
         (await GrowAsync(client.Session, "stay", null, Nodes[1], Nodes[2])).Dispose();
         using var there = await client.Session.Anchors.LoadAsync($"/{Nodes[1].Peer}", Limit);
         using var direct = await there.Session!.Processes.StartAsync(

@@ -223,7 +223,7 @@ public sealed class RestoreTests : IAsyncLifetime
             used.Add((queues, revisions, crawl));
         }
 
-        // A group that a split adds must still take the numbers of its queues.
+        // A group that a split adds must still accept the ids of the queues that move to it.
         await Node.Groups.SplitAsync(groups[0], new SplitOptions { Queues = ["queue0"] }, s_patience, Limit);
         Assert.Equal(new GroupId(3), (await Node.Queues.FindAsync("queue0", Limit)).Group);
     }

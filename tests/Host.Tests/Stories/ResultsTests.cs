@@ -143,7 +143,7 @@ public sealed class ResultsTests : IDisposable
             var sent = new List<Task>();
             for (var offset = call.Params.From; offset < (ulong)Count; offset++)
             {
-                // It returns at once. Only senders that respect the window wait.
+                // RecvAsync sends at once. Its task is not awaited here, so this sender ignores the flow control window.
                 var item = new PageItem
                 {
                     Url = Url(offset),

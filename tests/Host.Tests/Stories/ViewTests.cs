@@ -127,7 +127,8 @@ public class ViewTests
         request.Params.InitSelector().SetAll();
         using var answer = request.Send();
         await handler.First.Task.WaitAsync(s_patience, TestContext.Current.CancellationToken);
-        // Everything in flight is in calls that this side holds. It is smaller than the table, however large the window has become.
+        // All records in flight are in calls that the handler blocks. They are fewer than the table has, however large the flow control
+        // window has become.
         Assert.False(answer.IsCompleted);
         Assert.InRange(handler.Received, Quick, Peers - 1);
         handler.Go.SetResult();

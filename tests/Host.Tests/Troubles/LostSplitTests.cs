@@ -67,7 +67,10 @@ public sealed class LostSplitTests
         Assert.Empty((await router.AskAsync(QueueQuery.Queues.In(new(5 - home)), Limit)).Queues);
     }
 
-    /// <summary>The real groups with a directory of its own, so that the cluster does not continue the split. It fails at the last step.</summary>
+    /// <summary>
+    /// Routes requests to the real groups, except for group 1, which has the directory of groups and is replaced by a private one. So the
+    /// cluster does not continue the split. The last step of the split throws.
+    /// </summary>
     private sealed class PausingGroups(IGroupRouter real, bool opens) : IGroupRouter, IDisposable
     {
         private readonly OfflineGroup _first = new(PayloadOptions.InMemory);

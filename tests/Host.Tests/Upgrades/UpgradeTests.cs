@@ -7,7 +7,7 @@ using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Upgrades;
 
-/// <summary>Nodes of two releases. This build plays the older one, with its range of levels.</summary>
+/// <summary>Nodes of two releases. This build also plays the older release, by claiming that release's range of cluster levels.</summary>
 [Long]
 [Simulated]
 public sealed class UpgradeTests

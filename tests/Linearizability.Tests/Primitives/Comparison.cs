@@ -9,12 +9,17 @@ namespace Wetware.Linearizability.Tests.Primitives;
 /// </summary>
 internal static class Comparison
 {
-    /// <summary>The operation that is no step, and frees what real threads still wait for.</summary>
+    /// <summary>
+    /// The name of the operation that releases the real threads that still wait at the end. It is never a step of a program.
+    /// </summary>
     public const string Cleanup = "clean up";
 
     private const int Steps = 10;
 
-    /// <summary>The number of schedules that detect several transcripts. <c>SchedulesMax</c> schedules then find them all.</summary>
+    /// <summary>
+    /// The number of schedules with which each program runs first. If they give several transcripts, the program runs again with
+    /// <c>SchedulesMax</c> schedules to find them all.
+    /// </summary>
     private const int SchedulesMin = 16;
     private const int SchedulesMax = 300;
 
@@ -117,7 +122,7 @@ internal static class Comparison
 
     private static List<string[]>[] Explore((string Primitive, Step[] Steps)[] programs, int schedules)
     {
-        // A scenario runs on copies of what it captures, so its results leave through the core library.
+        // A scenario runs on copies of what it captures, so its results are returned through AppContext, which is not copied.
         var (key, runs) = (Guid.NewGuid().ToString(), new ConcurrentQueue<string[]>());
         AppContext.SetData(key, runs);
         var options = Scenarios.Small with { Programs = programs.Length, Schedules = schedules, TimeJumpMax = TimeSpan.Zero };

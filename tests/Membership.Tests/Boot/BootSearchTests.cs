@@ -135,7 +135,9 @@ public class BootSearchTests
         return BootSearch.Create(target, seed: 7, now, pauseMsMax: 15_000)!;
     }
 
-    /// <summary>Creates a key that only a survey with the full distance reaches.</summary>
+    /// <summary>
+    /// Creates a key whose peer answers a survey (a multicast search for peers) of the other key only at the largest distance.
+    /// </summary>
     private static PeerKey FarFrom(PeerKey other)
     {
         while (true)

@@ -92,7 +92,7 @@ public class GossipEndpointTests
         Assert.Single(Servers(cluster, 2).Distinct());
     }
 
-    // With 15, the session keys of both processes have the same number.
+    // If the copy's server id is higher by 15, the session keys of both processes have the same number.
     [Theory]
     [InlineData(1)]
     [InlineData(15)]

@@ -124,8 +124,8 @@ public sealed class SimulatedClusterTests
             known = [.. known.Zip(now, (sum, value) => sum + (value / Moments))];
         }
 
-        // In a random graph of this size, it is 4.66. Averaged over moments with four rounds between them, no node is known much better
-        // than others.
+        // The spread is the standard deviation of the number of samples that contain a node. In a random graph of this size, it is 4.66.
+        // Averaged over moments with four rounds between them, no node is known much better than others.
         Assert.InRange(spread, 0, 4.66);
         Assert.InRange(Spread(known), 0, 0.7 * 4.66);
     }

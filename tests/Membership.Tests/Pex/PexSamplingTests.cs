@@ -22,7 +22,7 @@ public class PexSamplingTests
         var measure = PexMeasure.Of(Settled(PexOptions.Default, loss), moments: 40, roundsApart: 20);
         Assert.True(measure.InDegreeSpread <= spreadMax * measure.RandomSpread, measure.ToString());
         Assert.True(measure.Samples <= PexMeasure.ChiSquareMax(Nodes - 1), measure.ToString());
-        // Moments 20 rounds apart still share some of the protected records.
+        // Moments 20 rounds apart still share some of the oldest records, which a view protects from removal.
         Assert.True(measure.OwnSamples <= 1.1, measure.ToString());
         Assert.InRange(measure.Persistence, 0, 4);
     }

@@ -15,7 +15,7 @@ public class RoutingTableTests
 
     [Fact]
     public void A_snapshot_that_moves_with_its_table_is_found_in_a_few_steps() =>
-        // Take a snapshot, add a peer, query the snapshot.
+        // The shortest failing program: take a snapshot, add a peer, query the snapshot.
         Property.Finds(new TablePrograms(() => new MovingSnapshots()), stepsMax: 4);
 
     [Fact]
@@ -142,7 +142,8 @@ public class RoutingTableTests
         var kept = table.Snapshot();
         Assert.Equal(before, GC.GetAllocatedBytesForCurrentThread());
         Snapshot_and_renew(3);
-        // Three nodes of the store. Their size is the same for a thousand records and for a hundred thousand.
+        // A change after a snapshot copies three tree nodes of the table's store. Their size is the same for a thousand records and for a
+        // hundred thousand.
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 1, 8_192);
         Assert.True(kept.TryGet(Peers.Number(0), out var then));
         Assert.Equal(2UL, then.Seq);

@@ -8,7 +8,7 @@ using Operation = FsCheck.Experimental.Operation<Wetware.Membership.Tests.Routin
 
 namespace Wetware.Membership.Tests.Routing;
 
-/// <summary>Programs of heartbeats, pauses and queries. Their keys are close to those of the records.</summary>
+/// <summary>Programs of heartbeats, pauses and queries. The keys of the queries are close to those of the records.</summary>
 /// <param name="start">Makes the table under test.</param>
 internal sealed class TablePrograms(Func<TableRun> start) : ModelMachine<TableRun, TableWorld>
 {

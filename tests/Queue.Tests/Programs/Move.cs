@@ -21,7 +21,9 @@ internal abstract record Move
 /// <param name="TimeToLive">The time to live in milliseconds; 0 for no limit.</param>
 /// <param name="Headers">The length of the headers.</param>
 /// <param name="Group">The number of its group; 0 for none.</param>
-/// <param name="IsScheduled">Whether the delay counts from the last command, and is sent as a time. That may pass before this one.</param>
+/// <param name="IsScheduled">
+/// Whether the delay is sent as a point in time, counted from the previous command. That time can have passed when this command is applied.
+/// </param>
 internal sealed record Enqueue(
     uint Queue,
     byte Key,

@@ -7,7 +7,7 @@ using Wetware.Testing;
 
 namespace Wetware.Queue.Tests.Programs;
 
-/// <summary>A client reads a stream, gets or lists keys, or watches them. The machine must answer like the model.</summary>
+/// <summary>A client reads a stream, gets or lists keys, or watches them. The <c>QueueMachine</c> must answer like the model.</summary>
 internal sealed class Read(string text, Func<Model, QueueQuery> query) : Step<ReplicaPair, QueueWorld>
 {
     public static Gen<Read> Any { get; } =

@@ -3,7 +3,7 @@ using Wetware.Testing;
 
 namespace Wetware.Queue.Tests.Programs;
 
-/// <summary>A client sends a command, with or without a session. The machine must reply like the model.</summary>
+/// <summary>A client sends a command, with or without a session. The <c>QueueMachine</c> must reply like the model.</summary>
 internal sealed class Send(Request request, int session) : Step<ReplicaPair, QueueWorld>
 {
     public override IEnumerable<Step<ReplicaPair, QueueWorld>> Simpler =>

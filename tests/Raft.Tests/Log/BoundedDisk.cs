@@ -3,7 +3,7 @@ using Wetware.Testing.Disks;
 
 namespace Wetware.Raft.Tests.Log;
 
-/// <summary>Reports the rest of the capacity.</summary>
+/// <summary>A simulated disk that reports its unused capacity as its free bytes.</summary>
 internal sealed class BoundedDisk(SimulatedDisk disk) : IFileSystem
 {
     public string Name => disk.Name;

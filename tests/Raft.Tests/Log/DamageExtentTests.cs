@@ -13,7 +13,10 @@ public sealed class DamageExtentTests
     private readonly SimulatedDisk _disk = new(1) { IsPrompt = true };
     private readonly string _name = FileNames.Segment(1);
 
-    /// <summary>The batches are 5 to 8: "." is intact, "r" has a damaged record, and "x" is gone. A first number of 0 is unknown.</summary>
+    /// <summary>
+    /// The batches are 5 to 8: "." is intact, "r" has a damaged record, and "x" is gone. The argument "first" is the batch that the scan
+    /// expects first; 0 if it is unknown.
+    /// </summary>
     [Theory]
     [InlineData("....", 0, "")]
     [InlineData("r...", 0, "")]

@@ -9,7 +9,7 @@ public sealed class EntryRepairTests
 {
     private readonly SimulatedDisk _disk = new(1) { IsPrompt = true };
 
-    /// <summary>The other member has a digit for the term of each entry.</summary>
+    /// <summary>"other" is the log of the other member, with one digit for the term of each entry.</summary>
     [Theory]
     [InlineData(1, "134", 0, true)]
     [InlineData(2, "13", 2, true)]

@@ -50,7 +50,9 @@ public sealed class FormatEdgeTests
         }
     }
 
-    /// <summary>The frame has a right checksum. It is in the third sector of segment 1, where batch 5 is expected.</summary>
+    /// <summary>
+    /// The frame (the trailer that ends a batch) has a valid checksum. It is in the third sector of segment 1, where batch 5 is expected.
+    /// </summary>
     [Theory]
     [InlineData(5, 1, 512, 0, 96, true)]
     [InlineData(4, 1, 512, 0, 96, false)]
@@ -101,7 +103,10 @@ public sealed class FormatEdgeTests
         }
     }
 
-    /// <summary>A digit is a slot with that sequence and term, "-" is blank, and "x" is damaged. A term of -1 means a refusal.</summary>
+    /// <summary>
+    /// The state file has two slots for each group. A digit is a slot with that sequence and term, "-" is blank, and "x" is damaged. An
+    /// expected term of -1 means that the file is refused.
+    /// </summary>
     [Theory]
     [InlineData("12", 2)]
     [InlineData("32", 3)]

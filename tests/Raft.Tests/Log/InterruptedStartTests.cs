@@ -11,7 +11,7 @@ public sealed class InterruptedStartTests
     [Fact]
     public void The_last_batch_survives_a_failed_start_and_a_power_failure_in_the_next()
     {
-        // It is the only batch of the second segment.
+        // This large entry becomes the only batch of the second segment.
         WriteEntry(bytes: 60 * Logs.Small.SectorBytes);
 
         // The new segment is renamed and written, but not synced.

@@ -144,7 +144,7 @@ public class LogCrashTests
         )
         + $"\n{log.Recovery}";
 
-    /// <summary>Every other program gets segments that were not filled with zeros.</summary>
+    /// <summary>Every second program gets segments that were not filled with zeros.</summary>
     private static LogOptions OptionsOf(ulong seed) => seed % 2 == 0 ? Logs.Small : s_bulk;
 
     private static long StepsOf(ulong seed)

@@ -5,7 +5,10 @@ using static Wetware.Raft.Tests.Log.RoomLab;
 
 namespace Wetware.Raft.Tests.Log;
 
-/// <summary>How a log divides a filling disk between its next segment, its ballast and a snapshot, in the units of <see cref="RoomLab"/>.</summary>
+/// <summary>
+/// How a log divides a filling disk between its next segment, its ballast (placeholder files that reserve space) and a snapshot, in the
+/// units of <see cref="RoomLab"/>.
+/// </summary>
 public sealed class NextSegmentTests
 {
     [Theory]

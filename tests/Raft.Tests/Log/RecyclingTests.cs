@@ -100,7 +100,7 @@ public sealed class RecyclingTests
             log.Room.Look();
             if (!disk.List().Contains(FileNames.Segment(3)))
             {
-                // The start has taken a larger segment, and left no room for another.
+                // Opening the log has created a larger segment, and left no room for another.
                 Assert.InRange(free, 6 * Smallest, int.MaxValue);
                 continue;
             }

@@ -53,12 +53,14 @@ internal sealed class RoomLab
 
     public LogTail Tail { get; }
 
-    /// <summary>For direct calls. <see cref="Room"/> plans its own passes.</summary>
+    /// <summary>A planner of recycling for tests that call it directly. <see cref="Room"/> has its own.</summary>
     public Recycling Recycling { get; }
 
     public LogRoom Room { get; }
 
-    /// <summary>Begins the current segment. Until the next look, the log believes that <paramref name="free"/> units remain.</summary>
+    /// <summary>
+    /// Begins the current segment. Until the next call of <c>Look</c>, the log believes that <paramref name="free"/> units are free.
+    /// </summary>
     public RoomLab Start(int current = 16, int free = 5_000)
     {
         Files.Reported = free * Unit;

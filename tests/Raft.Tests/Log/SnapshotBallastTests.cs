@@ -5,7 +5,9 @@ using static Wetware.Raft.Tests.Log.RoomLab;
 
 namespace Wetware.Raft.Tests.Log;
 
-/// <summary>The space that a log reserves for a large snapshot, in the units of <see cref="RoomLab"/>. A placeholder file has 4.</summary>
+/// <summary>
+/// The space that a log reserves for a large snapshot, in the units of <see cref="RoomLab"/>. Each placeholder file reserves 4 units.
+/// </summary>
 public sealed class SnapshotBallastTests
 {
     [Theory]

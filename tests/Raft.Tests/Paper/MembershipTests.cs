@@ -91,7 +91,7 @@ public sealed class MembershipTests
         Assert.Empty(cluster[1].Data);
         cluster.Cut(4, 5);
         cluster.Propose(1, "old half alone");
-        // Both halves have the first entry now.
+        // Majorities of the old and the new voters both have the first proposal, so only that one is committed.
         Assert.Equal(["new half alone"], cluster[1].Data);
         cluster.Heal();
         cluster.Tick(2);
@@ -347,7 +347,7 @@ public sealed class MembershipTests
         cluster.Settle();
         cluster.Cut(1);
         cluster[2].Raft.ReportUnreachable(new(1));
-        // One follower has to wake the other, and yet it takes no longer than any election.
+        // One follower has to wake the other, and yet the election takes no longer than in a group that is awake.
         cluster.Tick(20);
         Assert.Contains(cluster.Leaders, id => id != 1);
     }
