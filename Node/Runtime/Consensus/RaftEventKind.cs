@@ -1,6 +1,5 @@
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.Reads;
-using Wetware.Host.Consensus.Transport;
 
 namespace Wetware.Host.Consensus;
 

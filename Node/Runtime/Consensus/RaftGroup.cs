@@ -27,7 +27,7 @@ namespace Wetware.Host.Consensus;
 /// <see cref="AppendJob"/>. The messages that acknowledge those entries or grant those votes are sent only in <see cref="Appended"/>, when
 /// the job is durable.
 /// </remarks>
-internal sealed class RaftGroup
+internal sealed class RaftGroup : IAppendOwner
 {
     /// <summary>The value of <c>_pausedUntil</c> when the group is not paused: a time that is always in the past.</summary>
     private const long NotPaused = 0;

@@ -1,4 +1,3 @@
-using Wetware.Host.Consensus.Transport;
 using Wetware.Raft;
 
 namespace Wetware.Host.Consensus;

@@ -1,7 +1,8 @@
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Consensus.Joining;
+using Wetware.Host.Consensus.Links;
 using Wetware.Host.Consensus.Membership;
-using Wetware.Host.Consensus.Transport;
 using Wetware.Protocol;
 using Wetware.Protocol.Health;
 

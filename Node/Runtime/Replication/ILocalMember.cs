@@ -2,10 +2,9 @@ using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Access;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Links;
 using Wetware.Host.Consensus.Membership;
-using Wetware.Host.Consensus.Snapshots;
 using Wetware.Host.Consensus.Storage;
-using Wetware.Host.Consensus.Transport;
 using Wetware.Host.Health;
 using Wetware.Raft.Log;
 

@@ -3,7 +3,7 @@ using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Core.Threading;
 using Wetware.Host.Access;
-using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Consensus.Joining;
 using Wetware.Host.Control.Founding;
 using Wetware.Host.Platform;
 using Wetware.Host.Startup.Layers;

@@ -1,6 +1,6 @@
 using Wetware.Client.Net;
 using Wetware.Core;
-using Wetware.Host.Consensus.Transport;
+using Wetware.Host.Consensus.Links;
 using Wetware.Host.Control.Repair;
 using Wetware.Host.Platform;
 using Wetware.Host.Platform.Net;

@@ -4,6 +4,7 @@ using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Joining;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Control.Digests;
 using Wetware.Host.Platform.Net;

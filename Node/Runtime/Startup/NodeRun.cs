@@ -6,7 +6,7 @@ using Wetware.Core.Identity;
 using Wetware.Core.Multiformats;
 using Wetware.Core.Threading;
 using Wetware.Host.Access;
-using Wetware.Host.Consensus.Transport;
+using Wetware.Host.Consensus.Links;
 using Wetware.Host.Control.Founding;
 using Wetware.Host.Control.Repair;
 using Wetware.Host.Platform;

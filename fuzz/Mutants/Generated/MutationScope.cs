@@ -14,6 +14,7 @@ internal sealed record MutationScope(string Project, params string[] Paths)
             "Control/Groups/",
             "Control/Placement/",
             "Control/Upgrades/",
+            "Consensus/Joining/",
             "Consensus/Membership/",
             "Replication/GroupPeers",
             "Replication/GroupPlace",

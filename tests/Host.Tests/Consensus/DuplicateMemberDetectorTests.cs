@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Wetware.Core;
-using Wetware.Host.Consensus.Transport;
+using Wetware.Host.Consensus.Links;
 
 namespace Wetware.Host.Tests.Consensus;
 

@@ -1,6 +1,6 @@
 using Wetware.Core;
+using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Storage;
-using Wetware.Host.Consensus.Transport;
 using Wetware.Raft;
 
 namespace Wetware.Host.Tests.Consensus;

@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Snapshots;
 using Wetware.Host.Control.Members;
 using Wetware.Raft;

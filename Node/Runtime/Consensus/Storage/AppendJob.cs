@@ -7,7 +7,7 @@ namespace Wetware.Host.Consensus.Storage;
 /// </summary>
 internal sealed class AppendJob
 {
-    public required RaftGroup Group { get; init; }
+    public required IAppendOwner Group { get; init; }
 
     /// <summary>The hard state, entries and snapshot. It is not filled again until the job has returned.</summary>
     public Ready Ready { get; } = new();

@@ -10,7 +10,7 @@ internal interface ILogWriter : IDiskState
 {
     /// <summary>
     /// Persists the hard state, entries and snapshot in a job's <c>Ready</c> (the output of the Raft core). The job returns through
-    /// <see cref="RaftGroup.Appended"/>, during a later call of <see cref="Pump"/>
+    /// <see cref="IAppendOwner.Appended"/>, during a later call of <see cref="Pump"/>
     /// or <see cref="Flushed"/>.
     /// </summary>
     void Append(AppendJob job);

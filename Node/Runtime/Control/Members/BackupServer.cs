@@ -1,5 +1,5 @@
 using Wetware.Core;
-using Wetware.Host.Consensus.Snapshots;
+using Wetware.Host.Consensus;
 using Wetware.Raft.Log;
 using Wetware.Rpc;
 using Wire = Wetware.Protocol.Wire;

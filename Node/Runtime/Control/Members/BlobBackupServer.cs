@@ -1,4 +1,4 @@
-using Wetware.Host.Consensus.Snapshots;
+using Wetware.Host.Consensus;
 using Wetware.Host.Services.Blobs;
 using Wetware.Raft.Log;
 using Wetware.Rpc;

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Wetware.Core;
-using Wetware.Host.Consensus.Snapshots;
+using Wetware.Host.Consensus;
 using Wetware.Host.Control.Groups;
 using Wetware.Host.Replication;
 using Wetware.Host.Services;

@@ -11,7 +11,7 @@ namespace Wetware.Host.Control.Members;
 
 /// <summary>
 /// Captures the states of several groups as one consistent cut: if they hold a write, they hold every write that was acknowledged before it
-/// began. The leaders take the steps of <see cref="Consensus.Snapshots.GroupCut"/> together: all pause their writes, and then all capture
+/// began. The leaders take the steps of <see cref="Consensus.GroupCut"/> together: all pause their writes, and then all capture
 /// their states.
 /// </summary>
 internal sealed class ClusterCut : IDisposable

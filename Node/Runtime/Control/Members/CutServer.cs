@@ -1,6 +1,5 @@
 using Wetware.Core;
 using Wetware.Host.Consensus;
-using Wetware.Host.Consensus.Snapshots;
 using Wetware.Host.Replication;
 using Wetware.Protocol;
 using Wetware.Rpc;

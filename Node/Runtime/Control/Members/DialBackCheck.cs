@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
+using Wetware.Host.Consensus.Joining;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Platform.Net;
 using Wetware.Protocol.Health;

@@ -5,6 +5,7 @@ using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Joining;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;

@@ -1,5 +1,5 @@
 using Wetware.Core;
-using Wetware.Host.Consensus.Snapshots;
+using Wetware.Host.Consensus;
 using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues.Local;
 using Wetware.Raft.Log;

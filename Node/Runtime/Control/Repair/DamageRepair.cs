@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Host.Consensus;
-using Wetware.Host.Consensus.Snapshots;
 using Wetware.Host.Control.State;
 using Wetware.Host.Platform.Loops;
 using Wetware.Host.Platform.Net;

@@ -2,7 +2,7 @@ using Wetware.Client;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Host.Access;
-using Wetware.Host.Consensus.Transport;
+using Wetware.Host.Consensus.Links;
 using Wetware.Host.Control.Certificates;
 using Wetware.Host.Control.Changes;
 using Wetware.Host.Control.Members;

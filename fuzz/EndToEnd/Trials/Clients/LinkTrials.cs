@@ -3,7 +3,7 @@ using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Fuzz.EndToEnd.Trials.Stubs;
-using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Consensus.Joining;
 using Wetware.Protocol.Health;
 using static Wetware.Fuzz.EndToEnd.Trials.Stubs.Numbered;
 using static Wetware.Fuzz.EndToEnd.Trials.Stubs.Trial;

@@ -1,7 +1,7 @@
 using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Fuzz.EndToEnd.Trials.Stubs;
-using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Consensus.Joining;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 using static Wetware.Fuzz.EndToEnd.Trials.Stubs.Numbered;

@@ -1,6 +1,6 @@
 using Wetware.Core.Multiformats;
 using Wetware.Fuzz.EndToEnd.Trials.Stubs;
-using Wetware.Host.Consensus.Membership;
+using Wetware.Host.Consensus.Joining;
 using Wetware.Host.Control.Founding;
 using Wetware.Host.Platform.Loops;
 using Wetware.Membership.Routing;

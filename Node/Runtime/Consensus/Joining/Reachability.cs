@@ -1,4 +1,4 @@
-namespace Wetware.Host.Consensus.Membership;
+namespace Wetware.Host.Consensus.Joining;
 
 /// <summary>Whether one node can connect to another.</summary>
 internal abstract record Reachability

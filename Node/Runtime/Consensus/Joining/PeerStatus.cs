@@ -5,7 +5,7 @@ using Wetware.Core.Multiformats;
 using Wetware.Host.Platform.Net;
 using Wetware.Protocol;
 
-namespace Wetware.Host.Consensus.Membership;
+namespace Wetware.Host.Consensus.Joining;
 
 /// <summary>What another node says about one of its groups.</summary>
 internal sealed record PeerStatus(ulong History, NodeId Leader, Term Term, LogIndex Commit, ImmutableArray<NodeId> Voters, bool IsReady)

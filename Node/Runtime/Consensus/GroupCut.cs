@@ -1,6 +1,7 @@
 using Wetware.Core;
+using Wetware.Host.Consensus.Snapshots;
 
-namespace Wetware.Host.Consensus.Snapshots;
+namespace Wetware.Host.Consensus;
 
 /// <summary>
 /// A leader's part in a backup that shows all groups at one moment (a consistent cut). It pauses its group, and captures the state once all

@@ -1,7 +1,8 @@
 using Wetware.Core;
+using Wetware.Host.Consensus.Storage;
 using Wetware.Host.Platform.Loops;
 
-namespace Wetware.Host.Consensus.Storage;
+namespace Wetware.Host.Consensus;
 
 /// <summary>Flushes the log on its own thread, so that no other work delays a sync. Snapshots are stored on the thread pool.</summary>
 internal sealed class LogThread : ILogScheduler, IDisposable

@@ -3,7 +3,7 @@ using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Platform.Net;
 
-namespace Wetware.Host.Consensus.Transport;
+namespace Wetware.Host.Consensus.Links;
 
 /// <summary>
 /// Notices that the process of a member has ended: its connection closes, and its host refuses a new one. A frozen member or a lost host is

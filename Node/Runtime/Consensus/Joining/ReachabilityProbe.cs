@@ -6,7 +6,7 @@ using Wetware.Host.Platform.Net;
 using Wetware.Protocol;
 using Wetware.Protocol.Health;
 
-namespace Wetware.Host.Consensus.Membership;
+namespace Wetware.Host.Consensus.Joining;
 
 /// <summary>
 /// Asks other members whether they can connect to this one. If none can, the node works only over connections that it opens, which an

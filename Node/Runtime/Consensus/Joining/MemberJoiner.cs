@@ -4,13 +4,14 @@ using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Core.Threading;
+using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Platform.Net;
 using Wetware.Protocol;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
 using Wetware.Rpc;
 
-namespace Wetware.Host.Consensus.Membership;
+namespace Wetware.Host.Consensus.Joining;
 
 /// <summary>
 /// Asks the cluster to make this node a member whenever it is not one, and logs why it is not admitted. A member without a leader also

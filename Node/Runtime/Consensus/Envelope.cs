@@ -4,7 +4,7 @@ using Wetware.Core.Threading;
 using Wetware.Host.Consensus.Storage;
 using Wetware.Raft;
 
-namespace Wetware.Host.Consensus.Transport;
+namespace Wetware.Host.Consensus;
 
 /// <summary>
 /// A message on its way to or from a Raft loop, with copies of its entries. Payloads in pooled (reused) memory stay valid, because the

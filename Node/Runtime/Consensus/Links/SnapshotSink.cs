@@ -1,10 +1,11 @@
 using Wetware.Core;
+using Wetware.Host.Consensus.Snapshots;
 using Wetware.Raft;
 using Wetware.Raft.Log;
 using Wetware.Rpc;
 using Wire = Wetware.Protocol.Wire;
 
-namespace Wetware.Host.Consensus.Snapshots;
+namespace Wetware.Host.Consensus.Links;
 
 /// <summary>
 /// Receives a snapshot's data, and posts the leader's snapshot message to the Raft loop once the data is complete and correct.

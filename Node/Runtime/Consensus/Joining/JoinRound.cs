@@ -1,7 +1,7 @@
 using Wetware.Client.Net;
 using Wetware.Core;
 
-namespace Wetware.Host.Consensus.Membership;
+namespace Wetware.Host.Consensus.Joining;
 
 /// <summary>The result of asking every known node once whether this one can become a member.</summary>
 /// <param name="IsHeard">Whether a node answered.</param>

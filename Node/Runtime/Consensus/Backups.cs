@@ -1,10 +1,11 @@
 using Wetware.Core;
 using Wetware.Core.Threading;
+using Wetware.Host.Consensus.Snapshots;
 using Wetware.Protocol.Members;
 using Wetware.Raft;
 using Wetware.Raft.Log;
 
-namespace Wetware.Host.Consensus.Snapshots;
+namespace Wetware.Host.Consensus;
 
 /// <summary>Provides snapshots (copies) of Raft groups for backups, while the groups keep running. Safe for concurrent use.</summary>
 /// <param name="loop">The Raft loop of the groups.</param>

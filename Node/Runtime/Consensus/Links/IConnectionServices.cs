@@ -2,7 +2,7 @@ using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Rpc;
 
-namespace Wetware.Host.Consensus.Transport;
+namespace Wetware.Host.Consensus.Links;
 
 /// <summary>
 /// The services that a node offers over its connections once it has started. Components that run earlier receive them as a task.

@@ -1,7 +1,7 @@
 using Wetware.Client.Net;
 using Wetware.Rpc;
 
-namespace Wetware.Host.Consensus.Transport;
+namespace Wetware.Host.Consensus.Links;
 
 /// <summary>A connection for the Raft messages to a member. Either side may have opened it. Safe for concurrent use.</summary>
 internal sealed class Route

@@ -4,7 +4,7 @@ using Wetware.Core.Multiformats;
 using Wetware.Core.Threading;
 using Wetware.Host.Platform.Net;
 
-namespace Wetware.Host.Consensus.Membership;
+namespace Wetware.Host.Consensus.Joining;
 
 /// <summary>
 /// Delays the election of a node whose data folder says that it is the only voter, because the folder may be a copy from before others

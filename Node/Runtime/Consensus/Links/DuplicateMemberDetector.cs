@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 
-namespace Wetware.Host.Consensus.Transport;
+namespace Wetware.Host.Consensus.Links;
 
 /// <summary>
 /// Notices two running processes that are the same member, because one uses a copy of the other's data folder. Together, they could vote

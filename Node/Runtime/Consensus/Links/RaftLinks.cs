@@ -5,13 +5,14 @@ using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Core.Threading;
 using Wetware.Host.Consensus.Snapshots;
+using Wetware.Host.Consensus.Transport;
 using Wetware.Host.Platform.Net;
 using Wetware.Protocol.Health;
 using Wetware.Raft;
 using Wetware.Raft.Log;
 using Wetware.Rpc;
 
-namespace Wetware.Host.Consensus.Transport;
+namespace Wetware.Host.Consensus.Links;
 
 /// <summary>Sends the Raft loop's messages over the pool's connections. While a member is being dialed, messages to it wait.</summary>
 /// <param name="loop">The Raft loop that receives the results.</param>
