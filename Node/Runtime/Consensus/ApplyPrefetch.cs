@@ -11,7 +11,7 @@ namespace Wetware.Host.Consensus;
 /// Delays a committed command while other threads read the data that it needs from the disk, so that the Raft loop does not block. Owned by
 /// the Raft loop.
 /// </summary>
-internal sealed class ApplyPrefetch(GroupId id, IReplicatedState machine, ILogWriter log)
+internal sealed class ApplyPrefetch(GroupId id, IReplicatedState state, ILogWriter log)
 {
     /// <summary>
     /// The maximum number of ticks that a command waits for its prefetch. After that, and until the prefetch ends, commands read their data
@@ -40,7 +40,7 @@ internal sealed class ApplyPrefetch(GroupId id, IReplicatedState machine, ILogWr
             return false;
         }
 
-        var reads = machine.Prefetch(EntryHeader.CommandOf(entry) with { IsAwaited = isAwaited });
+        var reads = state.Prefetch(EntryHeader.CommandOf(entry) with { IsAwaited = isAwaited });
         var shares = Math.Min(reads.Length, ReaderPool.CountMax);
         _fetches = shares;
         _ticksLeft = TicksMax;

@@ -207,7 +207,7 @@ internal static class ConsensusStore
     /// <param name="log">An empty log.</param>
     /// <param name="group">The group in the log.</param>
     /// <param name="self">This node.</param>
-    /// <param name="machine">The replicated state with which the new cluster starts.</param>
+    /// <param name="state">The replicated state with which the new cluster starts.</param>
     /// <param name="index">The index at which the new log starts, after all entries that the state includes.</param>
     /// <param name="term">The first term of the new cluster.</param>
     /// <param name="former">The members of the old cluster.</param>
@@ -215,14 +215,14 @@ internal static class ConsensusStore
         WriteAheadLog log,
         GroupLog group,
         MemberInfo self,
-        IReplicatedState machine,
+        IReplicatedState state,
         LogIndex index,
         Term term,
         MemberDirectory former
     )
     {
         var metadata = new SnapshotMetadata(index, term, ConfState.OfVoters(self.Node));
-        group.Install(WriteSnapshot(log, group.Id, metadata, MemberDirectory.Found(self, former), machine));
+        group.Install(WriteSnapshot(log, group.Id, metadata, MemberDirectory.Found(self, former), state));
         group.SetHardState(new HardState(term, NodeId.None, index));
         log.Commit();
         Invariant.Check(group.HardState.Commit == index && group.LastIndex == index && !group.LacksSnapshot);
@@ -234,14 +234,14 @@ internal static class ConsensusStore
         GroupId group,
         SnapshotMetadata metadata,
         MemberDirectory directory,
-        IReplicatedState machine
+        IReplicatedState state
     )
     {
         using var writer = log.Snapshots.Begin(group, metadata);
         Invariant.Check(writer.Bytes == 0);
         var output = new SnapshotOutput(writer);
         directory.Save(output);
-        using var capture = machine.Capture();
+        using var capture = state.Capture();
         capture.WriteTo(output);
         output.Flush();
         return writer.Complete();

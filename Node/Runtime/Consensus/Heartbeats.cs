@@ -14,7 +14,7 @@ namespace Wetware.Host.Consensus;
 /// </summary>
 internal sealed class Heartbeats(
     RawNode node,
-    IReplicatedState machine,
+    IReplicatedState state,
     IDiskState log,
     Members members,
     DiskReserve reserve,
@@ -38,7 +38,7 @@ internal sealed class Heartbeats(
     /// The memory alarms of all members. Followers report theirs to the leader, which passes them on in its heartbeats. Safe for concurrent
     /// use.
     /// </summary>
-    public MemoryAlarms Alarms => _heard | machine.Alarms;
+    public MemoryAlarms Alarms => _heard | state.Alarms;
 
     /// <summary>
     /// The group's replicated time, in Unix milliseconds, at the moment when the Raft loop's clock was zero; null while this member does
@@ -61,7 +61,7 @@ internal sealed class Heartbeats(
             clock.Lead();
         }
 
-        return clock.Read(now, Math.Max(floor, machine.Clock));
+        return clock.Read(now, Math.Max(floor, state.Clock));
     }
 
     /// <summary>Adds the time and the last applied entry to a heartbeat, or the state of the disk to a heartbeat response.</summary>
@@ -78,10 +78,10 @@ internal sealed class Heartbeats(
             },
             MessageType.MsgHeartbeatResp => message with
             {
-                Trouble = (byte)((byte)log.Trouble | (byte)machine.Alarms),
+                Trouble = (byte)((byte)log.Trouble | (byte)state.Alarms),
                 Time = dates?.SystemTime(now) ?? 0,
                 Hints = (byte)(
-                    (machine.MemoryRefusal is null ? 0 : MemberHints.MemoryFull) | (reserve.IsSpent ? MemberHints.ReserveSpent : 0)
+                    (state.MemoryRefusal is null ? 0 : MemberHints.MemoryFull) | (reserve.IsSpent ? MemberHints.ReserveSpent : 0)
                 ),
             },
             _ => FillVote(message),

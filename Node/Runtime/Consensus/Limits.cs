@@ -201,11 +201,11 @@ internal static class Limits
     /// </summary>
     public const int VotersMax = 7;
 
-    /// <summary>The maximum number of nodes that wait at the same time to be admitted. Further ones ask again later.</summary>
+    /// <summary>The maximum number of nodes that wait at the same time to become members. Further ones ask again later.</summary>
     public const int JoinersMax = 28;
 
     /// <summary>
-    /// The maximum number of members that are remembered after an operator has removed them, so that they are not admitted again
+    /// The maximum number of members that are remembered after an operator has removed them, so that they are not added again
     /// automatically. Beyond it, the oldest is forgotten.
     /// </summary>
     public const int RetiredMax = 64;

@@ -185,6 +185,7 @@ internal static partial class Log
     )]
     public static partial void ListensForLeader(ILogger logger, double seconds);
 
+    // The name of this method is the released name of the event.
     [LoggerMessage(204, LogLevel.Warning, "not a member of the cluster: {Reason}")]
     public static partial void NotAdmitted(ILogger logger, string reason);
 

@@ -33,7 +33,7 @@ internal sealed class RaftGroup : IAppendOwner
     private const long NotPaused = 0;
 
     private readonly RawNode _node;
-    private readonly IReplicatedState _machine;
+    private readonly IReplicatedState _state;
     private readonly IPeerLinks _links;
     private readonly ILogWriter _log;
     private readonly GroupSettings _settings;
@@ -71,7 +71,7 @@ internal sealed class RaftGroup : IAppendOwner
     public RaftGroup(
         GroupId id,
         RawNode node,
-        IReplicatedState machine,
+        IReplicatedState state,
         MemberDirectory directory,
         IPeerLinks links,
         ILogWriter log,
@@ -82,7 +82,7 @@ internal sealed class RaftGroup : IAppendOwner
         Id = id;
         Directory = directory;
         _node = node;
-        _machine = machine;
+        _state = state;
         _links = links;
         _memory = new EntryMemory(settings.PoisonsBuffers);
         _log = log;
@@ -90,17 +90,17 @@ internal sealed class RaftGroup : IAppendOwner
         _logger = logger;
         _reads = new PendingReads(node, settings.ReadRetryMilliseconds, settings.ReadsFrom);
         _members = new Members(id, node, directory, settings.Members, logger) { IsPlaced = settings.IsPlaced };
-        _reserve = new DiskReserve(node.Id, machine, log, _members);
+        _reserve = new DiskReserve(node.Id, state, log, _members);
         _arrived = new ProposalBatch(node, _pending, _reserve, _memory);
         _notices = new CommitNotices(id, links, _memory);
-        _prefetch = new ApplyPrefetch(id, machine, log);
+        _prefetch = new ApplyPrefetch(id, state, log);
         _transfer = new LeadershipTransfer(node, log, _members);
         _election = new EarlyElection(id, node);
-        _snapshots = new GroupSnapshots(id, node, machine, directory, log, settings, logger);
-        _board = new StatusBoard(id, node, machine, logger);
+        _snapshots = new GroupSnapshots(id, node, state, directory, log, settings, logger);
+        _board = new StatusBoard(id, node, state, logger);
         var clock = new CommandClock(settings.TimeAtZero);
-        _dates = settings.Dates is { } policy ? new(node, machine, clock, policy) : null;
-        _heartbeats = new Heartbeats(node, machine, log, _members, _reserve, _board, clock, _dates, Alert);
+        _dates = settings.Dates is { } policy ? new(node, state, clock, policy) : null;
+        _heartbeats = new Heartbeats(node, state, log, _members, _reserve, _board, clock, _dates, Alert);
         Fork = new ForkedHistory(id, node, links, () => _appliedTerm == node.HardState.Term, logger);
     }
 
@@ -205,9 +205,9 @@ internal sealed class RaftGroup : IAppendOwner
     public bool IsAsleep => _node.IsQuiescent;
 
     /// <summary>Starts from a stored snapshot. Must be called before the Raft loop starts.</summary>
-    public void Start(Snapshot snapshot, IStoredBytes state)
+    public void Start(Snapshot snapshot, IStoredBytes content)
     {
-        _snapshots.Load(snapshot, state);
+        _snapshots.Load(snapshot, content);
         _applied = snapshot.Metadata.Index;
         _appliedTerm = snapshot.Metadata.Term;
         Invariant.Check(_node.Applied == _applied);
@@ -234,7 +234,7 @@ internal sealed class RaftGroup : IAppendOwner
                 _reads.Ask((PendingRead)happened.Subject!, now);
                 break;
             case RaftEventKind.Join:
-                _members.Admit((MemberInfo)happened.Subject!);
+                _members.HearJoinRequest((MemberInfo)happened.Subject!);
                 break;
             case RaftEventKind.Unreachable:
                 // This also wakes a quiescent follower, which does not count ticks.
@@ -257,7 +257,7 @@ internal sealed class RaftGroup : IAppendOwner
 
     public void Tick(long now)
     {
-        Bytes = _machine.Bytes;
+        Bytes = _state.Bytes;
         _node.Tick();
         _node.ForgetSilentLeader();
         _election.Tick();
@@ -298,7 +298,7 @@ internal sealed class RaftGroup : IAppendOwner
     /// <exception cref="LogDamagedException">The log cannot read a stored entry.</exception>
     public void Pump(ref long effort, long now, bool holdsApply)
     {
-        _node.HoldsApply = holdsApply || _machine.IsBacklogged || _prefetch.IsHolding;
+        _node.HoldsApply = holdsApply || _state.IsBacklogged || _prefetch.IsHolding;
         if (!_arrived.IsEmpty && !IsPaused(now) && !(_notices.IsBusy && _arrived.CanWaitForCommit))
         {
             KeepDate(now);
@@ -500,7 +500,7 @@ internal sealed class RaftGroup : IAppendOwner
     private Message WithHints(in Message message)
     {
         // A member whose replicated state has a backlog of unprocessed entries should not lead either: it could not answer proposals.
-        var isStarved = Starvation > TimeSpan.Zero || _machine.IsBacklogged;
+        var isStarved = Starvation > TimeSpan.Zero || _state.IsBacklogged;
         var hints = (Waiters.IsEmpty ? MemberHints.CommitCanWait : 0) | (isStarved ? MemberHints.Starved : 0);
         return IsAnswer(message) ? message with { Hints = (byte)((MemberHints)message.Hints | hints | Departure.ToHints()) } : message;
     }
@@ -547,7 +547,7 @@ internal sealed class RaftGroup : IAppendOwner
                 break;
             }
 
-            var before = _machine.Work;
+            var before = _state.Work;
             if (entry.Type == EntryType.Normal)
             {
                 ApplyCommand(entry);
@@ -569,7 +569,7 @@ internal sealed class RaftGroup : IAppendOwner
 
             // Stop early only after a command that did more work than its size suggests, such as a purge. For ordinary commands, the
             // batch's size limit already bounds the work.
-            var items = _machine.Work - before;
+            var items = _state.Work - before;
             effort += Limits.EntryEffortBytes + entry.Data.Length + (items * Limits.ItemEffortBytes);
             if (items > 0 && effort >= effortMax)
             {
@@ -583,9 +583,9 @@ internal sealed class RaftGroup : IAppendOwner
 
     private void RecordDigest()
     {
-        if (_machine.IsDigestComparable)
+        if (_state.IsDigestComparable)
         {
-            Digests.Add(_applied, _appliedTerm, _machine.Digest);
+            Digests.Add(_applied, _appliedTerm, _state.Digest);
         }
     }
 
@@ -604,7 +604,7 @@ internal sealed class RaftGroup : IAppendOwner
             IsAwaited = !_pending.IsEmpty,
             Position = _log.PositionOf(Id, entry.Index).Plus(EntryHeader.Bytes),
         };
-        _machine.Apply(command, _reply);
+        _state.Apply(command, _reply);
         if (_pending.Applied(entry.Index, header) is { } proposal)
         {
             proposal.Commit(entry.Index, _reply.WrittenSpan);
@@ -653,7 +653,7 @@ internal sealed class RaftGroup : IAppendOwner
     {
         Invariant.Check(_phase == Phase.Applying);
         _phase = Phase.Installing;
-        _machine.MakeRoom();
+        _state.MakeRoom();
         _snapshots.Install(snapshot, () => EndInstall(job, snapshot));
     }
 

@@ -10,7 +10,7 @@ namespace Wetware.Host.Consensus;
 /// <summary>Publishes the status of a group from the Raft loop to all threads.</summary>
 // The class need not be disposable: its CancellationTokenSource has no timer, and so no resources to release.
 #pragma warning disable CA1001
-internal sealed class StatusBoard(GroupId id, RawNode node, IReplicatedState machine, ILogger logger)
+internal sealed class StatusBoard(GroupId id, RawNode node, IReplicatedState state, ILogger logger)
 #pragma warning restore CA1001
 {
     // The highest index that was known to be committed when the node started. Until it is applied, the state is outdated. A new node has no
@@ -27,14 +27,14 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IReplicatedState mac
     // Every command changes the indexes and the digest. They are stored here, and a status object is allocated only when a caller asks for
     // one. Guarded by the lock.
     private readonly Lock _gate = new();
-    private (LogIndex Commit, LogIndex Applied, ulong Digest) _progress = (node.HardState.Commit, LogIndex.Zero, machine.Digest);
+    private (LogIndex Commit, LogIndex Applied, ulong Digest) _progress = (node.HardState.Commit, LogIndex.Zero, state.Digest);
     private GroupStatus? _status;
 
     /// <summary>
     /// The status as of its last change in leader, term, members or readiness. Its indexes and digest can be old, but reading it allocates
     /// nothing. Safe for concurrent use.
     /// </summary>
-    public GroupStatus Topology { get; private set; } = Make(id, node, machine, LogIndex.Zero, isReady: false, DigestState.Agreed);
+    public GroupStatus Topology { get; private set; } = Make(id, node, state, LogIndex.Zero, isReady: false, DigestState.Agreed);
 
     /// <summary>The status after the last step of the Raft loop.</summary>
     public GroupStatus Status
@@ -91,9 +91,9 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IReplicatedState mac
             return;
         }
 
-        isSame &= before.Level == machine.Level && before.Voters == node.ConfState.Voters && before.Learners == node.ConfState.Learners;
-        var now = isSame ? before : Make(id, node, machine, applied, isReady, digests) with { AwaitsVote = awaitsVote };
-        Set(now, (node.HardState.Commit, applied, applied == _progress.Applied ? _progress.Digest : machine.Digest));
+        isSame &= before.Level == state.Level && before.Voters == node.ConfState.Voters && before.Learners == node.ConfState.Learners;
+        var now = isSame ? before : Make(id, node, state, applied, isReady, digests) with { AwaitsVote = awaitsVote };
+        Set(now, (node.HardState.Commit, applied, applied == _progress.Applied ? _progress.Digest : state.Digest));
         if (now.IsReady && !before.IsReady)
         {
             Log.Ready(logger, id.Value, soft.Leader.ToString(), applied.Value);
@@ -157,7 +157,7 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IReplicatedState mac
     private static GroupStatus Make(
         GroupId id,
         RawNode node,
-        IReplicatedState machine,
+        IReplicatedState state,
         LogIndex applied,
         bool isReady,
         DigestState digests
@@ -171,9 +171,9 @@ internal sealed class StatusBoard(GroupId id, RawNode node, IReplicatedState mac
             Term = node.HardState.Term,
             Commit = node.HardState.Commit,
             Applied = applied,
-            Digest = machine.Digest,
+            Digest = state.Digest,
             DigestState = digests,
-            Level = machine.Level,
+            Level = state.Level,
             RepairsUpTo = node.RepairsUpTo,
             Voters = node.ConfState.Voters,
             Learners = node.ConfState.Learners,

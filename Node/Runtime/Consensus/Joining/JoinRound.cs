@@ -6,13 +6,13 @@ namespace Wetware.Host.Consensus.Joining;
 /// <summary>The result of asking every known node once whether this one can become a member.</summary>
 /// <param name="IsHeard">Whether a node answered.</param>
 /// <param name="IsWorthWaiting">Whether a node that did not answer may do so later.</param>
-/// <param name="Why">Why no node answered, or why the node that answered does not admit this node; null if this node is admitted.</param>
+/// <param name="Why">Why no node answered, or why the node that answered refuses this node; null if this node may join.</param>
 internal readonly record struct JoinRound(bool IsHeard, bool IsWorthWaiting, string? Why)
 {
     /// <summary>The result before any node was asked.</summary>
     public static JoinRound Empty => new(false, false, "there is no node to ask");
 
-    /// <summary>Whether a node answered but does not admit this one.</summary>
+    /// <summary>Whether a node answered but refuses this one.</summary>
     public bool IsRefused => IsHeard && Why is not null;
 
     /// <summary>Whether nodes answered, but none of them knows a leader.</summary>
@@ -25,7 +25,7 @@ internal readonly record struct JoinRound(bool IsHeard, bool IsWorthWaiting, str
     public bool IsRemoved { get; init; }
 
     /// <summary>Returns this result, updated with the answer of one more node.</summary>
-    /// <param name="why">Why this node is not admitted; null if it is.</param>
+    /// <param name="why">Why this node cannot join; null if it can.</param>
     /// <param name="isRemoved">Whether that is because an operator removed it.</param>
     public JoinRound Heard(string? why, bool isRemoved) => this with { IsHeard = true, Why = why, IsRemoved = isRemoved };
 

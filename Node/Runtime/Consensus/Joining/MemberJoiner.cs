@@ -14,7 +14,7 @@ using Wetware.Rpc;
 namespace Wetware.Host.Consensus.Joining;
 
 /// <summary>
-/// Asks the cluster to make this node a member whenever it is not one, and logs why it is not admitted. A member without a leader also
+/// Asks the cluster to make this node a member whenever it is not one, and logs why it cannot join. A member without a leader also
 /// asks, because it may have been replaced while it was away.
 /// </summary>
 /// <param name="group">The group.</param>
@@ -87,7 +87,7 @@ internal sealed class MemberJoiner(
     /// </summary>
     public Func<bool> IsVoterStopped { get; init; } = static () => true;
 
-    /// <summary>Why a removed node is not admitted.</summary>
+    /// <summary>Why a removed node cannot join.</summary>
     public static string RemovalNote(PeerId peer) => $"an operator removed this node; 'ww member add {peer}' lets it back in";
 
     /// <summary>
@@ -195,7 +195,7 @@ internal sealed class MemberJoiner(
 
             if (group.Departure != Departure.None)
             {
-                // A node that is stopping may just have been removed at its own request, and must not ask to be admitted again.
+                // A node that is stopping may just have been removed at its own request, and must not ask to join again.
                 return;
             }
 
@@ -341,7 +341,7 @@ internal sealed class MemberJoiner(
     private bool IsMember => group.Status is var status && (status.Voters.Contains(self.Node) || status.Learners.Contains(self.Node));
 
     /// <summary>
-    /// Asks one node to admit this one. Also returns the addresses that the asked node gives for its leader, because gossip does not reach
+    /// Asks one node to add this one. Also returns the addresses that the asked node gives for its leader, because gossip does not reach
     /// a node that others cannot connect to.
     /// </summary>
     private async Task<(NodeId Leader, string? Note, bool IsRemoved, Multiaddr[] Named)> AskAtAsync(

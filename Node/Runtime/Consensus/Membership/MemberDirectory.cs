@@ -106,7 +106,7 @@ internal sealed class MemberDirectory
         {
             if (single.Type != ConfChangeType.RemoveNode)
             {
-                Readmit(single.NodeId);
+                Unretire(single.NodeId);
                 if (named?.Node == single.NodeId)
                 {
                     Set(named);
@@ -114,7 +114,7 @@ internal sealed class MemberDirectory
             }
             else if (named?.Node == single.NodeId)
             {
-                // A removal carries the member's data only if an operator has ordered it. Such a member is not admitted again
+                // A removal carries the member's data only if an operator has ordered it. Such a member is not added again
                 // automatically.
                 Retire(single.NodeId);
             }
@@ -123,7 +123,7 @@ internal sealed class MemberDirectory
         KeepOnly(node.ConfState);
     }
 
-    /// <summary>Whether an operator has removed the member, so that it must not be admitted automatically.</summary>
+    /// <summary>Whether an operator has removed the member, so that it must not be added automatically.</summary>
     public bool IsRetired(NodeId node) => Array.IndexOf(_retired, node) >= 0;
 
     /// <summary>
@@ -146,7 +146,7 @@ internal sealed class MemberDirectory
     }
 
     /// <summary>Allows a removed member to return.</summary>
-    public void Readmit(NodeId node)
+    public void Unretire(NodeId node)
     {
         _retired = IsRetired(node) ? [.. _retired.Where(other => other != node)] : _retired;
         Invariant.Check(!IsRetired(node));

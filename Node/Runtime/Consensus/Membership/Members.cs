@@ -9,7 +9,7 @@ using Wetware.Raft;
 namespace Wetware.Host.Consensus.Membership;
 
 /// <summary>
-/// The members of a group: admits new nodes as learners, proposes the planned changes, carries out the changes that an operator requests
+/// The members of a group: adds new nodes as learners, proposes the planned changes, carries out the changes that an operator requests
 /// (orders), and keeps the directory of members' identities in line with the Raft configuration. Owned by the Raft loop.
 /// </summary>
 internal sealed class Members
@@ -74,7 +74,7 @@ internal sealed class Members
     /// <summary>
     /// Handles a request to become a member. Followers ignore the request; the leader proposes the new member at the next tick.
     /// </summary>
-    public void Admit(MemberInfo member)
+    public void HearJoinRequest(MemberInfo member)
     {
         if (_node.SoftState.Role == Role.Leader && _asking.Count < Limits.JoinersMax && !_directory.IsRetired(member.Node))
         {
@@ -98,7 +98,7 @@ internal sealed class Members
             Unsettled?.Invoke();
         }
 
-        if (IsPlaced || _node.IsChangingMembers || AdmitOne())
+        if (IsPlaced || _node.IsChangingMembers || TryAddLearner())
         {
             return;
         }
@@ -148,7 +148,7 @@ internal sealed class Members
         };
     }
 
-    private bool AdmitOne()
+    private bool TryAddLearner()
     {
         foreach (var (id, member) in _asking)
         {

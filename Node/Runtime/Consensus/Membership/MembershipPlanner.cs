@@ -200,7 +200,7 @@ internal sealed class MembershipPlanner(
         };
 
     private bool SucceedsVoter(MemberInfo learner) =>
-        node.ConfState.Voters.Any(voter => directory.Find(voter) is { } other && IsSameMachine(other, learner));
+        node.ConfState.Voters.Any(voter => directory.Find(voter) is { } other && IsSameHost(other, learner));
 
     private bool Stays(NodeId member) => IsUp(member) && watch.DepartureOf(member) == Departure.None;
 
@@ -289,7 +289,7 @@ internal sealed class MembershipPlanner(
         return new(MemberChangeReason.Zones, Exchange(leaves, learner.Node), leaves, learner.Node);
     }
 
-    /// <summary>Removes dead learners, so that others can take their places. A learner that returns asks to be admitted again.</summary>
+    /// <summary>Removes dead learners, so that others can take their places. A learner that returns asks to be added again.</summary>
     private PlannedChange? ForgetDead()
     {
         foreach (var learner in node.ConfState.Learners)
@@ -308,7 +308,7 @@ internal sealed class MembershipPlanner(
     private bool IsSucceeded(NodeId learner) =>
         directory.Find(learner) is { } member
         && node.ConfState.Voters.Any(voter =>
-            watch.SilentTicks(voter) == 0 && directory.Find(voter) is { } other && IsSameMachine(other, member)
+            watch.SilentTicks(voter) == 0 && directory.Find(voter) is { } other && IsSameHost(other, member)
         );
 
     /// <summary>The learners that can become voters at once.</summary>
@@ -340,7 +340,7 @@ internal sealed class MembershipPlanner(
                 other.Node != node.Id
                 && watch.SilentTicks(other.Node) >= policy.GoneTicks
                 && node.ConfState.Contains(other.Node)
-                && IsSameMachine(other, member)
+                && IsSameHost(other, member)
             )
             {
                 return other;
@@ -354,7 +354,7 @@ internal sealed class MembershipPlanner(
     /// Whether two members are on the same host: they have the same peer id, or exactly the same addresses. A partial overlap of addresses
     /// proves nothing, because many hosts have the same addresses in virtual networks.
     /// </summary>
-    public static bool IsSameMachine(MemberInfo one, MemberInfo other) =>
+    public static bool IsSameHost(MemberInfo one, MemberInfo other) =>
         one.Node != other.Node && (one.Peer == other.Peer || Endpoints.AreSame(one.Addresses, other.Addresses));
 
     private string ZoneOf(NodeId member) => directory.Find(member) is { } info ? policy.ZoneOf(info) : "";

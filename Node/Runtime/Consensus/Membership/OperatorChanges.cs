@@ -79,7 +79,7 @@ internal sealed class OperatorChanges(RawNode node, MemberDirectory directory, M
             }
         }
 
-        // The change carries the member's data, which marks the removal as an operator's. So the node is not admitted automatically again.
+        // The change carries the member's data, which marks the removal as an operator's. So the node is not added automatically again.
         var named = directory.Find(member) ?? new MemberInfo(member, PeerId.None, [], Votes: false);
         return Propose(MembershipPlanner.Change(ConfChangeType.RemoveNode, member, named));
     }

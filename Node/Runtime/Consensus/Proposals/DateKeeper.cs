@@ -13,7 +13,7 @@ namespace Wetware.Host.Consensus.Proposals;
 /// clocks. The leader proposes a command with the current date, ahead of all others, when the clocks of a majority disagree with the
 /// recorded date, or when the last command is more than an hour old. Owned by the Raft loop.
 /// </summary>
-internal sealed class DateKeeper(RawNode node, IReplicatedState machine, CommandClock clock, DatePolicy policy)
+internal sealed class DateKeeper(RawNode node, IReplicatedState state, CommandClock clock, DatePolicy policy)
 {
     /// <summary>
     /// After this many milliseconds without a command, the leader records the date. Otherwise, the next command would mistake the idle time
@@ -46,10 +46,10 @@ internal sealed class DateKeeper(RawNode node, IReplicatedState machine, Command
 
     public void Tick()
     {
-        var skew = clock.IsKnown ? (long)(policy.SystemZero() + machine.Dates.Offset - clock.Peek(0)) : 0;
-        if (machine.Dates != Reading.State || Math.Abs(skew - Reading.Skew) >= ClockState.Tolerance)
+        var skew = clock.IsKnown ? (long)(policy.SystemZero() + state.Dates.Offset - clock.Peek(0)) : 0;
+        if (state.Dates != Reading.State || Math.Abs(skew - Reading.Skew) >= ClockState.Tolerance)
         {
-            Reading = new(machine.Dates, skew);
+            Reading = new(state.Dates, skew);
         }
     }
 
@@ -70,20 +70,20 @@ internal sealed class DateKeeper(RawNode node, IReplicatedState machine, Command
         }
 
         var isReplaying = node.Applied < _lastAtStart && node.Applied < node.LastIndex;
-        if (isReplaying ? !isUrgent || policy.Level() < FeatureLevel.Dates : machine.Level < FeatureLevel.Dates || machine.Clock == 0)
+        if (isReplaying ? !isUrgent || policy.Level() < FeatureLevel.Dates : state.Level < FeatureLevel.Dates || state.Clock == 0)
         {
             return null;
         }
 
-        var state = machine.Dates;
-        var expected = (long)(time - state.Offset) - now;
+        var dates = state.Dates;
+        var expected = (long)(time - dates.Offset) - now;
 
         // Until a majority has reported, the leader's own clock may only move the date back. A date that is too early delays messages until
         // the reports correct it, whereas one that is too late could expire them.
         var zero = Agreed(expected) ?? (isUrgent ? Math.Min(expected, _ownZero) : expected);
         var date = (ulong)Math.Max(1, (isReplaying ? _ownZero : zero) + now);
         return _pending =
-            isReplaying || machine.LacksDate || state.OffsetFor(time, date) != state.Offset || time - machine.Clock > QuietMillisecondsMax
+            isReplaying || state.LacksDate || dates.OffsetFor(time, date) != dates.Offset || time - state.Clock > QuietMillisecondsMax
                 ? Create(date, now)
                 : null;
     }

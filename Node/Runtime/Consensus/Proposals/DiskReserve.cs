@@ -11,7 +11,7 @@ namespace Wetware.Host.Consensus.Proposals;
 /// Decides which commands are still accepted when disks are full. The unused rest of the log's current segment is a reserve for commands
 /// that remove data. Without such commands, the disks would stay full. Owned by the Raft loop.
 /// </summary>
-internal sealed class DiskReserve(NodeId self, IReplicatedState machine, IDiskState log, Members members)
+internal sealed class DiskReserve(NodeId self, IReplicatedState state, IDiskState log, Members members)
 {
     /// <summary>The bytes of the reserve that no command may use, so that Raft can still store its votes and terms.</summary>
     private const long VoteBytes = 256 << 10;
@@ -36,7 +36,7 @@ internal sealed class DiskReserve(NodeId self, IReplicatedState machine, IDiskSt
     /// <summary>Whether some commands must be refused, because a disk is full or hangs, or memory is short.</summary>
     public bool IsInUse => log.Trouble != DiskFault.None || members.Hindrance is not null || MemoryRefusal is not null;
 
-    private string? MemoryRefusal => machine.MemoryRefusal ?? (IsFollowerFull ? StateMemory.OtherRefusal : null);
+    private string? MemoryRefusal => state.MemoryRefusal ?? (IsFollowerFull ? StateMemory.OtherRefusal : null);
 
     /// <summary>While commands are refused: whether the cause is a lack of room, and not a disk that hangs.</summary>
     public bool IsFull => log.Trouble == DiskFault.None ? members.Hindrance is null || members.CanDrain : log.Trouble == DiskFault.Full;
@@ -47,7 +47,7 @@ internal sealed class DiskReserve(NodeId self, IReplicatedState machine, IDiskSt
     public string? WhyNot(ReadOnlyMemory<byte> command, long bytes)
     {
         Invariant.Check(bytes >= command.Length);
-        var effect = machine.EffectOf(command);
+        var effect = state.EffectOf(command);
         var fits = effect != SpaceEffect.Fills && log.ReserveBytes - bytes > (effect == SpaceEffect.Clears ? VoteBytes : ClearBytes);
         return log.Trouble != DiskFault.None && !(log.Trouble == DiskFault.Full && fits)
                 ? $"member {self} refuses commands: {DiskMonitor.Describe(log.Trouble)}"
@@ -60,7 +60,7 @@ internal sealed class DiskReserve(NodeId self, IReplicatedState machine, IDiskSt
 
     /// <summary>Whether a refused command is likely to be accepted in a moment, so that its client should retry.</summary>
     public bool WillHaveRoom(ReadOnlyMemory<byte> command) =>
-        log.Trouble == DiskFault.Full && log.IsMakingRoom && machine.EffectOf(command) != SpaceEffect.Fills;
+        log.Trouble == DiskFault.Full && log.IsMakingRoom && state.EffectOf(command) != SpaceEffect.Fills;
 
     /// <summary>Whether a follower has room for the entries of a message.</summary>
     public bool HasRoomFor(in Message message)

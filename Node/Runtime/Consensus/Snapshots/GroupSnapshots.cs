@@ -17,7 +17,7 @@ namespace Wetware.Host.Consensus.Snapshots;
 internal sealed class GroupSnapshots(
     GroupId id,
     RawNode node,
-    IReplicatedState machine,
+    IReplicatedState state,
     MemberDirectory directory,
     ILogWriter log,
     GroupSettings settings,
@@ -138,9 +138,9 @@ internal sealed class GroupSnapshots(
     // Whether the group is idle and its replicated state holds far more memory than it needs, as after the state has shrunk.
     private bool IsSlack =>
         _policy.IsAtRest
-        && machine.SharedBytes == 0
+        && state.SharedBytes == 0
         && _stateBytes <= Limits.TrimStateBytesMax
-        && machine.BytesHeld > Math.Max((4 * _stateBytes) + Limits.StateBytesIdleMax, 2 * _renewedBytes);
+        && state.BytesHeld > Math.Max((4 * _stateBytes) + Limits.StateBytesIdleMax, 2 * _renewedBytes);
 
     // Whether the disk is full and a new snapshot would free room: the stored data is much larger than the state, or the log is larger than
     // what the snapshot would write. If the log has no room left to continue, any log above FreedBytesMin is enough.
@@ -148,10 +148,10 @@ internal sealed class GroupSnapshots(
         log.Trouble == DiskFault.Full
         && !_isCompacting
         && (
-            Garbage(_latestBytes) > machine.Bytes / 4
+            Garbage(_latestBytes) > state.Bytes / 4
             // Snapshots refer to shared payloads instead of copying them, so those bytes add little to the cost of a snapshot.
-            || Garbage(_policy.StoredStateBytes) > ((machine.Bytes - machine.SharedBytes) / 4) + (machine.SharedBytes / 32)
-            || log.BytesOf(id) - _lentBytes - FreedBytesMin > (log.IsCramped ? 0 : 2 * (machine.Bytes - machine.SharedBytes))
+            || Garbage(_policy.StoredStateBytes) > ((state.Bytes - state.SharedBytes) / 4) + (state.SharedBytes / 32)
+            || log.BytesOf(id) - _lentBytes - FreedBytesMin > (log.IsCramped ? 0 : 2 * (state.Bytes - state.SharedBytes))
         );
 
     public void Tick(LogIndex applied)
@@ -174,12 +174,12 @@ internal sealed class GroupSnapshots(
         }
     }
 
-    private long Garbage(long storedBytes) => storedBytes + log.BytesOf(id) - _lentBytes - machine.Bytes - FreedBytesMin;
+    private long Garbage(long storedBytes) => storedBytes + log.BytesOf(id) - _lentBytes - state.Bytes - FreedBytesMin;
 
     private void Measure()
     {
-        _stateBytes = machine.Bytes;
-        _policy.SharedBytes = machine.SharedBytes;
+        _stateBytes = state.Bytes;
+        _policy.SharedBytes = state.SharedBytes;
         var written = _stateBytes - _policy.SharedBytes;
         log.ExpectSnapshot(id, written, written - _writtenBytes);
     }
@@ -190,25 +190,25 @@ internal sealed class GroupSnapshots(
     /// </summary>
     private void Compact(LogIndex applied)
     {
-        _isCompacting = machine.Compact();
+        _isCompacting = state.Compact();
         for (var step = 1; _isCompacting && applied == _appliedAtTick && step < Limits.CompactionsPerTick; step++)
         {
-            _isCompacting = machine.Compact();
+            _isCompacting = state.Compact();
         }
 
         _appliedAtTick = applied;
     }
 
     /// <summary>Replaces the state by that of a snapshot, before the Raft loop has started.</summary>
-    public void Load(Snapshot snapshot, IStoredBytes state) => Read(snapshot, state)();
+    public void Load(Snapshot snapshot, IStoredBytes content) => Read(snapshot, content)();
 
     /// <summary>Applies a leader's snapshot that the log has just installed. It is read on another thread.</summary>
     /// <param name="snapshot">The snapshot.</param>
     /// <param name="then">Called on the Raft loop when the state is that of the snapshot.</param>
-    public void Install(Snapshot snapshot, Action then) => log.LoadSnapshot(id, snapshot, state =>
+    public void Install(Snapshot snapshot, Action then) => log.LoadSnapshot(id, snapshot, content =>
         {
-            var place = Read(snapshot, state);
-            var bytes = state.Length;
+            var place = Read(snapshot, content);
+            var bytes = content.Length;
             return () =>
             {
                 place();
@@ -226,44 +226,44 @@ internal sealed class GroupSnapshots(
     /// <param name="then">
     /// Called on the Raft loop, with the reason if the snapshot is unusable, and with the snapshot's history of terms.
     /// </param>
-    public void Check(Snapshot snapshot, Action<string?, TermHistory> then) => log.LoadSnapshot(id, snapshot, state =>
+    public void Check(Snapshot snapshot, Action<string?, TermHistory> then) => log.LoadSnapshot(id, snapshot, content =>
         {
             string? reason = null;
             var members = new MemberDirectory();
             try
             {
-                members.Load(MemberDirectory.Cut(state, out var rest));
+                members.Load(MemberDirectory.Cut(content, out var rest));
                 if (rest.Length == 0)
                 {
                     rest.Dispose();
                 }
                 else
                 {
-                    machine.Check(rest);
+                    state.Check(rest);
                 }
             }
             catch (InvalidDataException failure)
             {
-                state.Dispose();
+                content.Dispose();
                 reason = failure.Message;
             }
 
             return () => then(reason, members.Terms);
         });
 
-    private Action Read(Snapshot snapshot, IStoredBytes state)
+    private Action Read(Snapshot snapshot, IStoredBytes content)
     {
-        var members = MemberDirectory.Cut(state, out var rest);
-        var bytes = state.Length;
+        var members = MemberDirectory.Cut(content, out var rest);
+        var bytes = content.Length;
         // The snapshot of a new group, or of a group that has left this node, contains only the members and no state.
-        var place = rest.Length == 0 ? rest.Dispose : machine.Load(rest);
+        var place = rest.Length == 0 ? rest.Dispose : state.Load(rest);
         return () =>
         {
             directory.Load(members);
             place();
             _latest = snapshot.Metadata.Index;
             _latestBytes = bytes;
-            _writtenBytes = machine.Bytes - machine.SharedBytes;
+            _writtenBytes = state.Bytes - state.SharedBytes;
             Measure();
             _policy.StoredStateBytes = _stateBytes;
             _stored = snapshot;
@@ -332,7 +332,7 @@ internal sealed class GroupSnapshots(
     public CapturedState? CaptureEarly(LogIndex applied, Term term) => applied == _latest ? null : Capture(applied, term, isEarly: true);
 
     /// <summary>Writes a captured state on another thread.</summary>
-    public void Store(CapturedState state)
+    public void Store(CapturedState captured)
     {
         Move(Stage.Captured, Stage.Writing);
         var keep = _policy.Keep(_stateBytes);
@@ -340,15 +340,15 @@ internal sealed class GroupSnapshots(
         var hasBorrowed =
             HasFailed
             && FreesRoom
-            && log.TryBorrowRoom(id, state.OwnBytes, FreedBytesMin + Math.Min(state.Bytes - _latestBytes, state.OwnBytes));
+            && log.TryBorrowRoom(id, captured.OwnBytes, FreedBytesMin + Math.Min(captured.Bytes - _latestBytes, captured.OwnBytes));
         _policy.CountSnapshot();
-        log.StoreSnapshot(id, state.Metadata, state.WriteTo, stored =>
+        log.StoreSnapshot(id, captured.Metadata, captured.WriteTo, stored =>
         {
             _retryTicks = HasFailed && log.Trouble == DiskFault.None ? Math.Min(2 * _retryTicks, RetryTicksMax) : RetryTicksMin;
             _failedAt = _ticks;
             HasFailed = stored is null;
-            var isLatest = _latest == state.Metadata.Index;
-            Release(state, Stage.Writing, isStored: stored is not null);
+            var isLatest = _latest == captured.Metadata.Index;
+            Release(captured, Stage.Writing, isStored: stored is not null);
             if (hasBorrowed)
             {
                 log.ReturnRoom(hasHelped: !HasFailed);
@@ -356,7 +356,7 @@ internal sealed class GroupSnapshots(
 
             if (stored is not null)
             {
-                Adopt(state, stored, keep);
+                Adopt(captured, stored, keep);
             }
             else if (isLatest)
             {
@@ -369,48 +369,48 @@ internal sealed class GroupSnapshots(
     }
 
     /// <summary>Drops a captured state that is not to be stored.</summary>
-    public void Discard(CapturedState state) => Release(state, Stage.Captured, isStored: false);
+    public void Discard(CapturedState captured) => Release(captured, Stage.Captured, isStored: false);
 
     private CapturedState Capture(LogIndex applied, Term term, bool isEarly)
     {
         Invariant.Check(_stage == Stage.Idle);
         var members = new ArrayBufferWriter<byte>();
         directory.Save(members);
-        var capture = isEarly ? machine.CaptureEarly() : machine.Capture();
-        var state = new CapturedState(new(applied, term, node.ConfState), members.WrittenMemory, capture)
+        var capture = isEarly ? state.CaptureEarly() : state.Capture();
+        var captured = new CapturedState(new(applied, term, node.ConfState), members.WrittenMemory, capture)
         {
             Previous = _latest,
-            Bytes = machine.Bytes,
-            OwnBytes = machine.Bytes - machine.SharedBytes,
+            Bytes = state.Bytes,
+            OwnBytes = state.Bytes - state.SharedBytes,
         };
         _latest = applied;
         Move(Stage.Idle, Stage.Captured);
         _members = node.ConfState;
-        return state;
+        return captured;
     }
 
-    private void Release(CapturedState state, Stage from, bool isStored)
+    private void Release(CapturedState captured, Stage from, bool isStored)
     {
-        state.Capture.Dispose();
+        captured.Capture.Dispose();
         Move(from, Stage.Idle);
 
         // A snapshot that is not stored no longer counts as the newest, unless a newer one has arrived. Say the state at 50 is captured,
         // the leader's snapshot at 80 is installed, and then the write of 50 fails. The newest index must stay 80.
-        if (!isStored && _latest == state.Metadata.Index)
+        if (!isStored && _latest == captured.Metadata.Index)
         {
-            _latest = state.Previous;
+            _latest = captured.Previous;
             _members = null;
         }
     }
 
-    private void Adopt(CapturedState state, Snapshot stored, LogRetention keep)
+    private void Adopt(CapturedState captured, Snapshot stored, LogRetention keep)
     {
-        Invariant.Check(stored.Metadata.Index == state.Metadata.Index);
+        Invariant.Check(stored.Metadata.Index == captured.Metadata.Index);
         var needed = NeededNext();
-        _policy.StoredStateBytes = state.Bytes;
-        _writtenBytes = state.OwnBytes;
+        _policy.StoredStateBytes = captured.Bytes;
+        _writtenBytes = captured.OwnBytes;
         _stored = log.Offer(id, stored, keep with { Needed = needed }) ? stored : _stored;
-        _lentBytes = needed != LogIndex.Zero && needed <= state.Metadata.Index ? Math.Max(0, log.BytesOf(id) - keep.Bytes) : 0;
+        _lentBytes = needed != LogIndex.Zero && needed <= captured.Metadata.Index ? Math.Max(0, log.BytesOf(id) - keep.Bytes) : 0;
         _latestBytes = SnapshotReference.TryDecode(stored.Data.Span, out var reference) ? reference.Bytes : 0;
     }
 
@@ -426,10 +426,10 @@ internal sealed class GroupSnapshots(
         }
 
         _isRenewing = true;
-        log.LoadSnapshot(id, stored, state =>
+        log.LoadSnapshot(id, stored, content =>
         {
-            _ = MemberDirectory.Cut(state, out var rest);
-            var place = machine.Load(rest);
+            _ = MemberDirectory.Cut(content, out var rest);
+            var place = state.Load(rest);
             return () =>
             {
                 _isRenewing = false;
@@ -440,10 +440,10 @@ internal sealed class GroupSnapshots(
                     return;
                 }
 
-                var digest = machine.Digest;
+                var digest = state.Digest;
                 place();
-                Invariant.Check(machine.Digest == digest);
-                _renewedBytes = machine.BytesHeld;
+                Invariant.Check(state.Digest == digest);
+                _renewedBytes = state.BytesHeld;
                 settings.Heap?.Compact();
             };
         });

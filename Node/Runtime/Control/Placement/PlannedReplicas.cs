@@ -28,7 +28,7 @@ internal static class PlannedReplicas
         // If this host has lost its disk, its old member number stays in the cluster for a moment. That member does not count as
         // present.
         var present = members
-            .Members.Where(other => !MembershipPlanner.IsSameMachine(other, self))
+            .Members.Where(other => !MembershipPlanner.IsSameHost(other, self))
             .Select(static other => other.Node)
             .ToHashSet();
         return from place in places

@@ -61,14 +61,14 @@ internal static class PlanTrials
         var directory = DirectoryOf(1);
         var members = new Members(GroupInfo.First, node, directory, MemberPolicy.Default, trial);
         node.Elect();
-        members.Admit(InfoOf(50));
+        members.HearJoinRequest(InfoOf(50));
         node.Depose();
         members.Tick();
-        members.Admit(InfoOf(51));
+        members.HearJoinRequest(InfoOf(51));
         node.Elect();
         directory.Retire(Id(2));
         var asking = trial.Between(1, 40);
-        Enumerable.Range(1, asking).Select(InfoOf).ToList().ForEach(members.Admit);
+        Enumerable.Range(1, asking).Select(InfoOf).ToList().ForEach(members.HearJoinRequest);
         for (var next = 3; next <= 40; next++)
         {
             node.Core.PendingConfIndex = default;
