@@ -60,8 +60,10 @@ internal sealed class RaftGroup : IAppendOwner
     private LogIndex _applied;
     private Term _appliedTerm;
 
-    // Append jobs that were given to the log and have not returned yet. Invariant: at most Limits.AppendsInFlightMax.
-    private int _appendsInFlight;
+    // The number of append jobs that were given to the log, and of those that have returned. Invariant: the jobs in flight are numbered
+    // from _appendsReturned + 1 to _appendsGiven, and there are at most Limits.AppendsInFlightMax.
+    private long _appendsGiven;
+    private long _appendsReturned;
     private int _idleTicks;
 
     // New commands are held back for a backup until this time on the Raft loop's clock.
@@ -188,7 +190,7 @@ internal sealed class RaftGroup : IAppendOwner
     public ulong? TimeAtZero => _heartbeats.TimeAtZero;
 
     /// <summary>Whether the Raft core has output that <c>Pump</c> can take now, without a new event.</summary>
-    public bool HasWork => _appendsInFlight < Limits.AppendsInFlightMax && _node.HasReady;
+    public bool HasWork => AppendsInFlight < Limits.AppendsInFlightMax && _node.HasReady;
 
     /// <summary>Whether there is work of both kinds: committed entries to apply, and newer entries or proposals to replicate.</summary>
     public bool HasAppendAndApply =>
@@ -196,13 +198,15 @@ internal sealed class RaftGroup : IAppendOwner
 
     /// <summary>Whether nothing of the group is being written, read or compacted.</summary>
     public bool IsAtRest =>
-        _appendsInFlight == 0 && _phase == Phase.Applying && !_snapshots.IsBusy && !_node.HasReady && !_prefetch.IsHolding;
+        AppendsInFlight == 0 && _phase == Phase.Applying && !_snapshots.IsBusy && !_node.HasReady && !_prefetch.IsHolding;
 
     /// <inheritdoc cref="GroupSettings.IdleTickSpan"/>
     public int IdleTickSpan => _settings.IdleTickSpan;
 
     /// <summary>Whether the group is idle and has stopped its heartbeats (quiescence). Other threads may read an old value.</summary>
     public bool IsAsleep => _node.IsQuiescent;
+
+    private long AppendsInFlight => _appendsGiven - _appendsReturned;
 
     /// <summary>Starts from a stored snapshot. Must be called before the Raft loop starts.</summary>
     public void Start(Snapshot snapshot, IStoredBytes content)
@@ -320,8 +324,8 @@ internal sealed class RaftGroup : IAppendOwner
             effort -= Apply(ready, effort);
             if (ready.NeedsAppend)
             {
-                Invariant.Check(_appendsInFlight < Limits.AppendsInFlightMax);
-                _appendsInFlight++;
+                Invariant.Check(AppendsInFlight < Limits.AppendsInFlightMax);
+                job.Number = ++_appendsGiven;
                 _log.Append(job);
             }
             else
@@ -616,11 +620,16 @@ internal sealed class RaftGroup : IAppendOwner
     /// <remarks>
     /// If node 2 acknowledged entry 20 before its sync, leader 1 would commit the entry with only its own durable copy. After a crash of
     /// both, nodes 2 and 3 could elect a leader that lacks it.
+    /// <para>
+    /// The order matters for the same reason. Say job 7 has entry 20, and job 8 has only the answer to a repeated append of that entry. Job
+    /// 8 needs no sync of its own, but if it returned first, it would acknowledge entry 20 before that is durable.
+    /// </para>
     /// </remarks>
     public void Appended(AppendJob job)
     {
         Invariant.Check(job.Group == this);
-        _appendsInFlight--;
+        Invariant.Check(AppendsInFlight > 0 && job.Number == _appendsReturned + 1);
+        _appendsReturned++;
         _durable.Enqueue(job);
         Deliver();
     }

@@ -34,6 +34,9 @@ internal sealed class MemoryLogs : ILogWriter
 
     public void Fetch(GroupId group, Func<Action> read) => Fetches.Enqueue(read);
 
+    /// <summary>Breaks the contract of a log: the waiting jobs will return last to first.</summary>
+    public void ReverseJobs() => _appended.Reverse();
+
     public void Append(AppendJob job)
     {
         var (ready, storage) = (job.Ready, _storages[job.Group.Id]);

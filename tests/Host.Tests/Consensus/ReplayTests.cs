@@ -159,6 +159,24 @@ public sealed class ReplayTests : IMessageTransport
         Assert.Equal((401UL, 1), (group.Status.Applied.Value, logs.Snapshots));
     }
 
+    [Fact]
+    public void A_group_stops_if_the_log_returns_its_jobs_out_of_order()
+    {
+        var (groups, logs, queues, group) = Restarted(new SumMachine(), [new byte[sizeof(ulong)]]);
+        groups.Turn(logs, queues, [], isTick: false, now: 0);
+
+        // Each new term is a job for the log.
+        var effort = long.MaxValue;
+        for (var term = 2UL; term <= 3; term++)
+        {
+            group.Handle(Heartbeat(term), now: 0);
+            group.Pump(ref effort, now: 0, holdsApply: false);
+        }
+
+        logs.ReverseJobs();
+        Assert.Contains("job.Number", Assert.Throws<InvariantException>(() => logs.Pump()).Message, StringComparison.Ordinal);
+    }
+
     SendOutcome IMessageTransport.Carry(MessageBatch batch)
     {
         foreach (ref readonly var happened in batch.Messages)
@@ -171,7 +189,7 @@ public sealed class ReplayTests : IMessageTransport
 
     void IMessageTransport.CarrySnapshot(GroupId group, in Message message) => Assert.Fail("no member needs a snapshot");
 
-    private static RaftEvent Heartbeat() =>
+    private static RaftEvent Heartbeat(ulong term = 1) =>
         RaftEvent.Of(
             s_group,
             new Message
@@ -179,7 +197,7 @@ public sealed class ReplayTests : IMessageTransport
                 Type = MessageType.MsgHeartbeat,
                 From = s_leader,
                 To = s_self,
-                Term = new Term(1),
+                Term = new Term(term),
                 Commit = new LogIndex(1),
             }
         );

@@ -9,6 +9,9 @@ internal sealed class AppendJob
 {
     public required IAppendOwner Group { get; init; }
 
+    /// <summary>Its position among the jobs of its group, from 1. The group checks that they return in this order.</summary>
+    public long Number { get; set; }
+
     /// <summary>The hard state, entries and snapshot. It is not filled again until the job has returned.</summary>
     public Ready Ready { get; } = new();
 

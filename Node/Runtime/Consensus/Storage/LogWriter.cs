@@ -14,7 +14,7 @@ namespace Wetware.Host.Consensus.Storage;
 /// </summary>
 /// <remarks>
 /// Invariants:
-/// 1. Jobs return to their groups in the order of their arrival.
+/// 1. Jobs return to their groups in the order of their arrival. Each group checks this by <see cref="AppendJob.Number"/>.
 /// 2. A job that must be synced returns only when all records up to its own are durable. Only then does its group send its vote or
 ///    acknowledgement.
 /// 3. The disk thread runs at most one task, a flush or a reclaim.
