@@ -262,8 +262,8 @@ internal static class Catalogue
         new(
             "snapshot-of-wrong-index",
             "Node/Runtime/Consensus/Snapshots/GroupSnapshots.cs",
-            "new(applied, term, node.ConfState)",
-            "new SnapshotMetadata(applied.Previous, term, node.ConfState)"
+            "new(applied, term, _node.ConfState)",
+            "new SnapshotMetadata(applied.Previous, term, _node.ConfState)"
         ),
         new(
             "compacts-past-snapshot",
@@ -302,8 +302,8 @@ internal static class Catalogue
         new(
             "snapshot-one-entry-ahead",
             "Node/Runtime/Consensus/Snapshots/GroupSnapshots.cs",
-            "new(applied, term, node.ConfState)",
-            "new SnapshotMetadata(applied.Next, term, node.ConfState)"
+            "new(applied, term, _node.ConfState)",
+            "new SnapshotMetadata(applied.Next, term, _node.ConfState)"
         ),
         new(
             "forward-sent-twice",

@@ -1,12 +1,10 @@
 using System.Buffers;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
-using Wetware.Host.Consensus.Alarms;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Host.Consensus.Storage;
 using Wetware.Raft;
-using Wetware.Raft.Log;
 
 namespace Wetware.Host.Consensus.Snapshots;
 
@@ -14,29 +12,8 @@ namespace Wetware.Host.Consensus.Snapshots;
 /// The snapshots of a group: when one is due, its content, and how a leader's snapshot replaces the state. A snapshot contains the members
 /// and the replicated state.
 /// </summary>
-internal sealed class GroupSnapshots(
-    GroupId id,
-    RawNode node,
-    IReplicatedState state,
-    MemberDirectory directory,
-    ILogWriter log,
-    GroupSettings settings,
-    ILogger logger
-)
+internal sealed class GroupSnapshots
 {
-    /// <summary>The number of ticks before a snapshot that could not be written is tried again.</summary>
-    private const int PauseTicks = 10;
-
-    /// <summary>
-    /// The number of ticks after which a failed snapshot is retried even if no snapshot is due, so that the health condition for the
-    /// failure ends once the disk is repaired. The time doubles with each failure, from ten seconds to five minutes at the default tick.
-    /// </summary>
-    private const int RetryTicksMin = 200;
-    private const int RetryTicksMax = 6_000;
-
-    /// <summary>The minimum number of bytes that a snapshot must free to be worth writing on a full disk.</summary>
-    private const long FreedBytesMin = 1 << 20;
-
     /// <summary>
     /// A snapshot can count as early (taken before the log is long) only if the log has fewer bytes than this, or a caller such as a backup
     /// requests it. An early snapshot need not be smaller than the log. See <see cref="IReplicatedState.CaptureEarly"/>.
@@ -46,36 +23,60 @@ internal sealed class GroupSnapshots(
     /// <summary>The interval at which the size of the state is checked, in ticks.</summary>
     private const int MeasureTicks = 10;
 
-    private readonly SnapshotPolicy _policy = new(settings.SnapshotEntries, settings.LogBytesBeforeSnapshot);
+    private readonly GroupId _id;
+    private readonly RawNode _node;
+    private readonly IReplicatedState _state;
+    private readonly MemberDirectory _directory;
+    private readonly ILogWriter _log;
+    private readonly GroupSettings _settings;
+    private readonly ILogger _logger;
+    private readonly SnapshotPolicy _policy;
+    private readonly SnapshotSizes _sizes;
+    private readonly SnapshotRetry _retry;
+    private readonly StateTrimmer _trimmer;
+    private readonly CatchUpRetention _needs;
     private readonly List<(LogIndex From, Action<Snapshot?> Then)> _wanted = [];
-    private readonly CatchUpRetention _needs = new(node);
+    private Stage _stage;
+    private uint _ticks;
+
+    // The newest snapshot on the disk that the log uses.
     private Snapshot? _stored;
-    private LogIndex _applied;
-    private bool _isRenewing;
-    private long _renewedBytes;
 
     // The index of the newest snapshot, including one that is captured and not yet stored.
     private LogIndex _latest;
-    private long _latestBytes;
-    private long _stateBytes;
 
-    // The bytes that the last snapshot wrote to its own file, without the payload files that it only refers to.
-    private long _writtenBytes;
-
-    // Bytes of the log that are kept only for members that are catching up. Another snapshot would not remove them.
-    private long _lentBytes;
-    private LogIndex _appliedAtTick;
-    private bool _isCompacting;
-    private uint _ticks;
-    private Stage _stage;
-    private int _pause;
-    private int _retryTicks;
-    private uint _failedAt;
+    // The last applied entry at the last call of MaybeStore.
+    private LogIndex _applied;
 
     // The members at the last snapshot; null if that one failed. A placement group (any group except group 1) takes a new snapshot whenever
     // they change. Say node 3 deletes its replica at index 50, and gets the group back at 60. It ignores a snapshot at 40, which is from
     // before it left, so it can only catch up from a newer one.
-    private ConfState? _members = node.ConfState;
+    private ConfState? _members;
+
+    public GroupSnapshots(
+        GroupId id,
+        RawNode node,
+        IReplicatedState state,
+        MemberDirectory directory,
+        ILogWriter log,
+        GroupSettings settings,
+        ILogger logger
+    )
+    {
+        _id = id;
+        _node = node;
+        _state = state;
+        _directory = directory;
+        _log = log;
+        _settings = settings;
+        _logger = logger;
+        _policy = new(settings.SnapshotEntries, settings.LogBytesBeforeSnapshot);
+        _sizes = new(id, state, log, _policy);
+        _retry = new(log);
+        _trimmer = new(id, state, log, settings.Heap);
+        _needs = new(node);
+        _members = node.ConfState;
+    }
 
     /// <summary>
     /// How far the next snapshot has come. Invariant: there is at most one, because the replicated state allows one capture at a time.
@@ -122,7 +123,7 @@ internal sealed class GroupSnapshots(
     }
 
     /// <summary>Whether a snapshot, a reload or a compaction of the state is in progress or expected.</summary>
-    public bool IsBusy => IsStoring || _isRenewing || _isCompacting || _pause > 0 || _wanted.Count > 0 || Reservations > 0;
+    public bool IsBusy => IsBlocked || IsRequested || _trimmer.IsBusy;
 
     /// <summary>Whether a state is captured and not yet stored. There can be one at a time.</summary>
     public bool IsStoring => _stage != Stage.Idle;
@@ -130,73 +131,44 @@ internal sealed class GroupSnapshots(
     /// <summary>The number of backups that are about to capture the state. While there is one, no other snapshot starts.</summary>
     public int Reservations { get; set; }
 
-    /// <summary>Whether the last snapshot could not be stored. Other threads may read an old value.</summary>
-    public bool HasFailed { get; private set; }
+    /// <inheritdoc cref="SnapshotRetry.HasFailed"/>
+    public bool HasFailed => _retry.HasFailed;
 
-    private bool IsRetryDue => HasFailed && log.Trouble == DiskFault.None && _ticks - _failedAt >= _retryTicks;
+    // Whether a due snapshot must wait: for the one in progress, for a backup, or for the end of the pause after a failure.
+    private bool IsBlocked => IsStoring || Reservations > 0 || _retry.IsPausing;
 
-    // Whether the group is idle and its replicated state holds far more memory than it needs, as after the state has shrunk.
-    private bool IsSlack =>
-        _policy.IsAtRest
-        && state.SharedBytes == 0
-        && _stateBytes <= Limits.TrimStateBytesMax
-        && state.BytesHeld > Math.Max((4 * _stateBytes) + Limits.StateBytesIdleMax, 2 * _renewedBytes);
+    private bool IsRequested => _wanted.Count > 0;
 
-    // Whether the disk is full and a new snapshot would free room: the stored data is much larger than the state, or the log is larger than
-    // what the snapshot would write. If the log has no room left to continue, any log above FreedBytesMin is enough.
-    private bool FreesRoom =>
-        log.Trouble == DiskFault.Full
-        && !_isCompacting
-        && (
-            Garbage(_latestBytes) > state.Bytes / 4
-            // Snapshots refer to shared payloads instead of copying them, so those bytes add little to the cost of a snapshot.
-            || Garbage(_policy.StoredStateBytes) > ((state.Bytes - state.SharedBytes) / 4) + (state.SharedBytes / 32)
-            || log.BytesOf(id) - _lentBytes - FreedBytesMin > (log.IsCramped ? 0 : 2 * (state.Bytes - state.SharedBytes))
-        );
+    // Whether the group is idle, and its replicated state holds far more memory than it needs.
+    private bool IsSlack => _policy.IsAtRest && _trimmer.HasUnusedMemory(_sizes.StateBytes);
+
+    // Whether a snapshot would free room on a full disk. It is not asked while the state is still compacting itself.
+    private bool FreesRoom => !_trimmer.IsCompacting && _sizes.FreesRoom;
 
     public void Tick(LogIndex applied)
     {
-        _pause = Math.Max(0, _pause - 1);
+        _retry.Tick();
         _policy.Tick(applied);
-        Compact(applied);
+        _trimmer.Tick(applied);
         if (_policy.SharedBytes > 0)
         {
             _needs.Tick();
         }
 
-        if (++_ticks % MeasureTicks == 0)
+        if (++_ticks % MeasureTicks != 0)
         {
-            Measure();
-            _policy.Sample(_stateBytes);
-            _policy.Rank = Math.Max(0, node.ConfState.Voters.IndexOf(node.Id));
-            _lentBytes = _lentBytes > 0 && NeededNext() is var needed && needed != LogIndex.Zero && needed <= _latest ? _lentBytes : 0;
-            MaybeRenew(applied);
-        }
-    }
-
-    private long Garbage(long storedBytes) => storedBytes + log.BytesOf(id) - _lentBytes - state.Bytes - FreedBytesMin;
-
-    private void Measure()
-    {
-        _stateBytes = state.Bytes;
-        _policy.SharedBytes = state.SharedBytes;
-        var written = _stateBytes - _policy.SharedBytes;
-        log.ExpectSnapshot(id, written, written - _writtenBytes);
-    }
-
-    /// <summary>
-    /// Lets the replicated state free unused memory and disk: one step in each tick, or several if no entry was applied since the last
-    /// tick.
-    /// </summary>
-    private void Compact(LogIndex applied)
-    {
-        _isCompacting = state.Compact();
-        for (var step = 1; _isCompacting && applied == _appliedAtTick && step < Limits.CompactionsPerTick; step++)
-        {
-            _isCompacting = state.Compact();
+            return;
         }
 
-        _appliedAtTick = applied;
+        _sizes.Measure();
+        _policy.Sample(_sizes.StateBytes);
+        _policy.Rank = Math.Max(0, _node.ConfState.Voters.IndexOf(_node.Id));
+        if (_sizes.CatchUpBytes > 0 && !IsCovered(NeededNext(), _latest))
+        {
+            _sizes.CatchUpBytes = 0;
+        }
+
+        MaybeReload(applied);
     }
 
     /// <summary>Replaces the state by that of a snapshot, before the Raft loop has started.</summary>
@@ -205,14 +177,14 @@ internal sealed class GroupSnapshots(
     /// <summary>Applies a leader's snapshot that the log has just installed. It is read on another thread.</summary>
     /// <param name="snapshot">The snapshot.</param>
     /// <param name="then">Called on the Raft loop when the state is that of the snapshot.</param>
-    public void Install(Snapshot snapshot, Action then) => log.LoadSnapshot(id, snapshot, content =>
+    public void Install(Snapshot snapshot, Action then) => _log.LoadSnapshot(_id, snapshot, content =>
         {
             var place = Read(snapshot, content);
             var bytes = content.Length;
             return () =>
             {
                 place();
-                Log.SnapshotInstalled(logger, id.Value, snapshot.Metadata.Index.Value, bytes);
+                Log.SnapshotInstalled(_logger, _id.Value, snapshot.Metadata.Index.Value, bytes);
                 then();
             };
         });
@@ -226,7 +198,7 @@ internal sealed class GroupSnapshots(
     /// <param name="then">
     /// Called on the Raft loop, with the reason if the snapshot is unusable, and with the snapshot's history of terms.
     /// </param>
-    public void Check(Snapshot snapshot, Action<string?, TermHistory> then) => log.LoadSnapshot(id, snapshot, content =>
+    public void Check(Snapshot snapshot, Action<string?, TermHistory> then) => _log.LoadSnapshot(_id, snapshot, content =>
         {
             string? reason = null;
             var members = new MemberDirectory();
@@ -239,7 +211,7 @@ internal sealed class GroupSnapshots(
                 }
                 else
                 {
-                    state.Check(rest);
+                    _state.Check(rest);
                 }
             }
             catch (InvalidDataException failure)
@@ -256,18 +228,15 @@ internal sealed class GroupSnapshots(
         var members = MemberDirectory.Cut(content, out var rest);
         var bytes = content.Length;
         // The snapshot of a new group, or of a group that has left this node, contains only the members and no state.
-        var place = rest.Length == 0 ? rest.Dispose : state.Load(rest);
+        var place = rest.Length == 0 ? rest.Dispose : _state.Load(rest);
         return () =>
         {
-            directory.Load(members);
+            _directory.Load(members);
             place();
             _latest = snapshot.Metadata.Index;
-            _latestBytes = bytes;
-            _writtenBytes = state.Bytes - state.SharedBytes;
-            Measure();
-            _policy.StoredStateBytes = _stateBytes;
+            _sizes.RecordLoaded(bytes);
             _stored = snapshot;
-            _members = node.ConfState;
+            _members = _node.ConfState;
         };
     }
 
@@ -292,12 +261,12 @@ internal sealed class GroupSnapshots(
     public void MaybeStore(LogIndex applied, Term term)
     {
         _applied = applied;
-        if (_stored is { } stored && _wanted.Count > 0 && stored.Metadata.Index >= _wanted[0].From)
+        if (_stored is { } stored && IsRequested && stored.Metadata.Index >= _wanted[0].From)
         {
             Answer(stored);
         }
 
-        if (IsStoring || _pause > 0 || applied == _latest || Reservations > 0)
+        if (IsBlocked || applied == _latest)
         {
             return;
         }
@@ -307,18 +276,18 @@ internal sealed class GroupSnapshots(
             return;
         }
 
-        var isLogLong = applied - _latest >= settings.SnapshotEntries || log.BytesOf(id) >= EarlyLogBytesMax || FreesRoom;
-        Store(Capture(applied, term, isEarly: !isLogLong || _wanted.Count > 0));
+        var isLogLong = applied - _latest >= _settings.SnapshotEntries || _log.BytesOf(_id) >= EarlyLogBytesMax || FreesRoom;
+        Store(Capture(applied, term, isEarly: !isLogLong || IsRequested));
     }
 
     private Reason FindReason(LogIndex applied) =>
-        node.NeedsNewerSnapshot ? Reason.NewMember
-        : _wanted.Count > 0 ? Reason.Requested
-        : settings.IsPlaced && !ReferenceEquals(_members, node.ConfState) ? Reason.MembersChanged
+        _node.NeedsNewerSnapshot ? Reason.NewMember
+        : IsRequested ? Reason.Requested
+        : _settings.IsPlaced && !ReferenceEquals(_members, _node.ConfState) ? Reason.MembersChanged
         : _policy.AllowsIdleSnapshot && IsSlack ? Reason.UnusedMemory
         : IsDue(applied) ? Reason.Size
         : FreesRoom ? Reason.DiskFull
-        : IsRetryDue ? Reason.Retry
+        : _retry.IsDue ? Reason.Retry
         : Reason.None;
 
     private void Move(Stage from, Stage to)
@@ -335,23 +304,25 @@ internal sealed class GroupSnapshots(
     public void Store(CapturedState captured)
     {
         Move(Stage.Captured, Stage.Writing);
-        var keep = _policy.Keep(_stateBytes);
-        keep = FreesRoom ? keep with { Bytes = FreedBytesMin / 4 } : keep;
+        var keep = _policy.Keep(_sizes.StateBytes);
+        keep = FreesRoom ? keep with { Bytes = SnapshotSizes.FreedBytesMin / 4 } : keep;
         var hasBorrowed =
             HasFailed
             && FreesRoom
-            && log.TryBorrowRoom(id, captured.OwnBytes, FreedBytesMin + Math.Min(captured.Bytes - _latestBytes, captured.OwnBytes));
+            && _log.TryBorrowRoom(
+                _id,
+                captured.OwnBytes,
+                SnapshotSizes.FreedBytesMin + Math.Min(captured.Bytes - _sizes.SnapshotBytes, captured.OwnBytes)
+            );
         _policy.CountSnapshot();
-        log.StoreSnapshot(id, captured.Metadata, captured.WriteTo, stored =>
+        _log.StoreSnapshot(_id, captured.Metadata, captured.WriteTo, stored =>
         {
-            _retryTicks = HasFailed && log.Trouble == DiskFault.None ? Math.Min(2 * _retryTicks, RetryTicksMax) : RetryTicksMin;
-            _failedAt = _ticks;
-            HasFailed = stored is null;
+            _retry.Record(isStored: stored is not null);
             var isLatest = _latest == captured.Metadata.Index;
             Release(captured, Stage.Writing, isStored: stored is not null);
             if (hasBorrowed)
             {
-                log.ReturnRoom(hasHelped: !HasFailed);
+                _log.ReturnRoom(hasHelped: !HasFailed);
             }
 
             if (stored is not null)
@@ -362,7 +333,7 @@ internal sealed class GroupSnapshots(
             {
                 // Retry after a pause instead of waiting for the next entry. The group may be unable to commit another entry until a new
                 // member has received this snapshot.
-                _pause = PauseTicks;
+                _retry.Pause();
                 Answer(null);
             }
         });
@@ -375,17 +346,17 @@ internal sealed class GroupSnapshots(
     {
         Invariant.Check(_stage == Stage.Idle);
         var members = new ArrayBufferWriter<byte>();
-        directory.Save(members);
-        var capture = isEarly ? state.CaptureEarly() : state.Capture();
-        var captured = new CapturedState(new(applied, term, node.ConfState), members.WrittenMemory, capture)
+        _directory.Save(members);
+        var capture = isEarly ? _state.CaptureEarly() : _state.Capture();
+        var captured = new CapturedState(new(applied, term, _node.ConfState), members.WrittenMemory, capture)
         {
             Previous = _latest,
-            Bytes = state.Bytes,
-            OwnBytes = state.Bytes - state.SharedBytes,
+            Bytes = _state.Bytes,
+            OwnBytes = _sizes.OwnBytes,
         };
         _latest = applied;
         Move(Stage.Idle, Stage.Captured);
-        _members = node.ConfState;
+        _members = _node.ConfState;
         return captured;
     }
 
@@ -407,47 +378,28 @@ internal sealed class GroupSnapshots(
     {
         Invariant.Check(stored.Metadata.Index == captured.Metadata.Index);
         var needed = NeededNext();
-        _policy.StoredStateBytes = captured.Bytes;
-        _writtenBytes = captured.OwnBytes;
-        _stored = log.Offer(id, stored, keep with { Needed = needed }) ? stored : _stored;
-        _lentBytes = needed != LogIndex.Zero && needed <= captured.Metadata.Index ? Math.Max(0, log.BytesOf(id) - keep.Bytes) : 0;
-        _latestBytes = SnapshotReference.TryDecode(stored.Data.Span, out var reference) ? reference.Bytes : 0;
+        _sizes.RecordStored(captured, stored);
+        _stored = _log.Offer(_id, stored, keep with { Needed = needed }) ? stored : _stored;
+        _sizes.CatchUpBytes = IsCovered(needed, stored.Metadata.Index) ? Math.Max(0, _log.BytesOf(_id) - keep.Bytes) : 0;
     }
 
     /// <summary>
     /// Reloads the stored state if the current one uses much more memory than necessary. If the last snapshot is older than the state, a
     /// new one is due first.
     /// </summary>
-    private void MaybeRenew(LogIndex applied)
+    private void MaybeReload(LogIndex applied)
     {
-        if (!IsSlack || IsStoring || _isRenewing || _stored is not { } stored || stored.Metadata.Index != applied)
+        if (IsSlack && !IsStoring && !_trimmer.IsReloading && _stored is { } stored && stored.Metadata.Index == applied)
         {
-            return;
+            _trimmer.Reload(stored, CanReplaceState);
         }
-
-        _isRenewing = true;
-        log.LoadSnapshot(id, stored, content =>
-        {
-            _ = MemberDirectory.Cut(content, out var rest);
-            var place = state.Load(rest);
-            return () =>
-            {
-                _isRenewing = false;
-                if (_applied != stored.Metadata.Index || IsStoring)
-                {
-                    // An entry was applied or a snapshot has begun during the load, so the loaded state is dropped. A later tick tries
-                    // again.
-                    return;
-                }
-
-                var digest = state.Digest;
-                place();
-                Invariant.Check(state.Digest == digest);
-                _renewedBytes = state.BytesHeld;
-                settings.Heap?.Compact();
-            };
-        });
     }
+
+    /// <summary>
+    /// Whether a reloaded snapshot can take the place of the state. It cannot if an entry was applied or a snapshot has begun during the
+    /// load. A later tick then tries again.
+    /// </summary>
+    private bool CanReplaceState(Snapshot loaded) => _applied == loaded.Metadata.Index && !IsStoring;
 
     /// <summary>
     /// Whether the policy asks for a snapshot. If it does, the state is measured again and the policy is asked once more, because an
@@ -460,11 +412,15 @@ internal sealed class GroupSnapshots(
             return false;
         }
 
-        Measure();
+        _sizes.Measure();
         return Holds();
 
-        bool Holds() => _policy.IsDue(applied - _latest, log.BytesOf(id) - _lentBytes, _stateBytes, _isCompacting ? 0 : _latestBytes);
+        bool Holds() =>
+            _policy.IsDue(applied - _latest, _sizes.LogBytes, _sizes.StateBytes, _trimmer.IsCompacting ? 0 : _sizes.SnapshotBytes);
     }
 
     private LogIndex NeededNext() => _needs.FindNext(isLarge: _policy.SharedBytes > Limits.LogBytesForSharedMax);
+
+    /// <summary>Whether a member needs an entry that a snapshot covers, so that the log keeps it only for that member.</summary>
+    private static bool IsCovered(LogIndex needed, LogIndex snapshot) => needed != LogIndex.Zero && needed <= snapshot;
 }
