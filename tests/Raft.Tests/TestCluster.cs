@@ -47,7 +47,7 @@ internal sealed class TestCluster
     }
 
     /// <summary>Crashes a node and restarts it from its persisted state.</summary>
-    public void Restart(ulong id) => _nodes[id] = new(id, _nodes[id].Storage, _configure, _nodes[id].Data);
+    public void Restart(ulong id) => _nodes[id] = new(id, _nodes[id].Storage, _configure);
 
     /// <summary>Copies a node's disk.</summary>
     public MemoryStorage BackUp(ulong id)

@@ -7,7 +7,7 @@ internal sealed class TestNode
 {
     private readonly Queue<Ready> _appends = new();
 
-    public TestNode(ulong id, MemoryStorage storage, Func<RaftConfig, RaftConfig> configure, List<string>? data = null)
+    public TestNode(ulong id, MemoryStorage storage, Func<RaftConfig, RaftConfig> configure)
     {
         (Id, Storage) = (id, storage);
         var config = configure(
@@ -21,8 +21,6 @@ internal sealed class TestNode
             }
         );
         Raft = new(config);
-        // After a restart, entries are applied again. So Data starts empty, and Before keeps the commands from before the restart.
-        Before = data ?? [];
     }
 
     public ulong Id { get; }
@@ -33,8 +31,6 @@ internal sealed class TestNode
 
     /// <summary>Commands applied, in order.</summary>
     public List<string> Data { get; } = [];
-
-    public List<string> Before { get; }
 
     public List<ReadState> Reads { get; } = [];
 
