@@ -84,7 +84,7 @@ internal sealed class OfflineCluster : IDisposable
             var queues = _groups
                 .SelectMany(static group =>
                     group
-                        .Value.Machine.Ask(QueueQuery.Queues)
+                        .Value.Queues.Ask(QueueQuery.Queues)
                         .Queues.Select(queue => queue with { Id = queue.Id with { Group = group.Key } })
                 )
                 .ToDictionary(static queue => queue.Id);
@@ -97,7 +97,7 @@ internal sealed class OfflineCluster : IDisposable
         foreach (var group in _groups.Values)
         {
             OfflineGaps.LeaveIn(group, TimeProvider.System.GetUtcNow());
-            FolderLevel.Mark(log, group.Machine.Level);
+            FolderLevel.Mark(log, group.Queues.Level);
         }
 
         var done = 0L;
@@ -164,7 +164,7 @@ internal sealed class OfflineCluster : IDisposable
 
         return complete;
 
-        string NameOf(QueueId queue) => Encoding.UTF8.GetString(_groups[queue.Group].Machine.Current.NameOf(queue));
+        string NameOf(QueueId queue) => Encoding.UTF8.GetString(_groups[queue.Group].Queues.Current.NameOf(queue));
     }
 
     private void Take(GroupId group, Transfer step)
@@ -229,7 +229,7 @@ internal sealed class OfflineCluster : IDisposable
         )
         {
             var key = QueueDirectory.KeyOf(name);
-            if (First.Machine.Current.Find(name) == QueueId.None && First.Machine.Current.RevisionOf(key) == 0)
+            if (First.Queues.Current.Find(name) == QueueId.None && First.Queues.Current.RevisionOf(key) == 0)
             {
                 Change(First, QueueOperation.Put(key, QueueIdCodec.Encode(id)));
             }

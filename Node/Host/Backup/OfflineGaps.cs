@@ -20,7 +20,7 @@ internal static class OfflineGaps
     /// </summary>
     public static void LeaveIn(OfflineGroup group, DateTimeOffset now)
     {
-        var machine = group.Machine.Current;
+        var machine = group.Queues.Current;
         var skip = new Transfer(TransferStep.Discard, NumberGaps.AfterQueue(machine.LastQueue.Value));
         QueueFailures.ThrowUnlessOk(QueueCodec.DecodeReply(group.Apply(skip.Encode(RequestKind.Command))).Status, "the numbers of queues");
         machine.SkipRevisions(NumberGaps.AfterRevision(machine.Revision, now));
@@ -32,7 +32,7 @@ internal static class OfflineGaps
     {
         List<QueueOperation> changes = [QueueOperation.Put(NumberGaps.Mark.ToArray(), default)];
         // Leave the last crawl id unset while crawls of the older layout exist: they are migrated only if it is unset.
-        if (first.Machine.Current.Find(OldCrawls.Queue) == QueueId.None)
+        if (first.Queues.Current.Find(OldCrawls.Queue) == QueueId.None)
         {
             var key = Encoding.UTF8.GetBytes(CrawlNames.Last);
             var last = first.List(key) is [var known, ..] ? ulong.Parse(known.Value.Span, CultureInfo.InvariantCulture) : 0;

@@ -146,16 +146,16 @@ public static class Restorer
         {
             var group = OfflineGroup.Load(reader, payloads);
             groups.Add(reader.Group, group);
-            group.Machine.Current.Repair.SearchAll();
-            damage.AddRange(BackupDamage.WarningsOf(group.Machine.Current));
+            group.Queues.Current.Repair.SearchAll();
+            damage.AddRange(BackupDamage.WarningsOf(group.Queues.Current));
         }
 
         damage.AddRange(groups.Missing.Select(static group => $"the backup has no data of group {group}, which will be empty"));
-        var recorded = SecurityBook.Read(query => groups.First.Machine.Ask(query));
+        var recorded = SecurityBook.Read(query => groups.First.Queues.Ask(query));
         var date = OfflineEffects.Describe(groups.All.Values.Max(OfflineEffects.DateOf));
         return new(readers[^1].Metadata.Index.Value, RestoredBlobs.CountMissing(groups.First, isHeld), damage, recorded, options)
         {
-            Authorities = SecurityBook.ReadAuthorities(query => groups.First.Machine.Ask(query), options.Namespace, recorded.Authority),
+            Authorities = SecurityBook.ReadAuthorities(query => groups.First.Queues.Ask(query), options.Namespace, recorded.Authority),
             Gaps =
             [
                 new(

@@ -39,13 +39,13 @@ internal static class Exposure
         options.Authority is null && options.Allow.Count == 0 && ReferenceEquals(options.SessionPolicy, SessionPolicies.AllowAll)
             ? options.Listen.FirstOrDefault(static text =>
                 Endpoints.ToEndPoint(Endpoints.ParseListen(text)) is IPEndPoint { Address: var address } && !IPAddress.IsLoopback(address)
-            ) ?? options.Advertise.FirstOrDefault(IsBehindOtherMachine)
+            ) ?? options.Advertise.FirstOrDefault(IsBehindOtherHost)
             : null;
 
     /// <summary>
     /// Whether an advertised address uses a relay on another host. Such a relay exposes even a node that listens only on loopback.
     /// </summary>
-    private static bool IsBehindOtherMachine(string advertised) =>
+    private static bool IsBehindOtherHost(string advertised) =>
         Endpoints.ParseAdvertised(advertised).TrySplitCircuit(out var relay)
         && !(Endpoints.ToEndPoint(relay) is IPEndPoint { Address: var address } && IPAddress.IsLoopback(address));
 }

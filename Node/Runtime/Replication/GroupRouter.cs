@@ -91,8 +91,8 @@ internal sealed class GroupRouter : IGroupRouter
 
     /// <summary>Answers a request from this node's replica. The outcome is <c>Dropped</c> if another member should be asked.</summary>
     public async Task<Outcome> ServeAsync(GroupRequest request, CancellationToken stop) =>
-        FindLocal(request.Group) is { } local && (IsServing(local, request) || local.MachineFor(request).IsAboutReplica(request))
-            ? await local.MachineFor(request).ServeAsync(request, default, stop).ConfigureAwait(false)
+        FindLocal(request.Group) is { } local && (IsServing(local, request) || local.ServiceFor(request).IsAboutReplica(request))
+            ? await local.ServiceFor(request).ServeAsync(request, default, stop).ConfigureAwait(false)
             : Outcome.Dropped($"group {request.Group} has no leader that member {Peers.Self} knows; see 'ww group ls'");
 
     /// <summary>
@@ -128,7 +128,7 @@ internal sealed class GroupRouter : IGroupRouter
     }
 
     private ValueTask<Outcome> AttemptAsync(GroupRequest request, Recipient recipient, CancellationToken stop) =>
-        FindHome(request) is { } machine ? machine.ServeAsync(request, recipient, stop) : new(LocateAndSendAsync(request, recipient, stop));
+        FindHome(request) is { } service ? service.ServeAsync(request, recipient, stop) : new(LocateAndSendAsync(request, recipient, stop));
 
     private async Task<Outcome> LocateAndSendAsync(GroupRequest request, Recipient recipient, CancellationToken stop)
     {
@@ -147,8 +147,8 @@ internal sealed class GroupRouter : IGroupRouter
             return Outcome.Dropped($"group {place.Id} is being founded");
         }
 
-        return FindHome(request) is { } machine
-            ? await machine.ServeAsync(request, recipient, stop).ConfigureAwait(false)
+        return FindHome(request) is { } service
+            ? await service.ServeAsync(request, recipient, stop).ConfigureAwait(false)
             : await _relay.PassOnAsync(place, request, stop).ConfigureAwait(false);
     }
 
@@ -160,7 +160,7 @@ internal sealed class GroupRouter : IGroupRouter
     {
         if (request.Group == GroupInfo.First)
         {
-            return First.MachineFor(request);
+            return First.ServiceFor(request);
         }
 
         var isInformed = _informed is { IsCompleted: true } && First.Group.Refusal is null;
@@ -172,7 +172,7 @@ internal sealed class GroupRouter : IGroupRouter
         var isPlacedHere =
             _directory.Places.GetValueOrDefault(request.Group) is { IsFounded: true } place
             && (local.Group.Topology.IsLeader || place.Wanted.Contains(Peers.Self));
-        return isPlacedHere && local.MachineFor(request) is { IsDown: false } machine ? machine : null;
+        return isPlacedHere && local.ServiceFor(request) is { IsDown: false } service ? service : null;
     }
 
     private bool IsServing(LocalGroup local, in GroupRequest request) =>

@@ -12,7 +12,7 @@ internal sealed record LocalGroup(GroupReplica Replica, IGroupService BuiltIn, I
 {
     public RaftGroup Group => Replica.Group;
 
-    public IGroupService MachineFor(in GroupRequest request) =>
+    public IGroupService ServiceFor(in GroupRequest request) =>
         Application is not null && RequestTargets.Of(request.Bytes.Span) == RequestTarget.Application ? Application : BuiltIn;
 
     /// <inheritdoc cref="IGroupService.CheckpointAsync"/>

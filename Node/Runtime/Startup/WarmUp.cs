@@ -39,19 +39,19 @@ internal static class WarmUp
 
     private static bool Publish()
     {
-        using var machine = new ReplicatedQueues(Queue.PayloadOptions.InMemory);
+        using var queues = new ReplicatedQueues(Queue.PayloadOptions.InMemory);
         Apply(QueueCommand.RaiseLevel(Protocol.ClusterLevel.Implemented), session: 0);
         var session = Apply(QueueCommand.OpenSession, session: 0).Session;
         Apply(QueueCommand.CreateQueue("q", QueueOptions.Default), session);
-        _ = machine.Ask(QueueQuery.Queues);
-        return Apply(QueueCommand.Transact(QueueOperation.Enqueue(machine.Current.Find("q"), new byte[1])), session).Status
+        _ = queues.Ask(QueueQuery.Queues);
+        return Apply(QueueCommand.Transact(QueueOperation.Enqueue(queues.Current.Find("q"), new byte[1])), session).Status
             == QueueStatus.Ok;
 
         QueueReply Apply(QueueCommand command, ulong session)
         {
-            var (bytes, reply, index) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>(), machine.Current.Applied.Next);
+            var (bytes, reply, index) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>(), queues.Current.Applied.Next);
             QueueCodec.Encode(command, session, sequence: session == 0 ? 0 : index.Value - 2, bytes);
-            machine.Apply(index, time: index.Value, bytes.WrittenSpan, reply);
+            queues.Apply(index, time: index.Value, bytes.WrittenSpan, reply);
             return QueueCodec.DecodeReply(reply.WrittenMemory);
         }
     }

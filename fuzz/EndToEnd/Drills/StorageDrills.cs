@@ -116,7 +116,7 @@ internal static class StorageDrills
         var options = node.Options;
         await node.RestartAsync(options with { Release = options.Release with { Commit = "other" } });
         await drill.SettleAsync();
-        await node.Host.RunAsync(static own => own.Consensus.Loop.CallAsync(GroupInfo.First, () => Spoil(own.Consensus.Machine.Current)));
+        await node.Host.RunAsync(static own => own.Consensus.Loop.CallAsync(GroupInfo.First, () => Spoil(own.Consensus.Queues.Current)));
         await drill.ReconnectAsync(drill.Leader);
         await drill.Traffic.SendAsync(drill.Session);
         await node.ShowsAsync(ConditionKind.DigestMismatch, seconds: 60);

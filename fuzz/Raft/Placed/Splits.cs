@@ -51,7 +51,7 @@ internal sealed class Splits
 
                 // The slower of the two nodes may still be at work during the next split.
                 await await Task.WhenAny(_world.InsistAsync(DriveAsync), _world.InsistAsync(DriveAsync));
-                var isMoved = _world.Directory.Machine.Current.RevisionOf(QueueMove.KeyOf(plan.Before(queues[0]))) > 0;
+                var isMoved = _world.Directory.Queues.Current.RevisionOf(QueueMove.KeyOf(plan.Before(queues[0]))) > 0;
                 (group, Completed) = isMoved ? (plan.Target, Completed + 1) : (group, Completed);
             }
         }

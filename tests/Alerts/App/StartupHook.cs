@@ -18,7 +18,7 @@ internal static class StartupHook
         signal.Cancel = true;
         var gauges = Type.GetType("Wetware.Host.Startup.Telemetry.Gauges, Wetware.Runtime", throwOnError: true)!;
         var node = ((IEnumerable)gauges.GetField("s_nodes", Any)!.GetValue(null)!).Cast<object>().Single();
-        var queues = "<node>P.Consensus.Machine.Current._state.Dirty".Split('.').Aggregate(node, Read);
+        var queues = "<node>P.Consensus.Queues.Current._state.Dirty".Split('.').Aggregate(node, Read);
         queues.GetType().GetProperty("HashSum", Any)!.SetValue(queues, (ulong)Read(queues, "HashSum") + 1);
     }
 

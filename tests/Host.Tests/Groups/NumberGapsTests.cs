@@ -39,6 +39,6 @@ public sealed class NumberGapsTests
         using var group = new OfflineGroup(PayloadOptions.InMemory);
         group.Execute(QueueCommand.RaiseLevel(level));
         group.Apply(new Transfer(TransferStep.Discard, 9) { From = 77 }.Encode(RequestKind.Command));
-        Assert.Equal((revision, 9u), (group.Machine.Current.Revision, group.Machine.Current.LastQueue.Value));
+        Assert.Equal((revision, 9u), (group.Queues.Current.Revision, group.Queues.Current.LastQueue.Value));
     }
 }

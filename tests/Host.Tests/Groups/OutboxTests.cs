@@ -56,7 +56,7 @@ public sealed class OutboxTests
             behind.Publish();
             behind.Drain();
             Assert.Equal([1], behind.Consumed);
-            Assert.NotEqual(0UL, behind.Groups[0].Machine.Current.RevisionOf("ww/groups/queues/out"u8));
+            Assert.NotEqual(0UL, behind.Groups[0].Queues.Current.RevisionOf("ww/groups/queues/out"u8));
             behind.Groups.Clear();
         }
 
@@ -74,7 +74,7 @@ public sealed class OutboxTests
             }
         );
         Assert.True(World.Outbox.DeliverAsync(world, NullLogger.Instance, TestContext.Current.CancellationToken).IsCompletedSuccessfully);
-        Assert.Equal(QueueLimits.TimeToLiveMillisecondsMax, world.Groups[1].Machine.Current.NextDue);
+        Assert.Equal(QueueLimits.TimeToLiveMillisecondsMax, world.Groups[1].Queues.Current.NextDue);
     }
 
     private static void Run(Move[] moves)
@@ -102,7 +102,7 @@ public sealed class OutboxTests
 
         public World()
         {
-            Groups[1].Machine.Apply(Groups[1].Last, time: 5000, GroupCalls.Encode(QueueCommand.Tick).Span, new ArrayBufferWriter<byte>());
+            Groups[1].Queues.Apply(Groups[1].Last, time: 5000, GroupCalls.Encode(QueueCommand.Tick).Span, new ArrayBufferWriter<byte>());
             Groups[1].Execute(QueueCommand.CreateQueue("out", new(MessagesMax: 3)));
         }
 
@@ -124,7 +124,7 @@ public sealed class OutboxTests
 
         public void Consume()
         {
-            foreach (var message in Groups[1].Machine.Ask(QueueQuery.Scan(Outbox.Target, 0, 1)).Entries)
+            foreach (var message in Groups[1].Queues.Ask(QueueQuery.Scan(Outbox.Target, 0, 1)).Entries)
             {
                 Consumed.Add(BitConverter.ToInt32(message.Payload.Span));
                 Groups[1].Execute(QueueCommand.Purge(Outbox.Target, message.Offset + 1));
@@ -147,7 +147,7 @@ public sealed class OutboxTests
             var (group, answer) = (Groups[(int)request.Group.Value - 1], new ArrayBufferWriter<byte>());
             if (request.Kind != RequestKind.Command)
             {
-                group.Machine.Query(request.Bytes.Span, answer);
+                group.Queues.Query(request.Bytes.Span, answer);
             }
 
             return Task.FromResult(

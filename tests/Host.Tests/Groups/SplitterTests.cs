@@ -36,7 +36,7 @@ public sealed class SplitterTests
     {
         using var world = new World(level: 2);
         var (node, before) = (world.NewNode(), new QueueOptions(Dedupe: true, AttemptsMax: 2));
-        while (world.Groups[1].Machine.Current.Find("q") != World.Queue)
+        while (world.Groups[1].Queues.Current.Find("q") != World.Queue)
         {
             node.Step(isLost: false);
         }
@@ -94,7 +94,7 @@ public sealed class SplitterTests
         );
         world.Finish();
         var lease = QueueCommand.Lease(World.Queue, QueueLimits.LeaseCountMax, 9_000);
-        while (world.Home.Machine.Current.Stats(World.Queue)!.Value.Ready > 0)
+        while (world.Home.Queues.Current.Stats(World.Queue)!.Value.Ready > 0)
         {
             world.Both(lease);
         }
@@ -227,7 +227,7 @@ public sealed class SplitterTests
         /// <summary>The steps that the new group has asked to repeat.</summary>
         public List<TransferStep> Repeats { get; } = [];
 
-        public OfflineGroup Home => Groups[Groups[0].Machine.Current.RevisionOf(QueueMove.KeyOf(Queue)) == 0 ? 0 : 1];
+        public OfflineGroup Home => Groups[Groups[0].Queues.Current.RevisionOf(QueueMove.KeyOf(Queue)) == 0 ? 0 : 1];
 
         public SplitPlan? Plan => SplitPlan.Decode(Groups[0].List(SplitPlan.Key));
 
@@ -266,8 +266,8 @@ public sealed class SplitterTests
         public void Restart(int group)
         {
             var snapshot = new ArrayBufferWriter<byte>();
-            Groups[group].Machine.Current.Snapshot(snapshot);
-            Groups[group].Machine.Current.Restore(new BytesInMemory(snapshot.WrittenMemory));
+            Groups[group].Queues.Current.Snapshot(snapshot);
+            Groups[group].Queues.Current.Restore(new BytesInMemory(snapshot.WrittenMemory));
         }
 
         public SteppedNode NewNode() =>
@@ -279,11 +279,11 @@ public sealed class SplitterTests
         /// <summary>Lets time pass, and leases what becomes ready.</summary>
         public void Compare()
         {
-            Assert.Single(Groups[..2], static group => group.Machine.Current.Find("q") == Queue);
+            Assert.Single(Groups[..2], static group => group.Queues.Current.Find("q") == Queue);
             var lease = GroupCalls.Encode(QueueCommand.Lease(Queue, 100, 9_000));
             for (var time = 0UL; time < 60_000; time += 6_000)
             {
-                Assert.Equal(Next(Groups[2].Machine.Current, time), Next(Home.Machine.Current, time));
+                Assert.Equal(Next(Groups[2].Queues.Current, time), Next(Home.Queues.Current, time));
             }
 
             (string, QueueStats?) Next(QueueMachine machine, ulong time)
@@ -312,7 +312,7 @@ public sealed class SplitterTests
                 return Task.FromResult(Outcome.Committed(default, reply));
             }
 
-            group.Machine.Query(request.Bytes.Span, answer);
+            group.Queues.Query(request.Bytes.Span, answer);
             return Task.FromResult(Outcome.Committed(default, answer.WrittenMemory));
         }
 

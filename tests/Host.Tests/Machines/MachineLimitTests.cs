@@ -29,7 +29,7 @@ public sealed class MachineLimitTests : IAsyncDisposable
 
     private WetwareOptions Options => _cluster.Options(0);
 
-    private MachineSlot Slot => _cluster[0].Consensus.States.Machines.Single(static one => one.Application.Name == "sum").Application;
+    private MachineSlot Slot => _cluster[0].Consensus.States.All.Single(static one => one.Application.Name == "sum").Application;
 
     public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
@@ -108,7 +108,7 @@ public sealed class MachineLimitTests : IAsyncDisposable
 
         bool IsShortWith(long room)
         {
-            var queues = _cluster[0].Consensus.States.Machines.Sum(static machine => machine.BytesHeld);
+            var queues = _cluster[0].Consensus.States.All.Sum(static state => state.BytesHeld);
             var rest = new MemoryUse(0, 0, Held: _cluster[0].Options.Budget.State - queues - room, 0);
             memory.Change(default, rest);
             var isShort = memory.IsShort;

@@ -96,7 +96,7 @@ public sealed class LostSplitTests
             }
 
             var answer = new ArrayBufferWriter<byte>();
-            _first.Machine.Query(request.Bytes.Span, answer);
+            _first.Queues.Query(request.Bytes.Span, answer);
             return Outcome.Committed(default, answer.WrittenMemory);
         }
 

@@ -89,7 +89,7 @@ public sealed class DivergenceTests
     private static Task<bool> SpoilAsync(WetwareNode node, int by) => node.Consensus.Loop.CallAsync(GroupInfo.First, () =>
         {
             const BindingFlags Private = BindingFlags.Instance | BindingFlags.NonPublic;
-            var machine = node.Consensus.Machine.Current;
+            var machine = node.Consensus.Queues.Current;
             var state = machine.GetType().GetField("_state", Private)!.GetValue(machine)!;
             var queues = state.GetType().GetField("Dirty")!.GetValue(state)!;
             var hash = queues.GetType().GetProperty("HashSum")!;

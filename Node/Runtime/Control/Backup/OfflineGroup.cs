@@ -25,7 +25,7 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
     public GroupState State { get; } = new(payloads);
 
     /// <summary>The group's queues and keys.</summary>
-    public ReplicatedQueues Machine => State.Queues;
+    public ReplicatedQueues Queues => State.Queues;
 
     public MemberDirectory Members { get; } = new();
 
@@ -50,7 +50,7 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
 
     /// <summary>The keys that still have a value from a damaged entry.</summary>
     public IEnumerable<byte[]> DoubtedKeys =>
-        _doubted.Where(one => Machine.Current.RevisionOf(one.Key) == one.Revision).Select(static one => one.Key);
+        _doubted.Where(one => Queues.Current.RevisionOf(one.Key) == one.Revision).Select(static one => one.Key);
 
     public static OfflineGroup Load(SnapshotReader snapshot, PayloadOptions payloads)
     {
@@ -74,7 +74,7 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
             group.Execute(QueueCommand.Transact(QueueOperation.Delete(key)));
         }
 
-        var rest = group.Machine.Current.DropDamaged(replay: static () => { }, group.LostKeys);
+        var rest = group.Queues.Current.DropDamaged(replay: static () => { }, group.LostKeys);
         group.Lost = group
             .Lost.Concat(rest)
             .AggregateBy(static one => one.Key, 0UL, static (sum, one) => sum + one.Value, StringComparer.Ordinal)
@@ -102,7 +102,7 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
                 if (stuck != LogIndex.Zero)
                 {
                     group.ApplyThrough(stuck.Previous, stored, members, tolerance);
-                    group.Lost = group.Machine.Current.DropDamagedBlocks(keepsMissing: tolerance == DamageTolerance.Payloads);
+                    group.Lost = group.Queues.Current.DropDamagedBlocks(keepsMissing: tolerance == DamageTolerance.Payloads);
                 }
 
                 if (!group.ApplyThrough(end, stored, members, tolerance))
@@ -118,7 +118,7 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
             catch (IOException)
             {
                 // The failed entry has partly changed the state, so the next attempt must load the snapshot again.
-                var canSkip = stuck == LogIndex.Zero && group.Machine.Current.Repair.LacksBlock;
+                var canSkip = stuck == LogIndex.Zero && group.Queues.Current.Repair.LacksBlock;
                 stuck = group.Last.Next;
                 group.Dispose();
                 if (!canSkip)
@@ -145,7 +145,7 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
     public List<KeyValue> List(ReadOnlyMemory<byte> prefix)
     {
         var all = new List<KeyValue>();
-        while (Machine.Ask(QueueQuery.List(prefix, all.LastOrDefault().Key, isReserved: true)).Keys is [_, ..] page)
+        while (Queues.Ask(QueueQuery.List(prefix, all.LastOrDefault().Key, isReserved: true)).Keys is [_, ..] page)
         {
             all.AddRange(page);
         }
@@ -180,9 +180,9 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
         try
         {
             var group = Load(log.Snapshots.Open(stored.Id, stored.LatestSnapshot!), payloads with { IsLastCopy = true });
-            group.Machine.Current.Repair.SearchAll();
+            group.Queues.Current.Repair.SearchAll();
             if (
-                group.Machine.Current.Repair.Count > 0
+                group.Queues.Current.Repair.Count > 0
                 && stored.ConfState.Voters.All(voter => group.Members.Find(voter) is { } member && MemberInfo.IsOf(voter, member.Peer))
             )
             {
@@ -287,7 +287,7 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
             {
                 _doubted.Add((key, result.Offset));
             }
-            else if (result.Outcome == OperationOutcome.Done && !Machine.Current.Repair.TryCondemn(queue, result.Offset))
+            else if (result.Outcome == OperationOutcome.Done && !Queues.Current.Repair.TryCondemn(queue, result.Offset))
             {
                 return false;
             }

@@ -33,11 +33,11 @@ internal static class ClusterAdvice
     /// <summary>What to do when a majority of the voters has lost their data.</summary>
     /// <param name="lost">How many have lost their data.</param>
     /// <param name="voters">How many voters there are.</param>
-    /// <param name="machines">The hosts of the lost voters.</param>
+    /// <param name="hosts">The hosts of the lost voters.</param>
     /// <param name="survivor">A node that still has its data.</param>
     /// <param name="folder">Its data folder.</param>
-    public static string LostMajority(int lost, int voters, string machines, string survivor, string folder) =>
-        $"no leader can be elected: {lost} of {voters} voters came back with empty data folders ({machines}). Node {survivor} may have "
+    public static string LostMajority(int lost, int voters, string hosts, string survivor, string folder) =>
+        $"no leader can be elected: {lost} of {voters} voters came back with empty data folders ({hosts}). Node {survivor} may have "
         + "the last copy of the data: keep its data folder. To continue with it, stop the node"
         + (voters - lost > 1 ? " and the other voters with data (choose the one with the highest commit index in 'ww status')" : "")
         + $", run 'ww recover --data {folder}' and start it again. The empty nodes then join it by themselves";

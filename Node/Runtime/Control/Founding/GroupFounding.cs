@@ -13,10 +13,10 @@ namespace Wetware.Host.Control.Founding;
 /// </summary>
 /// <param name="id">The group.</param>
 /// <param name="node">The group's Raft instance on this node.</param>
-/// <param name="machine">The group's replicated state.</param>
+/// <param name="state">The group's replicated state.</param>
 /// <param name="log">Its log.</param>
 /// <param name="level">The cluster level (version of the replicated behaviour and data format) of a new group.</param>
-internal sealed class GroupFounding(GroupId id, RawNode node, IReplicatedState machine, ILogWriter log, int level)
+internal sealed class GroupFounding(GroupId id, RawNode node, IReplicatedState state, ILogWriter log, int level)
 {
     /// <summary>Whether a digest is that of a state to which no client has written anything. Safe for concurrent use.</summary>
     public static bool IsBlank(ulong digest) => BlankState.Digests.Contains(digest);
@@ -26,7 +26,7 @@ internal sealed class GroupFounding(GroupId id, RawNode node, IReplicatedState m
     /// <param name="then">Receives whether the group was founded. Called on the Raft loop.</param>
     public void Found(MemberInfo self, Action<bool> then)
     {
-        Invariant.Check(IsBlank(machine.Digest));
+        Invariant.Check(IsBlank(state.Digest));
         var members = MemberDirectory.Found(self);
         log.StoreSnapshot(
             id,
@@ -56,5 +56,5 @@ internal sealed class GroupFounding(GroupId id, RawNode node, IReplicatedState m
     /// </summary>
     /// <returns>False if the group continues.</returns>
     /// <exception cref="GaveWayException">The group has ended on this node.</exception>
-    public bool GiveWay() => IsBlank(machine.Digest) && node.Applied == node.LastIndex ? throw new GaveWayException() : false;
+    public bool GiveWay() => IsBlank(state.Digest) && node.Applied == node.LastIndex ? throw new GaveWayException() : false;
 }

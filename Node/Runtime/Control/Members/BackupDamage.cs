@@ -22,14 +22,13 @@ internal static class BackupDamage
         var buffer = Array.Empty<byte>();
         var next = 0;
         while (
-            IsInTime()
-            && await replica.CallAsync(machine => machine.Repair.FindStored(next, isUnread: true)).ConfigureAwait(false) is { } chunk
+            IsInTime() && await replica.CallAsync(state => state.Repair.FindStored(next, isUnread: true)).ConfigureAwait(false) is { } chunk
         )
         {
             buffer = buffer.Length < chunk.Bytes ? new byte[chunk.Bytes] : buffer;
             if (!await Task.Run(() => chunk.Verify(buffer)).ConfigureAwait(false))
             {
-                await replica.CallAsync(machine => machine.Repair.Report(chunk)).ConfigureAwait(false);
+                await replica.CallAsync(state => state.Repair.Report(chunk)).ConfigureAwait(false);
             }
 
             next = chunk.Number + 1;
@@ -38,7 +37,7 @@ internal static class BackupDamage
         var hasMore = true;
         while (hasMore && IsInTime())
         {
-            hasMore = await replica.CallAsync(static machine => machine.Repair.Search()).ConfigureAwait(false);
+            hasMore = await replica.CallAsync(static state => state.Repair.Search()).ConfigureAwait(false);
         }
 
         var lines = await replica.CallAsync(WarningsOf).ConfigureAwait(false);
@@ -50,9 +49,9 @@ internal static class BackupDamage
     }
 
     /// <summary>One warning for each known damaged message or value, up to <c>NamedMax</c>, and one with the number of the rest.</summary>
-    public static List<string> WarningsOf(QueueMachine machine)
+    public static List<string> WarningsOf(QueueMachine state)
     {
-        var repair = machine.Repair;
+        var repair = state.Repair;
         List<string> lines = [.. repair.List(0, NamedMax).Select(static damaged => $"{damaged.Name} is damaged in the backup")];
         if (repair.Count > NamedMax)
         {

@@ -82,7 +82,7 @@ internal sealed class GroupHandler(RaftLoop loop, WriteAheadLog log, GroupRouter
         var key = call.Params.Key.ToArray();
         var replica = router.FindQueues(new GroupId(call.Params.Group))
             ?? throw new WetwareException(FailureReason.NotFound, $"this node has no group {call.Params.Group}");
-        call.Results.SetBytes(await replica.CallAsync(machine => machine.Repair.Read(queue, offset, key)).ConfigureAwait(false));
+        call.Results.SetBytes(await replica.CallAsync(state => state.Repair.Read(queue, offset, key)).ConfigureAwait(false));
     }
 
     /// <summary>Sends a stored log entry to another member. Also serves the first group.</summary>

@@ -132,10 +132,10 @@ internal sealed class Replicas(
             isVacant ? config with { Storage = new VacantStorage(stored), Applied = LogIndex.Zero } : config with { WaitsAlone = true }
         );
         var group = host.Open(
-            (machine, settings) =>
+            (replicated, settings) =>
             {
                 var placed = settings with { IsPlaced = true, Vacated = isVacant ? stored.StoredLast : LogIndex.Zero };
-                return new RaftGroup(stored.Id, core, machine, new MemberDirectory(), links, writer, placed, logger);
+                return new RaftGroup(stored.Id, core, replicated, new MemberDirectory(), links, writer, placed, logger);
             }
         );
         if (!isVacant && stored.LatestSnapshot is { } snapshot)

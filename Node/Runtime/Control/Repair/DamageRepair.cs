@@ -191,7 +191,7 @@ internal sealed class DamageRepair : IAsyncDisposable
             var before = left.Count;
             await RepairAsync(replica, left, lastResort, stop).ConfigureAwait(false);
             var (usesFile, lacksIndex) = await replica
-                .CallAsync(static machine => (machine.Repair.UsesDamagedFile, machine.Repair.IsIndexDamaged))
+                .CallAsync(static state => (state.Repair.UsesDamagedFile, state.Repair.IsIndexDamaged))
                 .ConfigureAwait(false);
             if (rebuilt is not null && (lacksIndex || left.Count > before))
             {
@@ -216,7 +216,7 @@ internal sealed class DamageRepair : IAsyncDisposable
     /// <param name="stop">Cancels the repair.</param>
     private async Task RepairAsync(ReplicaQueues replica, List<DamagedPayload> left, LastResort lastResort, CancellationToken stop)
     {
-        while (await replica.CallAsync(static machine => machine.Repair.Search()).ConfigureAwait(false))
+        while (await replica.CallAsync(static state => state.Repair.Search()).ConfigureAwait(false))
         {
             stop.ThrowIfCancellationRequested();
         }
@@ -224,9 +224,7 @@ internal sealed class DamageRepair : IAsyncDisposable
         var repaired = new List<DamagedPayload>();
         var hopeless = new List<DamagedPayload>();
         var before = left.Count;
-        while (
-            await replica.CallAsync(machine => machine.Repair.List(left.Count - before, PageCount)).ConfigureAwait(false) is [_, ..] page
-        )
+        while (await replica.CallAsync(state => state.Repair.List(left.Count - before, PageCount)).ConfigureAwait(false) is [_, ..] page)
         {
             foreach (var damaged in page)
             {
@@ -247,7 +245,7 @@ internal sealed class DamageRepair : IAsyncDisposable
         {
             if (damaged.IsInDamagedFile)
             {
-                await replica.CallAsync(machine => machine.Repair.TryMarkLost(damaged)).ConfigureAwait(false);
+                await replica.CallAsync(state => state.Repair.TryMarkLost(damaged)).ConfigureAwait(false);
             }
             else
             {
@@ -268,7 +266,7 @@ internal sealed class DamageRepair : IAsyncDisposable
     private static async Task ClearOutboxAsync(ReplicaQueues replica, DamagedPayload lost, CancellationToken stop)
     {
         var queue = new QueueId((uint)Math.Max(0, lost.Queue)) { Group = replica.Group.Id };
-        if (await replica.CallAsync(machine => Outbox.From(queue, machine.NameOf(queue))).ConfigureAwait(false) is not null)
+        if (await replica.CallAsync(state => Outbox.From(queue, state.NameOf(queue))).ConfigureAwait(false) is not null)
         {
             await replica
                 .Replica.ProposeAsync(GroupCalls.Encode(QueueCommand.Discard(queue, lost.Offset)), default, stop)

@@ -28,7 +28,7 @@ internal static class LastCopySalvage
             using var group = OfflineGroup.Replay(log, stored, payloads, DamageTolerance.Payloads);
             if (
                 !IsAlone(group.Configuration)
-                || !group.DoubtedKeys.All(group.Machine.Current.Repair.TryCondemn)
+                || !group.DoubtedKeys.All(group.Queues.Current.Repair.TryCondemn)
                 || !group.Lost.Keys.All(IsOfCrawl)
                 || group.Last != stored.StoredLast
                 || !TryLeaveDamagedFiles(group)
@@ -72,7 +72,7 @@ internal static class LastCopySalvage
     /// </summary>
     private static bool TryLeaveDamagedFiles(OfflineGroup group)
     {
-        var repair = group.Machine.Current.Repair;
+        var repair = group.Queues.Current.Repair;
         repair.SearchAll();
         return repair.List(0, repair.Count).All(damaged => !damaged.IsInDamagedFile || repair.TryMarkLost(damaged));
     }

@@ -81,7 +81,7 @@ internal sealed class PayloadFetcher(GroupPeers peers) : IPayloadRepair
     {
         // The node's own copy is tried first, because a file that was missing may be back.
         var own = damaged.IsInDamagedFile
-            ? await replica.CallAsync(machine => machine.Repair.Read(damaged.Queue, damaged.Offset, damaged.Key.Span)).ConfigureAwait(false)
+            ? await replica.CallAsync(state => state.Repair.Read(damaged.Queue, damaged.Offset, damaged.Key.Span)).ConfigureAwait(false)
             : null;
         if (await TryReplaceAsync(own).ConfigureAwait(false))
         {
@@ -103,7 +103,7 @@ internal sealed class PayloadFetcher(GroupPeers peers) : IPayloadRepair
         return result;
 
         async Task<bool> TryReplaceAsync(byte[]? copy) =>
-            copy is [_, ..] && await replica.CallAsync(machine => machine.Repair.TryReplace(damaged, copy)).ConfigureAwait(false);
+            copy is [_, ..] && await replica.CallAsync(state => state.Repair.TryReplace(damaged, copy)).ConfigureAwait(false);
     }
 
     /// <returns>The member's copy; empty if it has none; null if it does not answer, or its release has no such call.</returns>

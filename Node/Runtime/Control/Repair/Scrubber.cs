@@ -173,11 +173,11 @@ internal sealed class Scrubber(
     private async Task ScrubPayloadsAsync(ReplicaQueues replica, CancellationToken stop)
     {
         var next = 0;
-        while (await replica.CallAsync(machine => machine.Repair.FindStored(next)).ConfigureAwait(false) is { } chunk)
+        while (await replica.CallAsync(state => state.Repair.FindStored(next)).ConfigureAwait(false) is { } chunk)
         {
             if (!await ReadAsync(chunk.Bytes, () => chunk.Verify(Buffer(chunk.Bytes)), stop).ConfigureAwait(false))
             {
-                await replica.CallAsync(machine => machine.Repair.Report(chunk)).ConfigureAwait(false);
+                await replica.CallAsync(state => state.Repair.Report(chunk)).ConfigureAwait(false);
             }
 
             next = chunk.Number + 1;

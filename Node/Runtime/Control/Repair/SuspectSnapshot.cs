@@ -205,11 +205,11 @@ internal sealed class SuspectSnapshot(
         try
         {
             using var state = new StoredState(log.Snapshots.Open(group.Id, _own), logger);
-            using var machine = new GroupState(PayloadFiles.Beside(log, cacheBytes: 0, logger));
+            using var loaded = new GroupState(PayloadFiles.Beside(log, cacheBytes: 0, logger));
             _ = MemberDirectory.Cut(state, out var rest);
-            machine.Load(rest)();
-            machine.Queues.Current.Repair.SearchAll();
-            return machine.Queues.Current.Repair is { LacksBlock: false, Count: < FetchedPayloadsMax };
+            loaded.Load(rest)();
+            loaded.Queues.Current.Repair.SearchAll();
+            return loaded.Queues.Current.Repair is { LacksBlock: false, Count: < FetchedPayloadsMax };
         }
         catch (Exception damage) when (damage is LogFormatException or IOException or InvalidDataException)
         {
@@ -226,7 +226,7 @@ internal sealed class SuspectSnapshot(
         try
         {
             using var state = new StoredState(log.Snapshots.Open(group.Id, fetched), logger);
-            using var machine = new GroupState(PayloadFiles.Beside(log, cacheBytes: 0, logger));
+            using var loaded = new GroupState(PayloadFiles.Beside(log, cacheBytes: 0, logger));
             var directory = new MemberDirectory();
             directory.Load(MemberDirectory.Cut(state, out var rest));
             RequireSameHistory(fetched.Metadata.Index, directory.Terms);
@@ -234,7 +234,7 @@ internal sealed class SuspectSnapshot(
             // The first snapshot of a group other than group 1 has only its members, and no state to check.
             if (rest.Length > 0 || fetched.Metadata.Index.Value != GroupEpoch.Start(GroupEpoch.Of(fetched.Metadata.Index)))
             {
-                machine.Check(rest);
+                loaded.Check(rest);
             }
         }
         catch (InvalidDataException) when (fetched.Metadata.Index > _own.Metadata.Index)

@@ -82,7 +82,7 @@ internal sealed class GroupStates : IReplicaHost, IDisposable
     public bool HasFoundDamage { get; private set; }
 
     /// <summary>The states of all groups. Safe for concurrent use.</summary>
-    public IEnumerable<GroupState> Machines => _placed.Values.Select(static one => one.Machine).Prepend(First);
+    public IEnumerable<GroupState> All => _placed.Values.Select(static one => one.State).Prepend(First);
 
     /// <summary>
     /// Calls <c>changed</c> with each replica of a placement group and its state, and again with a null state when the replica is removed.
@@ -92,18 +92,18 @@ internal sealed class GroupStates : IReplicaHost, IDisposable
     {
         Invariant.Check(_changed is null);
         _changed = changed;
-        foreach (var (group, machine) in _placed.Values)
+        foreach (var (group, state) in _placed.Values)
         {
-            changed(group, machine);
+            changed(group, state);
         }
     }
 
     /// <summary>The queues of all groups, with the oldest queues of each group first. Must be called on the Raft loop.</summary>
     public QueueSum[] ListQueues() =>
         [
-            .. from replica in _placed.Select(static one => (Id: one.Key, one.Value.Machine)).Prepend((Id: GroupInfo.First, Machine: First))
-            from queue in replica.Machine.Queues.Ask(QueueQuery.Queues).Queues
-            let usage = replica.Machine.Queues.Current.UsageOf(queue.Id)
+            .. from replica in _placed.Select(static one => (Id: one.Key, one.Value.State)).Prepend((Id: GroupInfo.First, State: First))
+            from queue in replica.State.Queues.Ask(QueueQuery.Queues).Queues
+            let usage = replica.State.Queues.Current.UsageOf(queue.Id)
             where usage is not null
             orderby queue.Id.Value, replica.Id
             select new QueueSum(queue.Name, replica.Id, Outbox.StatsOf(queue), usage.Value),
@@ -114,35 +114,35 @@ internal sealed class GroupStates : IReplicaHost, IDisposable
     public RaftGroup Open(Func<IReplicatedState, GroupSettings, RaftGroup> create)
     {
         _count++;
-        var machine = new GroupState(_payloads, Memory, _heap, Catalog);
-        var group = create(machine, _settings() with { QuiesceTicks = QuiesceTicks });
-        Invariant.Check(_placed.TryAdd(group.Id, new(group, machine)));
-        _changed?.Invoke(group, machine);
+        var state = new GroupState(_payloads, Memory, _heap, Catalog);
+        var group = create(state, _settings() with { QuiesceTicks = QuiesceTicks });
+        Invariant.Check(_placed.TryAdd(group.Id, new(group, state)));
+        _changed?.Invoke(group, state);
         return group;
     }
 
     public IReplicatedState Continue(RaftGroup group, IEnumerable<Entry> unapplied, bool awaitsSplit)
     {
-        var machine = _placed[group.Id].Machine;
+        var state = _placed[group.Id].State;
         var reply = new ArrayBufferWriter<byte>();
         foreach (var entry in unapplied.Where(static entry => !entry.IsConfChange && entry.Data.Length >= EntryHeader.Bytes))
         {
             reply.ResetWrittenCount();
-            machine.Apply(entry.Index, EntryHeader.TimeOf(entry.Data.Span), entry.Data.Span[EntryHeader.Bytes..], reply);
+            state.Apply(entry.Index, EntryHeader.TimeOf(entry.Data.Span), entry.Data.Span[EntryHeader.Bytes..], reply);
         }
 
         // Another group may already have received outbox messages that this replica lacks. If their offsets were used again, that group
         // would skip the new messages as duplicates.
-        foreach (var outbox in Outbox.Among(group.Id, machine.Queues.Ask(QueueQuery.Queues).Queues))
+        foreach (var outbox in Outbox.Among(group.Id, state.Queues.Ask(QueueQuery.Queues).Queues))
         {
-            machine.Queues.Current.SkipOffsets(outbox.Id, LostMessagesMax);
+            state.Queues.Current.SkipOffsets(outbox.Id, LostMessagesMax);
         }
 
-        machine.Queues.Current.SkipQueueNumbers(awaitsSplit ? 0 : LostQueuesMax);
-        machine.Queues.Current.SkipRevisions(machine.Queues.Current.Revision + LostRevisionsMax);
-        machine.Queues.Current.MarkRecovery();
-        machine.Queues.Current.FenceReaders();
-        return machine;
+        state.Queues.Current.SkipQueueNumbers(awaitsSplit ? 0 : LostQueuesMax);
+        state.Queues.Current.SkipRevisions(state.Queues.Current.Revision + LostRevisionsMax);
+        state.Queues.Current.MarkRecovery();
+        state.Queues.Current.FenceReaders();
+        return state;
     }
 
     public void Close(RaftGroup group)
@@ -150,14 +150,14 @@ internal sealed class GroupStates : IReplicaHost, IDisposable
         Invariant.Check(_placed.TryRemove(group.Id, out var replica));
         _count--;
         _changed?.Invoke(group, null);
-        replica.Machine.Clear();
+        replica.State.Clear();
     }
 
     public void Dispose()
     {
-        foreach (var machine in Machines)
+        foreach (var state in All)
         {
-            machine.Dispose();
+            state.Dispose();
         }
     }
 
@@ -167,5 +167,5 @@ internal sealed class GroupStates : IReplicaHost, IDisposable
         Damaged?.Invoke();
     }
 
-    private sealed record Replica(RaftGroup Group, GroupState Machine);
+    private sealed record Replica(RaftGroup Group, GroupState State);
 }

@@ -14,12 +14,12 @@ internal static class LocalAddresses
 {
     public static IEnumerable<Multiaddr> Announced(NodeNetwork network, EndPoint endPoint, PeerId peer) =>
         endPoint is IPEndPoint ip && (ip.Address.Equals(IPAddress.Any) || ip.Address.Equals(IPAddress.IPv6Any))
-            ? OfMachine(network, ip, peer)
+            ? OfHost(network, ip, peer)
             : [Endpoints.FromEndPoint(endPoint, peer)];
 
-    private static IEnumerable<Multiaddr> OfMachine(NodeNetwork machine, IPEndPoint ip, PeerId peer)
+    private static IEnumerable<Multiaddr> OfHost(NodeNetwork host, IPEndPoint ip, PeerId peer)
     {
-        var all = machine.ListInterfaces();
+        var all = host.ListInterfaces();
         var addresses = AddressesOf(all.Where(static network => network.OperationalStatus == OperationalStatus.Up));
 
         // A node can start before its network interface is up. Linux has already assigned the address and accepts local connections to it,

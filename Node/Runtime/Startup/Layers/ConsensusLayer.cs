@@ -98,7 +98,7 @@ internal sealed class ConsensusLayer : IFoundingMember, IRaftOutputs, IDisposabl
     public MemberInfo Self { get; }
 
     /// <summary>The queues and keys of group 1, which every member replicates.</summary>
-    public ReplicatedQueues Machine => States.First.Queues;
+    public ReplicatedQueues Queues => States.First.Queues;
 
     public GroupStates States { get; }
 
@@ -186,9 +186,9 @@ internal sealed class ConsensusLayer : IFoundingMember, IRaftOutputs, IDisposabl
 
         // Stop the application's state machines first. The log's thread waits for snapshots in progress, and those could otherwise block on
         // the application's code.
-        foreach (var machine in States.Machines)
+        foreach (var state in States.All)
         {
-            machine.Application.Dispose();
+            state.Application.Dispose();
         }
 
         _thread.Dispose();
@@ -227,7 +227,7 @@ internal sealed class ConsensusLayer : IFoundingMember, IRaftOutputs, IDisposabl
 
         Loop.Add(Group);
         Replicas.StartStored(_env.Folder.LogFolder);
-        Folder.Raise(States.Machines.Max(static one => one.Level));
+        Folder.Raise(States.All.Max(static one => one.Level));
         Loop.Start();
         _env.Run("the watchdog of the Raft loop", Loop.RunWatchdogAsync);
         if (!StoredLog.Recovery.IsFresh)

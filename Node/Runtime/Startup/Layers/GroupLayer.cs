@@ -123,8 +123,8 @@ internal sealed class GroupLayer : IAsyncDisposable
     {
         _queues[_consensus.Group.Id] = new(_replication.First, Router, _env.Logger);
         _consensus.States.Watch(ChangeReplica);
-        _consensus.Machine.Observed += Observe;
-        Observe(_consensus.Machine.Current);
+        _consensus.Queues.Observed += Observe;
+        Observe(_consensus.Queues.Current);
         Readiness.Observe(_directoryRevision);
         _consensus.Group.WatchMembers(() =>
         {
@@ -160,21 +160,21 @@ internal sealed class GroupLayer : IAsyncDisposable
         local.Replica.Dispose();
     }
 
-    private void Observe(QueueMachine machine)
+    private void Observe(QueueMachine state)
     {
-        if (machine.Level != _level)
+        if (state.Level != _level)
         {
-            _level = machine.Level;
+            _level = state.Level;
             _levels.Observe(_level);
         }
 
-        if (machine.Revision == _keysRevision)
+        if (state.Revision == _keysRevision)
         {
             return;
         }
 
-        var revision = machine.RevisionOf(GroupDirectory.Version);
-        _keysRevision = machine.Revision;
+        var revision = state.RevisionOf(GroupDirectory.Version);
+        _keysRevision = state.Revision;
         if (revision != _directoryRevision)
         {
             _directoryRevision = revision;

@@ -18,7 +18,7 @@ internal sealed class ReplicationLayer
         var first = env.Own(new GroupReplica(consensus.Group, consensus, access.Pool));
         Peers = new(consensus.Health, consensus.Group, access.Pool, consensus.Locate);
         Payloads = new(Peers);
-        First = new(first, consensus.Machine, Payloads);
+        First = new(first, consensus.Queues, Payloads);
         Commands = new(first, first.Group.Id);
         Keys = new(First, Commands);
         Directory = new(KeysOf(GroupDirectory.Service), KeysOf(GroupDirectory.Service, isLinear: false));

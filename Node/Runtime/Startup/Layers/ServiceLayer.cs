@@ -223,7 +223,7 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
             node.Consensus,
             node.Replication.Router,
             node.Replication.Keys,
-            node.Consensus.Machine
+            node.Consensus.Queues
         );
 
     private void StartRecurring(SessionRights rights)
@@ -232,7 +232,7 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
         var publisher = new RecurringPublisher(_recurring, consensus.Group, Open, env.Jobs, env.Logger);
         var watch = new KeyWatch(
             Router.First.Replica,
-            consensus.Machine,
+            consensus.Queues,
             replication.KeysOf(RecurringStore.Service).Key(RecurringStore.Count)
         );
         consensus.Health.Add(() => publisher.Conditions);

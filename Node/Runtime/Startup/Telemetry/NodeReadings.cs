@@ -66,7 +66,7 @@ internal sealed class NodeReadings(NodeLayers node, ConnectionServer[] servers, 
         }
     }
 
-    public long Keys() => node.Consensus.States.Machines.Sum(static machine => machine.Queues.Keys);
+    public long Keys() => node.Consensus.States.All.Sum(static state => state.Queues.Keys);
 
     /// <summary>
     /// The free and total bytes of the data folder's disk; null if the disk does not answer within a second. A network disk can hang, so

@@ -62,7 +62,7 @@ internal sealed class ReplicaNode : ILogScheduler
 
     public GroupLog Stored => _log.Group(Placed);
 
-    public int Keys => _states.Machines.Last().Queues.Ask(QueueQuery.List("k"u8.ToArray())).Keys.Count;
+    public int Keys => _states.All.Last().Queues.Ask(QueueQuery.List("k"u8.ToArray())).Keys.Count;
 
     public string[] Snapshots => [.. Disk.List().Where(static name => name.EndsWith(".snapshot", StringComparison.Ordinal))];
 
@@ -119,7 +119,7 @@ internal sealed class ReplicaNode : ILogScheduler
             }
         }
 
-        Expect.Equal(Count + 1, _states.Machines.Count());
+        Expect.Equal(Count + 1, _states.All.Count());
         return this;
     }
 
