@@ -33,7 +33,10 @@ internal sealed class ProgramAdmin(ModuleContext node, ProgramStore store, Progr
         var old = await FindAsync(caller, spec.Name).ConfigureAwait(false);
         if (await node.GetLevelAsync().ConfigureAwait(false) < FeatureLevel.DetachedPrograms)
         {
-            throw new WetwareException(FailureReason.Unsupported, "detached programs need cluster level 5; run 'ww upgrade finalize'");
+            throw new WetwareException(
+                FailureReason.Unsupported,
+                $"detached programs need cluster level {FeatureLevel.DetachedPrograms}; run 'ww upgrade finalize'"
+            );
         }
 
         if (revision != 0 && revision != old?.Revision)

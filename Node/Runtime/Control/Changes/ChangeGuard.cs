@@ -125,7 +125,7 @@ internal sealed class ChangeGuard(
     {
         if (first.Topology.Level < FeatureLevel.Drains)
         {
-            return Verdict.Refused("a drain needs cluster level 8; run 'ww upgrade finalize'");
+            return Verdict.Refused($"a drain needs cluster level {FeatureLevel.Drains}; run 'ww upgrade finalize'");
         }
 
         if (await askLeader().ConfigureAwait(false) is { Kind: not VerdictKind.Done } unfinished)

@@ -36,7 +36,7 @@ internal sealed class GroupRecovery(
         Require(
             groups.First.Group.Topology.Level >= FeatureLevel.GroupRecovery,
             FailureReason.Unsupported,
-            "the recovery of one group needs cluster level 5; see 'ww recover --help'"
+            $"the recovery of one group needs cluster level {FeatureLevel.GroupRecovery}; see 'ww recover --help'"
         );
         var survey = await SurveyAsync(id, drops, stop).ConfigureAwait(false);
         var place = survey.Places.Find(one => one.Id == id)

@@ -95,7 +95,7 @@ internal sealed class ReadinessMonitor : IAsyncDisposable
         if (_consensus.Group.Topology is { IsReady: true, Level: < FeatureLevel.Machines })
         {
             // Only a warning: the cluster level (format version) can be raised only after the rollout, which an error would block.
-            return New(ConditionKind.ReplicaPending, subject, $"machine '{name}' needs cluster level 2") with
+            return New(ConditionKind.ReplicaPending, subject, $"machine '{name}' needs cluster level {FeatureLevel.Machines}") with
             {
                 Severity = ConditionSeverity.Warning,
                 Remedy = "run 'ww upgrade finalize'",
