@@ -23,6 +23,9 @@ namespace Wetware.Host.Control.Repair;
 /// Each round has three steps. First, the intact (sound) payloads are copied out of the damaged files, and the damaged ones are fetched
 /// from other members. Second, each affected group stores a new snapshot, which needs neither those files nor its damaged log entries.
 /// Third, if nothing needs a damaged file any more, the mark that makes the next start verify all snapshots is removed.
+/// Invariants:
+/// 1. A damaged log entry is dropped only when a snapshot includes it, so the log never starts after its snapshot.
+/// 2. A payload is given up only if each member that was asked has answered that it has no sound copy.
 /// </remarks>
 internal sealed class DamageRepair : IAsyncDisposable
 {

@@ -17,6 +17,13 @@ namespace Wetware.Host.Control.Repair;
 /// <see cref="EntryRepair"/>. Normally, a leader sends them again. But a member with a damaged entry does not campaign, so the group might
 /// have no leader. This class acts only in that case.
 /// </summary>
+/// <remarks>
+/// Invariants:
+/// 1. Only an entry that this node has stored and cannot read is asked for. So a fetch neither replaces a readable entry nor makes the log
+///    longer. This class checks that before it asks, and <see cref="EntryRepair.TryRestore"/> before it writes.
+/// 2. A round asks for the entries of a group in rising order, and for each at most once, so the round ends.
+/// A member's answer is not trusted: <see cref="EntryRepair"/> refuses a copy that it cannot prove to be the lost entry.
+/// </remarks>
 internal sealed class EntryFetcher(RaftLoop loop, WriteAheadLog log, GroupRouter router, ILogger logger)
 {
     /// <summary>The pause before each round. It gives a leader the time to send the entries, which needs no restart of this node.</summary>
@@ -107,6 +114,14 @@ internal sealed class EntryFetcher(RaftLoop loop, WriteAheadLog log, GroupRouter
                 + "start all members, with room on their disks. If that does not help, see 'ww recover'"
         );
 
+    /// <summary>The next entry that needs a copy; null if there is none. Must be called on the Raft loop.</summary>
+    private static LogIndex? NextMissing(GroupLog group, EntryRepair repair)
+    {
+        var next = repair.Next;
+        Invariant.Check(next is null || (next > group.LastIndex && next <= group.StoredLast));
+        return next;
+    }
+
     private static async Task<LogTerms?> ReadTermsAsync(Peer remote, GroupId group, CancellationToken limit)
     {
         using var answer = remote.StoredTerms(group.Value, limit);
@@ -144,8 +159,12 @@ internal sealed class EntryFetcher(RaftLoop loop, WriteAheadLog log, GroupRouter
     /// <returns>The first entry that no member has provided; null if there is none.</returns>
     private async Task<LogIndex?> RestoreAsync(GroupLog group, EntryRepair repair, NodeId[] members, CancellationToken stop)
     {
-        while (await OnLoopAsync(() => repair.Next).ConfigureAwait(false) is { } index)
+        var previous = LogIndex.Zero;
+        while (await OnLoopAsync(() => NextMissing(group, repair)).ConfigureAwait(false) is { } index)
         {
+            Invariant.Check(index > previous);
+            previous = index;
+
             // The node's own copy is tried first, because it can be intact: an entry is also in doubt if a later write to the log was lost,
             // and might have replaced it.
             if (

@@ -1,5 +1,6 @@
 using System.Text;
 using Microsoft.Extensions.Logging;
+using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Control.Backup;
 using Wetware.Host.Services.Queues.Local;
@@ -14,6 +15,13 @@ namespace Wetware.Host.Control.Repair;
 /// when they are read, and a crawl loses its damaged URLs. It applies only to a stopped group with one member, because another replica
 /// might have the data.
 /// </summary>
+/// <remarks>
+/// Invariants:
+/// 1. The new snapshot includes every stored entry. If the log ends at 30, the snapshot is at 31. If the replay stops at 24, the log stays
+///    as it is, because entries 25 to 30 may have been acknowledged.
+/// 2. Afterwards the log has no unreadable entry, and starts at the snapshot, which is committed. So the next start needs no repair of it.
+/// 3. The term and the vote stay, so the member cannot vote twice in a term.
+/// </remarks>
 internal static class LastCopySalvage
 {
     /// <summary>
@@ -40,12 +48,17 @@ internal static class LastCopySalvage
             // A snapshot is named by its index, and the damaged one may be at the last index. A command without effect gives the new one a
             // higher index.
             group.Execute(QueueCommand.Tick);
+            Invariant.Check(group.Last == stored.StoredLast.Next);
+            var promised = (stored.HardState.Term, stored.HardState.Vote);
             var metadata = new SnapshotMetadata(group.Last, group.Term, group.Configuration);
+
             // An interrupted attempt may have left a part of that snapshot.
             log.Snapshots.Begin(stored.Id, metadata).Discard();
             stored.Install(ConsensusStore.WriteSnapshot(log, stored.Id, metadata, group.Members, group.State));
             stored.SetHardState(stored.HardState with { Commit = group.Last });
             log.Commit();
+            Invariant.Check(!stored.HasUnknown && !stored.LacksSnapshot && stored.HardState.Commit == stored.StoredLast);
+            Invariant.Check(promised == (stored.HardState.Term, stored.HardState.Vote));
             Log.Salvaged(logger, stored.Id.Value);
             foreach (var (queue, urls) in group.Lost)
             {

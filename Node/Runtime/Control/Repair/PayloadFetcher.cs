@@ -11,6 +11,13 @@ namespace Wetware.Host.Control.Repair;
 /// Replaces one damaged payload by the copy of any member. The payload's hash in the replicated state decides whether a copy is intact
 /// (sound). So this needs no leader, and it is safe to ask a member that has damage of its own. Safe for concurrent use.
 /// </summary>
+/// <remarks>
+/// Invariants:
+/// 1. A repair is local. It changes where this replica keeps a payload, but neither its applied index nor its digest, whatever a member
+///    sends. Otherwise the replica would differ from the others.
+/// 2. The result is <see cref="Result.NoCopy"/> only if each member that was asked has answered, because the caller may then give the
+///    payload up. A member that is skipped during its backoff counts as not having answered.
+/// </remarks>
 internal sealed class PayloadFetcher(GroupPeers peers) : IPayloadRepair
 {
     /// <summary>The maximum number of members that are asked for one payload. Voters are asked first.</summary>
@@ -103,7 +110,16 @@ internal sealed class PayloadFetcher(GroupPeers peers) : IPayloadRepair
         return result;
 
         async Task<bool> TryReplaceAsync(byte[]? copy) =>
-            copy is [_, ..] && await replica.CallAsync(state => state.Repair.TryReplace(damaged, copy)).ConfigureAwait(false);
+            copy is [_, ..] && await replica.CallAsync(state => TryReplace(state, damaged, copy)).ConfigureAwait(false);
+    }
+
+    /// <summary>Stores a copy if it matches the payload's hash. Must be called on the Raft loop.</summary>
+    private static bool TryReplace(QueueMachine state, DamagedPayload damaged, byte[] copy)
+    {
+        var before = (state.Applied, state.Digest);
+        var isRepaired = state.Repair.TryReplace(damaged, copy);
+        Invariant.Check(before == (state.Applied, state.Digest));
+        return isRepaired;
     }
 
     /// <returns>The member's copy; empty if it has none; null if it does not answer, or its release has no such call.</returns>

@@ -18,6 +18,13 @@ namespace Wetware.Host.Control.Repair;
 /// and small files. The Raft loop only locates the data; other threads read it. Between its passes over the data, the scrubber holds one
 /// timer and no buffers.
 /// </summary>
+/// <remarks>
+/// Invariants:
+/// 1. Each step of a pass moves forward, to a higher chunk of payloads or a higher log index, so the pass ends.
+/// 2. A log entry is reported only if it is among those that the step has located, and a second read on the Raft loop fails too. Suppose
+///    the loop locates entries 10 to 20, and then moves them to a new segment and reuses the old one. The first read finds other bytes in
+///    the place of entry 20. The second read finds the entry in its new place, so nothing is reported.
+/// </remarks>
 /// <param name="loop">The Raft loop, which owns the log and the replicated states.</param>
 /// <param name="log">The log.</param>
 /// <param name="router">Has the replicas of this node.</param>
@@ -175,6 +182,7 @@ internal sealed class Scrubber(
         var next = 0;
         while (await replica.CallAsync(state => state.Repair.FindStored(next)).ConfigureAwait(false) is { } chunk)
         {
+            Invariant.Check(chunk.Number >= next);
             if (!await ReadAsync(chunk.Bytes, () => chunk.Verify(Buffer(chunk.Bytes)), stop).ConfigureAwait(false))
             {
                 await replica.CallAsync(state => state.Repair.Report(chunk)).ConfigureAwait(false);
@@ -210,12 +218,14 @@ internal sealed class Scrubber(
         var last = await OnLoopAsync(() => group.LastIndex).ConfigureAwait(false);
         while (next <= last && await OnLoopAsync(() => group.Locate(next, EntryBytesMax)).ConfigureAwait(false) is { } entries)
         {
-            if (
-                await ReadAsync(entries.Bytes, entries.FindDamaged, stop).ConfigureAwait(false) is { } index
-                && await OnLoopAsync(() => group.Locate(index, bytesMax: 0)?.FindDamaged() == index).ConfigureAwait(false)
-            )
+            Invariant.Check(entries.Next > next);
+            if (await ReadAsync(entries.Bytes, entries.FindDamaged, stop).ConfigureAwait(false) is { } index)
             {
-                repair.ReportEntry(group.Id, index);
+                Invariant.Check(index >= next && index < entries.Next);
+                if (await OnLoopAsync(() => group.Locate(index, bytesMax: 0)?.FindDamaged() == index).ConfigureAwait(false))
+                {
+                    repair.ReportEntry(group.Id, index);
+                }
             }
 
             next = entries.Next;

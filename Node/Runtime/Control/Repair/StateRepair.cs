@@ -20,6 +20,11 @@ namespace Wetware.Host.Control.Repair;
 /// vote, so it breaks none of Raft's guarantees. Single damaged messages and values are left to <see cref="DamageRepair"/>, which works
 /// while the node runs.
 /// </summary>
+/// <remarks>
+/// Invariants:
+/// 1. Raft does not start while snapshots are being replaced, and one start of the node repairs at most once (see <see cref="Phase"/>).
+/// 2. If a group stays unrepaired, <see cref="Condition"/> says so.
+/// </remarks>
 /// <param name="folder">The folder of the log.</param>
 /// <param name="peer">This node.</param>
 /// <param name="ns">The name of the cluster.</param>

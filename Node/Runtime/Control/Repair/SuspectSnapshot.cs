@@ -16,6 +16,11 @@ using Wetware.Raft.Log;
 namespace Wetware.Host.Control.Repair;
 
 /// <summary>Verifies, corrects or replaces the possibly damaged snapshot of a Raft group, before Raft starts.</summary>
+/// <remarks>
+/// Invariants:
+/// 1. A replacement is at least as new as the node's own snapshot, so the state never goes back.
+/// 2. The term never falls, and the vote changes only with the term, so the node cannot vote twice.
+/// </remarks>
 /// <param name="log">The log.</param>
 /// <param name="group">The group in the log. It has a snapshot, or has lost it.</param>
 /// <param name="self">This member.</param>
