@@ -8,6 +8,12 @@ namespace Wetware.Client.Hosting;
 /// </summary>
 /// <remarks>
 /// A copy cannot retry a failed service while another copy holds the lock, so the failure is reported only for a limited time.
+/// Example, in a copy that has just started with a build that has not worked anywhere:
+/// 1. The service throws at second 2. The crash stops the rollout, and is reported until second 12.
+/// 2. It starts again and throws at second 20. A repeated crash is reported for two minutes, until second 140.
+/// 3. It starts again at second 25 and keeps running. From second 55 on it counts as working, and the report ends early.
+/// 4. It throws at second 600. The earlier crashes are forgotten, so this is a first crash. It is not reported, because a single crash of a
+///    service that has worked says nothing against the build. A second one would be reported, but would not stop a rollout.
 /// </remarks>
 internal sealed class SingletonHealth(string name, ApplicationConditions application)
 {
@@ -18,19 +24,58 @@ internal sealed class SingletonHealth(string name, ApplicationConditions applica
     private static readonly TimeSpan s_repeatedFailureLasts = TimeSpan.FromMinutes(2);
 
     private readonly Lock _gate = new();
+    private Phase _phase;
+
+    // When the phase Running began. It has no meaning in the other phases.
+    private long _startedAt;
+
+    // Invariant: it never falls.
+    private Proof _proof;
+
+    // Why the service cannot be created or cannot take its lock; null if nothing is in its way. It is reported instead of a crash.
     private HealthCondition? _obstacle;
+
+    // The last crash, its time, and the number of crashes since the service last worked here.
+    // Invariant: the crash is null exactly when the number is zero.
     private HealthCondition? _crash;
-    private int _crashes;
     private long _crashedAt;
-    private long? _runsSince;
-    private bool _hasWorked;
-    private bool _hasBuildWorked;
-    private volatile bool _awaitsLock;
+    private int _crashes;
+
+    /// <summary>What this copy does about the service.</summary>
+    private enum Phase : byte
+    {
+        /// <summary>It neither waits for the lock nor runs the service, as in the pause after a failure.</summary>
+        Idle,
+
+        /// <summary>It has asked for the lock, which another copy may hold.</summary>
+        AwaitingLock,
+
+        /// <summary>It runs the service.</summary>
+        Running,
+    }
+
+    /// <summary>Where the service is known to have worked. Each value includes the one before it.</summary>
+    private enum Proof : byte
+    {
+        /// <summary>Nowhere. A crash or an obstacle that begins while the application is new stops a rollout.</summary>
+        None,
+
+        /// <summary>On some copy of this build. A crash does not stop a rollout, but an obstacle still can.</summary>
+        Build,
+
+        /// <summary>In a run on this copy that has ended. No later crash or obstacle stops a rollout.</summary>
+        ThisCopy,
+    }
 
     public bool AwaitsLock
     {
-        get => _awaitsLock;
-        set => _awaitsLock = value;
+        get
+        {
+            lock (_gate)
+            {
+                return _phase == Phase.AwaitingLock;
+            }
+        }
     }
 
     /// <summary>The time since the service has started here; null unless it runs.</summary>
@@ -40,7 +85,7 @@ internal sealed class SingletonHealth(string name, ApplicationConditions applica
         {
             lock (_gate)
             {
-                return _runsSince is { } since ? TimeProvider.System.GetElapsedTime(since) : null;
+                return _phase == Phase.Running ? TimeProvider.System.GetElapsedTime(_startedAt) : null;
             }
         }
     }
@@ -54,6 +99,7 @@ internal sealed class SingletonHealth(string name, ApplicationConditions applica
     {
         lock (_gate)
         {
+            Invariant.Check((_crash is null) == (_crashes == 0));
             var lasts = _crashes > 1 ? s_repeatedFailureLasts : s_firstFailureLasts;
             var counts = (_crashes > 1 || _crash?.StopsRollout == true) && TimeProvider.System.GetElapsedTime(_crashedAt) < lasts;
             return _obstacle ?? (counts && !Works ? _crash : null);
@@ -74,8 +120,25 @@ internal sealed class SingletonHealth(string name, ApplicationConditions applica
     {
         lock (_gate)
         {
-            _hasBuildWorked = true;
+            _proof = _proof == Proof.None ? Proof.Build : _proof;
             _crash = _crash is null ? null : _crash with { StopsRollout = false };
+        }
+    }
+
+    public void OnLockRequested()
+    {
+        lock (_gate)
+        {
+            _phase = Phase.AwaitingLock;
+        }
+    }
+
+    /// <summary>Notes that the wait for the lock is over, with or without the lock.</summary>
+    public void OnLockRequestEnded()
+    {
+        lock (_gate)
+        {
+            _phase = Phase.Idle;
         }
     }
 
@@ -84,7 +147,8 @@ internal sealed class SingletonHealth(string name, ApplicationConditions applica
         lock (_gate)
         {
             _obstacle = null;
-            _runsSince = TimeProvider.System.GetTimestamp();
+            _phase = Phase.Running;
+            _startedAt = TimeProvider.System.GetTimestamp();
         }
     }
 
@@ -95,12 +159,12 @@ internal sealed class SingletonHealth(string name, ApplicationConditions applica
         {
             if (Works)
             {
-                _hasWorked = true;
+                _proof = Proof.ThisCopy;
                 _crash = null;
                 _crashes = 0;
             }
 
-            _runsSince = null;
+            _phase = Phase.Idle;
 
             // Two failures do not count as crashes: a cluster outage, which other health conditions report, and a conflict, which is how
             // the service learns that it has lost its lock.
@@ -112,7 +176,7 @@ internal sealed class SingletonHealth(string name, ApplicationConditions applica
                 _crashes++;
                 _crashedAt = TimeProvider.System.GetTimestamp();
                 var crash = Failing(ConsumerErrors.Describe(failure), _crash);
-                _crash = _hasBuildWorked ? crash with { StopsRollout = false } : crash;
+                _crash = _proof == Proof.None ? crash : crash with { StopsRollout = false };
             }
         }
     }
@@ -120,6 +184,6 @@ internal sealed class SingletonHealth(string name, ApplicationConditions applica
     private HealthCondition Failing(string reason, HealthCondition? before) =>
         new(ConditionKind.SingletonFailing, new(default, name), $"singleton '{name}' does not work: {reason}")
         {
-            StopsRollout = before?.StopsRollout ?? (!_hasWorked && application.IsNew),
+            StopsRollout = before?.StopsRollout ?? (_proof != Proof.ThisCopy && application.IsNew),
         };
 }

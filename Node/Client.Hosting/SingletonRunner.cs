@@ -162,14 +162,14 @@ internal sealed partial class SingletonRunner(
 
     private async Task<LockHandle> AcquireAsync(CancellationToken stop)
     {
-        health.AwaitsLock = true;
+        health.OnLockRequested();
         try
         {
             return await locks.AcquireAsync(name, options, stop).ConfigureAwait(false);
         }
         finally
         {
-            health.AwaitsLock = false;
+            health.OnLockRequestEnded();
         }
     }
 

@@ -12,6 +12,16 @@ namespace Wetware.Host.Access;
 /// Keeps the policy of a node up to date. It comes from the node's policy file if one is configured, and otherwise from the replicated
 /// state. The node caches the replicated policy in its data folder, so that the policy also applies directly after a restart.
 /// </summary>
+/// <remarks>
+/// Without a file, a policy has three sources: the cached copy, this node's replica, and the offers of other nodes. The cached copy applies
+/// until one of the others has a version, and then the higher version wins. Example:
+/// 1. Node 3 restarts and applies its cached copy. Its replica still reports version 0, which means that it has seen no policy. The cached
+///    copy stays in force, because dropping it would lift its restrictions.
+/// 2. The replica reaches version 3, and lags there. Node 1 offers version 5, which takes a client's rights away. Node 3 applies it.
+/// 3. Node 2 offers version 4, and the replica reaches 4 too. Version 5 stays in force, so the client does not get its rights back.
+/// 4. The replica catches up, and the offers are dropped. It has version 6, which node 3 cannot parse. Node 3 logs that once, and not at
+///    each check, and version 5 stays in force.
+/// </remarks>
 internal sealed class PolicyWatch
 {
     private const string Source = "the cluster's policy";
@@ -25,12 +35,22 @@ internal sealed class PolicyWatch
     private readonly RestrictedPeers _restricted;
     private readonly bool _guardsSections;
     private readonly Lock _gate = new();
+
+    // With a policy file: its stamp at the last read, and whether the next check must read it even with the same stamp.
     private FileStamp _stamp;
     private bool _isReloadDue;
-    private volatile StoredPolicy _stored = new("", 0);
-    private StoredPolicy? _offered;
-    private StoredPolicy? _tried;
-    private string? _saved;
+
+    // The newest policy that was read from this node's replica. Invariant: its version never falls.
+    private volatile StoredPolicy _replicated = new("", 0);
+
+    // The offer with the highest version; null if there was none since the offers were dropped. Guarded by the gate.
+    private StoredPolicy? _newestOffer;
+
+    // The policy that AdoptLatest chose last, whether or not it was valid; null before the first call. Guarded by the gate.
+    private StoredPolicy? _lastExamined;
+
+    // The text of the copy in the data folder: empty if it says that there is no policy, and null if there is no readable copy.
+    private string? _cachedText;
 
     /// <summary>Loads the policy.</summary>
     /// <param name="options">The validated options.</param>
@@ -67,7 +87,7 @@ internal sealed class PolicyWatch
                 Log.PolicyUnmarked(logger, _file, FileMarkers.Advice);
             }
         }
-        else if ((_saved = folder.LoadPolicy()) is { } saved)
+        else if ((_cachedText = folder.LoadPolicy()) is { } saved)
         {
             // If the cached copy is damaged, clients wait until the replicated policy has been read.
             Adopt(() => Read(saved));
@@ -102,9 +122,9 @@ internal sealed class PolicyWatch
         try
         {
             // The first read is linearizable, because this replica may not have received the policy yet.
-            var (text, next) = await book.ReadAsync(_stored.Version, isLinear: !_rules.IsKnown).ConfigureAwait(false);
-            Invariant.Check(next >= _stored.Version);
-            _stored = text is null ? _stored : new(text, next);
+            var (text, next) = await book.ReadAsync(_replicated.Version, isLinear: !_rules.IsKnown).ConfigureAwait(false);
+            Invariant.Check(next >= _replicated.Version);
+            _replicated = text is null ? _replicated : new(text, next);
         }
         catch (WetwareException) when (!_rules.IsKnown)
         {
@@ -128,10 +148,10 @@ internal sealed class PolicyWatch
         {
             _restricted.Save(_rules.Policy!);
         }
-        else if (_rules.IsKnown && (_rules.Policy?.Text ?? "") is var current && current != _saved)
+        else if (_rules.IsKnown && (_rules.Policy?.Text ?? "") is var current && current != _cachedText)
         {
             _folder.SavePolicy(current);
-            _saved = current;
+            _cachedText = current;
         }
     }
 
@@ -143,7 +163,7 @@ internal sealed class PolicyWatch
     {
         lock (_gate)
         {
-            _offered = policy?.Version < _offered?.Version ? _offered : policy;
+            _newestOffer = policy?.Version < _newestOffer?.Version ? _newestOffer : policy;
             if (policy is not null && _file is null)
             {
                 AdoptLatest();
@@ -233,19 +253,21 @@ internal sealed class PolicyWatch
     /// <exception cref="WetwareOptionsException">It is invalid.</exception>
     public ClusterPolicy? Read(string text) => text.Length == 0 ? null : PolicyReader.Read(text, Source, _services, isStored: true);
 
+    /// <summary>Applies the newer of the replica's policy and the newest offer. The caller must hold the gate.</summary>
     private void AdoptLatest()
     {
-        var latest = _offered?.Version > _stored.Version ? _offered : _stored;
+        Invariant.Check(_file is null);
+        var latest = _newestOffer?.Version > _replicated.Version ? _newestOffer : _replicated;
         if (latest.Version == 0)
         {
             _rules.AdoptIfUnknown();
         }
-        else if (latest != _tried && (latest.Text != (_rules.Policy?.Text ?? "") || !_rules.IsKnown))
+        else if (latest != _lastExamined && (latest.Text != (_rules.Policy?.Text ?? "") || !_rules.IsKnown))
         {
             Adopt(() => Read(latest.Text));
         }
 
-        _tried = latest;
+        _lastExamined = latest;
     }
 
     private void CheckFile(string file)

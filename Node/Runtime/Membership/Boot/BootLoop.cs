@@ -16,6 +16,13 @@ namespace Wetware.Host.Membership.Boot;
 /// A question is a discovery request, a target (or place) is where requests are sent, such as a multicast group or a network to scan, and a
 /// pass asks every target once. Runs on an event loop of its own, the boot loop. Owns its sockets.
 /// </summary>
+/// <remarks>
+/// Finding a peer is not the same as joining it, so the search has three phases (see <see cref="Phase"/>). Example:
+/// 1. Node 1 is alone and searches. At second 2, node 2 answers, and node 1 stops asking.
+/// 2. Node 2 dies before gossip has made it a known member. Node 1 has lost no member, so without a deadline it would never ask again.
+/// 3. At second 32, <see cref="CompanyMs"/> after the answer, node 1 searches again. It finds node 3, which becomes a known member.
+/// 4. If node 3 is lost later, node 1 searches again at its next tick.
+/// </remarks>
 internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
 {
     /// <summary>
@@ -64,18 +71,41 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
     private readonly TaskCompletionSource _met = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _stop = new();
     private readonly List<Task> _tasks = [];
-    private EventLoop<BootEvent>? _loop;
-    private FoundingRule? _founding;
-    private BootResponder? _responder;
-    private IReadOnlyList<Multiaddr>? _addresses;
-    private volatile Multiaddr[] _found = [];
-    private volatile Func<bool>? _isAlone;
-    private bool _advertises;
-    private bool _hasCompany;
+
+    // Whether the owner only asks and never answers. Set before Start.
     private bool _isClient;
-    private bool _hasIgnored;
+
+    // Null until Start.
+    private volatile Func<bool>? _isAlone;
+
+    // Null until there is something to do: a place to search, or a question from another node. Written under the gate.
+    private EventLoop<BootEvent>? _loop;
+
+    // The argument of Advertise, kept for a loop that starts after that call; null before the call. Guarded by the gate.
+    private IReadOnlyList<Multiaddr>? _addresses;
+
+    // Once the loop runs, only it writes the following fields.
+    // Invariant: in the phase Searching no search is done, and in the other phases all are.
+    private Phase _phase;
+
+    // When the phase AwaitingMember ends. It has no meaning in the other phases.
+    private ulong _searchAgainAt;
+
+    // When the next probe for other clusters is due. It is used only in the phase InCompany.
     private ulong _probeAt;
-    private ulong _searchAgainAt = ulong.MaxValue;
+
+    // Decides whether this node founds a cluster or joins one; null once it has decided.
+    private FoundingRule? _founding;
+
+    // Created at its first use.
+    private BootResponder? _responder;
+
+    // Whether the responder has the node's addresses, and so answers questions. That can begin in any phase.
+    private bool _advertises;
+
+    // Only the first ignored stranger is logged, because it repeats its packets.
+    private bool _hasLoggedStranger;
+    private volatile Multiaddr[] _found = [];
 
     /// <param name="key">The key that signs packets. Owned.</param>
     /// <param name="ns">The cluster.</param>
@@ -91,6 +121,18 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
         _logger = logger;
         Jobs = jobs;
         _admission = admission;
+    }
+
+    private enum Phase : byte
+    {
+        /// <summary>The node knows no other member, and asks all its targets.</summary>
+        Searching,
+
+        /// <summary>A peer was found, but is not a known member yet. The node asks nobody until <c>_searchAgainAt</c>.</summary>
+        AwaitingMember,
+
+        /// <summary>The node knew another member at the last tick. It only probes for other clusters.</summary>
+        InCompany,
     }
 
     /// <summary>Supervises the tasks of the search.</summary>
@@ -298,7 +340,7 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
         Responder.SetAddresses(addresses);
         _advertises = true;
         Responder.Advertise(_ns, now);
-        if (_searches.Exists(search => !search.Search.IsDone))
+        if (_phase == Phase.Searching)
         {
             SearchAnew(PauseMs);
         }
@@ -314,6 +356,7 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
 
         foreach (var (search, socket) in _searches)
         {
+            Invariant.Check(search.IsDone == (_phase != Phase.Searching));
             while (search.TryAsk(now, out var question))
             {
                 socket.Send(Question(question), question.To);
@@ -330,18 +373,14 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
     /// <summary>Stops the search when the node knows other members, and starts it again when the last one is gone.</summary>
     private void Look(ulong now)
     {
-        var hadCompany = _hasCompany;
-        _hasCompany = !_isAlone!();
-        if (_hasCompany)
+        if (!_isAlone!())
         {
-            Stop();
-            _searchAgainAt = ulong.MaxValue;
+            StopSearching(Phase.InCompany);
             Probe(now);
         }
-        else if (hadCompany || now >= _searchAgainAt)
+        else if (_phase == Phase.InCompany || (_phase == Phase.AwaitingMember && now >= _searchAgainAt))
         {
             SearchAnew(PauseMs);
-            _searchAgainAt = ulong.MaxValue;
         }
     }
 
@@ -368,6 +407,7 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
 
     private void SearchAnew(ulong pauseMs)
     {
+        _phase = Phase.Searching;
         _searches.Clear();
         foreach (var (target, socket) in _places)
         {
@@ -378,8 +418,9 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
         }
     }
 
-    private void Stop()
+    private void StopSearching(Phase next)
     {
+        _phase = next;
         foreach (var (search, _) in _searches)
         {
             search.Found();
@@ -463,9 +504,9 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
             return false;
         }
 
-        if (!_hasIgnored)
+        if (!_hasLoggedStranger)
         {
-            _hasIgnored = true;
+            _hasLoggedStranger = true;
             Log.StrangerIgnored(_logger, datagram.From.Address.ToString(), reason);
         }
 
@@ -474,8 +515,12 @@ internal sealed class BootLoop : ILoopBody<BootEvent>, IAsyncDisposable
 
     private void Meet(Multiaddr address, ulong now)
     {
-        Stop();
-        _searchAgainAt = now + CompanyMs;
+        if (_phase != Phase.InCompany)
+        {
+            StopSearching(Phase.AwaitingMember);
+            _searchAgainAt = now + CompanyMs;
+        }
+
         if (!_found.Contains(address))
         {
             Log.PeerFound(_logger, address.ToString());
