@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Wetware.Host.Services.Crawling;
 
-/// <summary>The log messages of crawls. Event ids are unique across the runtime and all modules.</summary>
+/// <summary>The log messages of crawls. Event ids are unique across all parts of a node.</summary>
 internal static partial class Log
 {
     [LoggerMessage(30, LogLevel.Information, "crawl {Crawl}: {Workers} workers started")]

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Wetware.Host.Startup;
 
-/// <summary>The log messages of the node. Event ids are unique across the runtime and its modules.</summary>
+/// <summary>The log messages of the node. Event ids are unique across all parts of a node.</summary>
 internal static partial class Log
 {
     [LoggerMessage(1, LogLevel.Information, "started: node {Name}, peer {Peer}, server {Server}, data {Folder}")]

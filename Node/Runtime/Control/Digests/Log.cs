@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Wetware.Host.Control.Digests;
 
-/// <summary>The log messages about the comparison of replicas. Event ids are unique across the runtime and its modules.</summary>
+/// <summary>The log messages about the comparison of replicas. Event ids are unique across all parts of a node.</summary>
 internal static partial class Log
 {
     [LoggerMessage(2111, LogLevel.Information, "group {Group}: no replica is known to differ any more")]

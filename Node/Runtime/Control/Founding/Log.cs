@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Wetware.Host.Control.Founding;
 
-/// <summary>The log messages about founding a cluster. Event ids are unique across the runtime and its modules.</summary>
+/// <summary>The log messages about founding a cluster. Event ids are unique across all parts of a node.</summary>
 internal static partial class Log
 {
     [LoggerMessage(220, LogLevel.Error, "{Advice}")]

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Wetware.Host.Control.Groups;
 
-/// <summary>The log messages about the placement of groups. Event ids are unique across the runtime and its modules.</summary>
+/// <summary>The log messages about the placement of groups. Event ids are unique across all parts of a node.</summary>
 internal static partial class Log
 {
     [LoggerMessage(534, LogLevel.Information, "group {Group} moves to the members {Members}")]

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Wetware.Host.Control.Placement;
 
-/// <summary>The log messages about replicas. Event ids are unique across the runtime and its modules.</summary>
+/// <summary>The log messages about replicas. Event ids are unique across all parts of a node.</summary>
 internal static partial class Log
 {
     [LoggerMessage(530, LogLevel.Information, "group {Group} has moved to other members; this node deletes its replica")]

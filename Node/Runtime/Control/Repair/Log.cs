@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Wetware.Host.Control.Repair;
 
-/// <summary>The log messages of repairs. Event ids are unique across the runtime and its modules.</summary>
+/// <summary>The log messages of repairs. Event ids are unique across all parts of a node.</summary>
 internal static partial class Log
 {
     [LoggerMessage(310, LogLevel.Error, "the stored state is damaged: {Reason}")]

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Wetware.Host.Membership.Boot;
 
-/// <summary>The log messages of the search for peers. Event ids are unique across the runtime and its modules.</summary>
+/// <summary>The log messages of the search for peers. Event ids are unique across all parts of a node.</summary>
 internal static partial class Log
 {
     [LoggerMessage(44, LogLevel.Information, "found a peer at {Address}")]
