@@ -26,7 +26,7 @@ internal sealed class GossipSockets(NodeNetwork network, TimeProvider time) : IA
     private readonly List<Socket> _sockets = [];
     private readonly List<Task> _receivers = [];
     private readonly CancellationTokenSource _stop = new();
-    private readonly ResolvedNames _names = new(network, time);
+    private readonly ResolvedNames _names = new(network.ResolveAsync, time);
 
     /// <summary>Adds a bound socket, and takes ownership. Must be called before <see cref="Start"/>.</summary>
     public void Add(Socket socket)
