@@ -25,7 +25,7 @@ namespace Wetware.Host.Control.Repair;
 /// Third, if nothing needs a damaged file any more, the mark that makes the next start verify all snapshots is removed.
 /// Invariants:
 /// 1. A damaged log entry is dropped only when a snapshot includes it, so the log never starts after its snapshot.
-/// 2. A payload is given up only if each member that was asked has answered that it has no sound copy.
+/// 2. A payload is given up only if every other member has answered that it has no sound copy.
 /// </remarks>
 internal sealed class DamageRepair : IAsyncDisposable
 {
@@ -235,7 +235,7 @@ internal sealed class DamageRepair : IAsyncDisposable
                 var result = await _fetcher.RepairAsync(replica, damaged, stop).ConfigureAwait(false);
                 (result == PayloadFetcher.Result.Repaired ? repaired : left).Add(damaged);
 
-                // A payload is marked as lost only if every member that was asked has answered that it has no copy. If node 2 has no copy
+                // A payload is marked as lost only if every other member has answered that it has no copy. If node 2 has no copy
                 // and node 3 does not answer, node 3 may have one, and the next round asks again.
                 if (result == PayloadFetcher.Result.NoCopy && lastResort == LastResort.GiveUp)
                 {

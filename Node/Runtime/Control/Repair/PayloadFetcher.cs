@@ -15,14 +15,11 @@ namespace Wetware.Host.Control.Repair;
 /// Invariants:
 /// 1. A repair is local. It changes where this replica keeps a payload, but neither its applied index nor its digest, whatever a member
 ///    sends. Otherwise the replica would differ from the others.
-/// 2. The result is <see cref="Result.NoCopy"/> only if each member that was asked has answered, because the caller may then give the
-///    payload up. A member that is skipped during its backoff counts as not having answered.
+/// 2. The result is <see cref="Result.NoCopy"/> only if every other member has answered, because the caller may then give the payload up.
+///    A member that is skipped during its backoff counts as not having answered.
 /// </remarks>
 internal sealed class PayloadFetcher(GroupPeers peers) : IPayloadRepair
 {
-    /// <summary>The maximum number of members that are asked for one payload. Voters are asked first.</summary>
-    private const int AskedMax = 9;
-
     /// <summary>How long a member that did not answer is skipped, so that not every payload waits for it.</summary>
     private static readonly TimeSpan s_backoff = TimeSpan.FromSeconds(2);
 
@@ -42,7 +39,7 @@ internal sealed class PayloadFetcher(GroupPeers peers) : IPayloadRepair
     {
         Repaired,
 
-        /// <summary>All members that were asked have answered, and none has a sound copy.</summary>
+        /// <summary>All other members have answered, and none has a sound copy.</summary>
         NoCopy,
 
         /// <summary>No sound copy was found, but a member that did not answer might have one.</summary>
@@ -97,7 +94,7 @@ internal sealed class PayloadFetcher(GroupPeers peers) : IPayloadRepair
 
         var status = replica.Group.Status;
         var result = Result.NoCopy;
-        foreach (var member in status.Voters.Shuffle().Concat(status.Learners.Shuffle()).Except([peers.Self]).Take(AskedMax))
+        foreach (var member in status.Voters.Shuffle().Concat(status.Learners.Shuffle()).Except([peers.Self]))
         {
             var copy = await AskAsync(member, replica.Group.Id, damaged, stop).ConfigureAwait(false);
             result = copy is null ? Result.Unanswered : result;
