@@ -47,8 +47,8 @@ internal sealed class QueueServer(
     private const int QueryBytesMax = 64 << 10;
 
     /// <summary>
-    /// For each group, completes when this session's last transaction from that group to other groups has been sent. The next one must not
-    /// overtake it.
+    /// For each group, the turn of this session's last transaction from that group to other groups. A turn completes when its transaction
+    /// has been sent or has failed, and the next transaction waits for that. Invariant: a turn completes only after all earlier turns.
     /// </summary>
     private readonly ConcurrentDictionary<GroupId, StrongBox<Task>> _lastAcross = new(concurrencyLevel: 1, capacity: 1);
 
@@ -378,7 +378,11 @@ internal sealed class QueueServer(
         return !(await queues.SendAsync(request, stop).ConfigureAwait(false)).Reply.IsEmpty;
     }
 
-    /// <summary>Sends a transaction that publishes to other groups.</summary>
+    /// <summary>Sends a transaction that publishes to other groups, after the session's earlier ones from the same group.</summary>
+    /// <remarks>
+    /// A transaction that fails waits for its turn too. Say a session sends T1, T2 and T3. T1 is still looking up its target when T2 fails,
+    /// because its queue was deleted. T3 waits only for T2. If T2 ended its turn at once, T3 would enter the log before T1.
+    /// </remarks>
     private async Task<Outcome> SendAcrossAsync(GroupId group, CheckedCommand command, CancellationToken stop)
     {
         var turn = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -401,6 +405,7 @@ internal sealed class QueueServer(
         }
         finally
         {
+            await earlier.ConfigureAwait(false);
             turn.SetResult();
         }
 
