@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Protocol.Machines;
 
@@ -7,6 +8,10 @@ namespace Wetware.Client;
 /// <summary>
 /// Batches concurrent commands for one state machine into one log entry. Each command gets its own result. Safe for concurrent use.
 /// </summary>
+/// <remarks>
+/// Invariants: the commands of a batch are answered in their order, and an answered command is never sent again. Each reply answers at
+/// least one command, so a batch ends.
+/// </remarks>
 internal sealed class MachineBatcher(MachineLink link) : CommandBatcher<MachineCall, MachineStatus>(new())
 {
     /// <summary>The maximum total bytes of the commands in a batch. A single command may exceed it.</summary>
@@ -36,7 +41,9 @@ internal sealed class MachineBatcher(MachineLink link) : CommandBatcher<MachineC
                 }
 
                 var status = await link.SendAsync(joined, batch.Count == 1 ? batch[0].Cancellation : default).ConfigureAwait(false);
-                answered = Answer(batch, answered, status, joined.Reply.Span);
+                var first = answered;
+                Answer(batch, ref answered, status, joined.Reply.Span);
+                Invariant.Check(answered > first);
                 joined.Return();
             }
         }
@@ -44,28 +51,27 @@ internal sealed class MachineBatcher(MachineLink link) : CommandBatcher<MachineC
         {
             while (answered < batch.Count)
             {
-                batch[answered++].SetException(failure);
+                batch[answered++].Fail(failure);
             }
         }
     }
 
     /// <summary>
-    /// Assigns the results to the commands from index <paramref name="first"/> on. If there are no results, all these commands get the
-    /// status of the batch. Returns the index of the first command that still has no result.
+    /// Assigns the results to the commands from index <paramref name="next"/> on, and advances that index past them. If there are no
+    /// results, all these commands get the status of the batch.
     /// </summary>
-    private static int Answer(List<MachineCall> batch, int first, MachineStatus status, ReadOnlySpan<byte> results)
+    private static void Answer(List<MachineCall> batch, ref int next, MachineStatus status, ReadOnlySpan<byte> results)
     {
-        var next = first;
+        var first = next;
         while (next < batch.Count && MachineRequest.TryReadItem(ref results, out var reply, out var own))
         {
-            batch[next++].SetResult(own, reply);
+            batch[next].Answer(own, reply);
+            next++;
         }
 
         for (var isRefused = next == first; isRefused && next < batch.Count; next++)
         {
-            batch[next].SetResult(status == MachineStatus.Ok ? MachineStatus.Malformed : status, default);
+            batch[next].Answer(status == MachineStatus.Ok ? MachineStatus.Malformed : status, default);
         }
-
-        return next;
     }
 }

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Protocol;
 using Wetware.Protocol.Machines;
@@ -9,6 +10,10 @@ namespace Wetware.Client;
 /// A pooled request to a state machine, and its reply: a command, a batch of commands, or a query. The caller returns it to the pool after
 /// a reply. After an exception, an attempt may still be using it, so it is left to the garbage collector.
 /// </summary>
+/// <remarks>
+/// Invariants: a request takes a number from its sender if and only if it is not idempotent. A command with a version or an idempotency key
+/// is only in a tagged batch, because replicas would read its tag as a part of the command in any other.
+/// </remarks>
 internal sealed class MachineCall : PendingCommand<MachineStatus>
 {
     private PooledBuffer _bytes = null!;
@@ -49,29 +54,37 @@ internal sealed class MachineCall : PendingCommand<MachineStatus>
     public void Write<T>(IPayloadSerializer<T> serializer, T value) => serializer.Serialize(value, _bytes);
 
     /// <summary>Adds a command to a batch.</summary>
-    public void Add(MachineCall command) => command.Tag.Write(_bytes, command.Body);
+    public void Add(MachineCall command)
+    {
+        Invariant.Check(_header.Kind == MachineRequestKind.ExecuteTagged || _header.Kind == command.BatchKind);
+        command.Tag.Write(_bytes, command.Body);
+    }
 
     public override ReadOnlyMemory<byte> Encode(ulong session, ulong number)
     {
+        Invariant.Check(IsIdempotent == (number == 0));
         (IsIdempotent ? _header : _header with { Session = session, Number = number }).Write(MemoryMarshal.AsMemory(_bytes.Written).Span);
         return _bytes.Written;
     }
 
     public override MachineStatus ReadReply(ReadOnlyMemory<byte> reply)
     {
+        // MachineTarget turns an empty reply of a node into an unknown outcome.
+        Invariant.Check(!reply.IsEmpty);
         Reply = reply[1..];
         return (MachineStatus)reply.Span[0];
     }
 
     /// <summary>Completes this command with its part of a batch's reply. The reply overwrites the command's bytes.</summary>
-    public void SetResult(MachineStatus status, ReadOnlySpan<byte> reply)
+    public void Answer(MachineStatus status, ReadOnlySpan<byte> reply)
     {
         Reply = _bytes.Set(reply);
-        SetResult(status);
+        Answer(status);
     }
 
     public void Return()
     {
+        Invariant.Check(_bytes is not null);
         _bytes.Return();
         (_bytes, Reply) = (null!, default);
         Reset();

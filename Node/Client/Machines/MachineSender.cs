@@ -9,7 +9,7 @@ namespace Wetware.Client;
 /// </summary>
 /// <remarks>
 /// The reply to a batch of commands can be large. So the command session, in which the cluster keeps replies for retries, has only as many
-/// slots as there can be batches in flight.
+/// slots as there can be batches in flight. Invariant: a sender of stale queries sends no command, and so opens no session.
 /// </remarks>
 internal sealed class MachineSender(PinnedSession source, string name, bool isStale)
     : CommandSender<MachineStatus>(new MachineTarget(source, name, isStale), group: default, MachineBatcher.InFlightMax)
@@ -20,6 +20,7 @@ internal sealed class MachineSender(PinnedSession source, string name, bool isSt
 
     protected override async Task<ulong> OpenSessionAsync(ulong secret)
     {
+        Invariant.Check(!isStale);
         var call = MachineCall.Of(new(MachineRequestKind.OpenSession, Number: secret));
         var status = await SendAsync(call, CancellationToken.None).ConfigureAwait(false);
         var session =

@@ -216,6 +216,7 @@ public sealed class CommandBatcherTests : IAsyncLifetime
 
         protected override ValueTask SendAsync(List<PooledCommand> batch)
         {
+            batch.ForEach(static command => command.Answer(QueueStatus.Ok));
             Answers.Add(new());
             return new(Answers[^1].Task);
         }

@@ -71,6 +71,7 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
     /// </summary>
     public virtual ValueTask<TStatus> JoinAsync(TCommand command, CancellationToken cancellationToken)
     {
+        command.JoinBatch();
         (command.Cancellation, command.Trace) = (cancellationToken, Activity.Current);
         var sent = command.Task;
         Add(command);
@@ -103,7 +104,7 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
         return default;
     }
 
-    /// <summary>Sends a batch of at least one command, and sets the result or the exception of each. Must not throw.</summary>
+    /// <summary>Sends a batch of at least one command, and answers or fails each of them once. Must not throw.</summary>
     protected abstract ValueTask SendAsync(List<TCommand> batch);
 
     /// <summary>Ends a command whose caller has given up before it was sent.</summary>
@@ -114,7 +115,8 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
             return false;
         }
 
-        command.SetException(new OperationCanceledException(command.Cancellation));
+        command.Fail(new OperationCanceledException(command.Cancellation));
+        command.LeaveBatch();
         command.ResumeOnPool();
         return true;
     }
@@ -141,6 +143,7 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
         if (batch.Count <= 1)
         {
             var only = batch.Count == 1 ? batch[0] : null;
+            only?.LeaveBatch();
             Recycle(batch);
             Release();
             if (canRunCallers)
@@ -158,6 +161,7 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
         Interlocked.Increment(ref _resuming);
         foreach (var command in batch)
         {
+            command.LeaveBatch();
             _continuations.Add(command);
         }
 

@@ -10,6 +10,10 @@ namespace Wetware.Client;
 /// Joins small transactions into one. If the joined transaction is refused, it had no effect, and each part is sent alone. Safe for
 /// concurrent use.
 /// </summary>
+/// <remarks>
+/// Invariants: a batch has only puts, only updates, or only operations on messages. A joined transaction has the operations of its commands
+/// in their order, at most <see cref="OperationsMax"/>, and each of its outcomes goes to exactly one command.
+/// </remarks>
 /// <param name="sender">Sends the commands.</param>
 /// <param name="allInFlight">The number of batches in flight for all placement groups (shards) of the client.</param>
 internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allInFlight)
@@ -143,6 +147,21 @@ internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allI
         return false;
     }
 
+    private static bool IsOnKey(OperationKind kind) => kind is OperationKind.Put or OperationKind.Expect;
+
+    /// <summary>Gives each command its outcomes from the reply to the joined transaction, which has succeeded.</summary>
+    private static void ShareOutcomes(PooledCommand joined, List<PooledCommand> batch)
+    {
+        var first = 0;
+        foreach (var command in batch)
+        {
+            command.ReadReply(joined, first);
+            first += command.Operations.Length;
+        }
+
+        Invariant.Check(first == joined.Outcomes.Length);
+    }
+
     private static ReadOnlySpan<byte> KeyOf(PooledCommand put) => put.Operations[0].Key.GetValueOrDefault().Span;
 
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
@@ -150,11 +169,11 @@ internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allI
     {
         try
         {
-            command.SetResult(await sender.SendAsync(command, command.Cancellation).ConfigureAwait(false));
+            command.Answer(await sender.SendAsync(command, command.Cancellation).ConfigureAwait(false));
         }
         catch (Exception failure)
         {
-            command.SetException(failure);
+            command.Fail(failure);
         }
     }
 
@@ -165,22 +184,32 @@ internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allI
     private async ValueTask SendTogetherAsync(List<PooledCommand> batch)
     {
         var joined = PooledCommand.Transact(OperationsMax);
+        var firstKind = batch[0].Operations[0].Kind;
         foreach (var command in batch)
         {
+            // Only a put starts with Put, and only an update with Expect.
+            var kind = command.Operations[0].Kind;
+            Invariant.Check(kind == firstKind || !(IsOnKey(kind) || IsOnKey(firstKind)));
             joined.Add(command.Operations);
         }
 
+        Invariant.Check(joined.Operations.Length <= OperationsMax);
         bool isRefused;
         try
         {
             isRefused = await sender.SendAsync(joined, CancellationToken.None).ConfigureAwait(false) != QueueStatus.Ok;
-            for (int i = 0, first = 0; !isRefused && i < batch.Count; first += batch[i++].Operations.Length)
+            if (!isRefused)
             {
-                batch[i].ReadReply(joined, first);
-                batch[i].SetResult(QueueStatus.Ok);
+                ShareOutcomes(joined, batch);
             }
 
             joined.Return();
+
+            // This comes last, so that the handler below finds no command that has an answer.
+            for (var i = 0; !isRefused && i < batch.Count; i++)
+            {
+                batch[i].Answer(QueueStatus.Ok);
+            }
         }
         catch (Exception failure)
         {
@@ -192,7 +221,7 @@ internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allI
                     };
             for (var i = 0; !isRefused && i < batch.Count; i++)
             {
-                batch[i].SetException(failure);
+                batch[i].Fail(failure);
             }
         }
 
