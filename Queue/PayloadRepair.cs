@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Wetware.Core;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 using Wetware.Queue.Repair;
@@ -10,6 +11,10 @@ namespace Wetware.Queue;
 /// Finds and repairs the damaged payloads of one replica, record by record. Nothing here changes the replicated state. Must be used on the
 /// thread that uses the <c>QueueMachine</c>. A method throws <see cref="IOException"/> if the disk fails in another way than by damage.
 /// </summary>
+/// <remarks>
+/// Invariants: a repair changes neither the length nor the hash that the replicated state has for a payload. A replaced payload matches
+/// both, and no longer uses its damaged place.
+/// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PayloadRepair
 {
@@ -126,6 +131,8 @@ public sealed class PayloadRepair
         if (isSound)
         {
             owner.Move(copy, isLost: false);
+            var repaired = Find(damaged);
+            Invariant.Check(repaired is not null && repaired.Matches(copy) && !repaired.Place.IsAt(owner.Place.Chunk, owner.Place.Start));
         }
 
         return isSound;

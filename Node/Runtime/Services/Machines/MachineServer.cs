@@ -19,6 +19,10 @@ namespace Wetware.Host.Services.Machines;
 /// <summary>
 /// The service for application state machines, for one session. Grants name machines, such as <c>machines.write=ledger</c>.
 /// </summary>
+/// <remarks>
+/// Invariants: a request that needs only the right to read never enters the log. A batch of commands keeps its header, by whose session and
+/// number the replicas recognize a retry, and loses none of its commands.
+/// </remarks>
 internal sealed class MachineServer(
     IGroupRouter groups,
     MachineLocator locator,
@@ -112,6 +116,8 @@ internal sealed class MachineServer(
             }
         }
 
+        Invariant.Check(items.IsEmpty);
+        Invariant.Check(output is null || output.WrittenSpan.StartsWith(request.Span[..MachineRequest.Bytes]));
         return output?.WrittenMemory ?? request;
     }
 
@@ -146,6 +152,7 @@ internal sealed class MachineServer(
             _ => throw new WetwareException(FailureReason.Invalid, "the request is not one that clients can send to a machine"),
         };
         var isQuery = header.Kind == MachineRequestKind.Query;
+        Invariant.Check(isQuery == (request.Kind != RequestKind.Command));
         rights.Require(ServiceNames.Machines, isQuery ? GrantText.Read : GrantText.Write, name);
         using var permit = isQuery ? await rights.Life.Limiter.ForItemAsync(stop).ConfigureAwait(false) : default(AccountLimiter.Permit?);
         try

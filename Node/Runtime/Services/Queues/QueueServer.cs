@@ -20,6 +20,10 @@ using QueueWire = Wetware.Protocol.Queues.Generated;
 namespace Wetware.Host.Services.Queues;
 
 /// <summary>The replicated queues, for clients.</summary>
+/// <remarks>
+/// Invariants: a command has at most one special route: as a lease, through the directory of queues, or through outboxes. A transaction
+/// across groups is proposed only after it was rewritten for a single group.
+/// </remarks>
 /// <param name="queues">The groups.</param>
 /// <param name="homes">Knows the group of each queue.</param>
 /// <param name="outboxes">Buffer the messages that transactions publish to other groups.</param>
@@ -274,12 +278,12 @@ internal sealed class QueueServer(
         }
     }
 
-    private GroupRequest RequestOf(GroupId group, in CheckedCommand command) =>
-        new(
-            group,
-            RequestKind.Command,
-            command.Idempotency is { } key ? IdempotencyCodec.Wrap(key, command.Bytes, rights.Number) : command.Bytes
-        );
+    private GroupRequest RequestOf(GroupId group, in CheckedCommand command)
+    {
+        Invariant.Check(command.Targets is null);
+        var bytes = command.Idempotency is { } key ? IdempotencyCodec.Wrap(key, command.Bytes, rights.Number) : command.Bytes;
+        return new(group, RequestKind.Command, bytes);
+    }
 
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
     private async ValueTask<Outcome> ProposeAsync(
@@ -301,6 +305,7 @@ internal sealed class QueueServer(
         Outcome outcome;
         if (command.IsLease)
         {
+            Invariant.Check(command is { Opened: null, Deleted: null });
             using var permit = await rights.Life.Limiter.ForItemAsync(stop).ConfigureAwait(false);
             outcome = await FinishAsync(RequestOf(group, command), recipient).ConfigureAwait(false);
         }
@@ -385,6 +390,7 @@ internal sealed class QueueServer(
     /// </remarks>
     private async Task<Outcome> SendAcrossAsync(GroupId group, CheckedCommand command, CancellationToken stop)
     {
+        Invariant.Check(command is { Opened: null, Deleted: null });
         var turn = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var earlier = Interlocked.Exchange(ref _lastAcross.GetOrAdd(group, static _ => new(Task.CompletedTask)).Value, turn.Task)!;
         Task<Outcome> sending;
@@ -397,7 +403,7 @@ internal sealed class QueueServer(
 
             var bytes = await outboxes.RedirectAsync(group, command.Bytes, command.Targets, rights.Number, stop).ConfigureAwait(false);
             await earlier.ConfigureAwait(false);
-            sending = queues.RequestAsync(RequestOf(group, command with { Bytes = bytes }), default, stop).AsTask();
+            sending = queues.RequestAsync(RequestOf(group, command with { Bytes = bytes, Targets = null }), default, stop).AsTask();
         }
         catch (WetwareException failure) when (failure.Reason == FailureReason.Unavailable)
         {
@@ -415,6 +421,7 @@ internal sealed class QueueServer(
     /// <summary>Sends a command that opens or deletes a queue.</summary>
     private async Task<Outcome> SendWithDirectoryAsync(GroupId group, CheckedCommand command, CancellationToken stop)
     {
+        Invariant.Check((command.Opened is null) != (command.Deleted is null));
         if (command.Opened is not null && group != GroupInfo.First)
         {
             throw new WetwareException(FailureReason.Invalid, "only the method 'create' opens a queue outside the first group");
