@@ -20,6 +20,7 @@ namespace Wetware.Queue;
 /// <remarks>
 /// Invariants, between commands: each message is in exactly one state, and its queue counts it there. Each timer belongs to a queue in
 /// service. The digest covers the current state, and does not depend on what a replica has in memory or on disk.
+/// <see cref="CheckInvariants"/> checks this.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class QueueMachine : IDisposable
@@ -478,6 +479,17 @@ public sealed class QueueMachine : IDisposable
     /// </summary>
     /// <exception cref="IOException">A payload or value is damaged, or cannot be read.</exception>
     public void VerifyPayloads() => Compaction.ReadAll(_state, areMoved: false, skipsDamagedFiles: false);
+
+    /// <summary>
+    /// Recounts the messages, timers and command sessions, and compares the result with the counters. Simulators and tests call it between
+    /// commands. Its time is proportional to the state in memory. It changes nothing, and does not read the disk.
+    /// </summary>
+    /// <exception cref="InvariantException">The state contradicts itself.</exception>
+    internal void CheckInvariants()
+    {
+        StateRecount.Check(_state);
+        _sessions.CheckInvariants();
+    }
 
     /// <summary>Frees some memory and disk, as each command does. Call it while no commands come. It changes no replicated state.</summary>
     /// <returns>Whether another call can free more.</returns>

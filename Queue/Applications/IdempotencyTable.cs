@@ -1,3 +1,4 @@
+using Wetware.Core;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.Queue.Applications;
@@ -41,6 +42,13 @@ internal sealed class IdempotencyTable
             _byKey.Remove(first.Alias);
             Bytes -= Cost(first);
         }
+    }
+
+    /// <summary>Recounts the bytes, and checks that every result that can be found will expire.</summary>
+    public void CheckInvariants()
+    {
+        var expiring = _byExpiry.UnorderedItems.Select(static one => one.Element).ToHashSet();
+        Invariant.Check(Bytes == expiring.Sum(Cost) && expiring.IsSupersetOf(_byKey.Values));
     }
 
     /// <summary>Captures the table, and returns an action that writes the capture on any thread.</summary>

@@ -241,6 +241,18 @@ public sealed class MachineCore
             )
             : null;
 
+    /// <summary>
+    /// Recounts the timers, published messages, command sessions and idempotency keys. Simulators and tests call it between entries. It
+    /// changes nothing, and does not call the application's class.
+    /// </summary>
+    /// <exception cref="InvariantException">The state contradicts itself.</exception>
+    internal void CheckInvariants()
+    {
+        _effects.CheckInvariants();
+        _sessions.CheckInvariants();
+        _keys.CheckInvariants();
+    }
+
     /// <summary>Captures the state for a snapshot. Exceptions of the state machine pass through.</summary>
     internal MachineSnapshot Capture()
     {

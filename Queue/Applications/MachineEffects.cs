@@ -170,6 +170,15 @@ internal sealed class MachineEffects : MachineContext
         Invariant.Check(!_messages.TryPeek(out var first) || NextMessage - first.Number == (ulong)_messages.Count);
     }
 
+    /// <summary>Like <see cref="CheckTotals"/>, but recounts every timer and message.</summary>
+    public void CheckInvariants()
+    {
+        CheckTotals();
+        Invariant.Check(_timers.All(timer => ScheduleOf(timer.Value).Contains((timer.Value, timer.Key))));
+        Invariant.Check(_timerBytes == _timers.Keys.Sum(static name => Cost(name)));
+        Invariant.Check(BytesWaiting == _messages.Sum(static message => Cost(message)));
+    }
+
     public override void SetTimer(string name, DateTimeOffset time) => Set(name, time, flag: 0);
 
     public override void SetDateTimer(string name, DateTimeOffset date) => Set(name, date, HasDate ? DateFlag : 0);

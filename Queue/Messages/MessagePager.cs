@@ -57,6 +57,9 @@ internal sealed class MessagePager(ColdStore cold, Func<long> bytesMax)
         return true;
     }
 
+    /// <summary>The queue of a page that is on disk; null if the page is not there.</summary>
+    public int? QueueOf(int number) => number < _cold.Length && _cold[number].Block != 0 ? _cold[number].Queue : null;
+
     /// <summary>Prefetches a page that is on disk. Returns whether it can be loaded without a wait.</summary>
     public bool Prefetch(int number) => cold.Prefetch(_cold[number].Block);
 

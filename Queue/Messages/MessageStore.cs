@@ -45,6 +45,9 @@ internal sealed class MessageStore(MessagePager cache, IndexParts parts)
     /// <summary>Bytes of the pages in memory that contain messages.</summary>
     public long Bytes { get; private set; }
 
+    /// <summary>The highest number that a page has had. Numbers start at 1.</summary>
+    public int LastPage => _lastPage;
+
     public MessagePager Cache => cache;
 
     public IndexParts Parts => parts;
@@ -95,6 +98,9 @@ internal sealed class MessageStore(MessagePager cache, IndexParts parts)
         (Own(number).IsClosed, _unswept) = (true, _lastPage);
         cache.Offer(number, Own(number));
     }
+
+    /// <summary>A page, for reading; null if it is on disk, or its number is free.</summary>
+    public MessagePage? FindInMemory(int number) => _pages[number];
 
     /// <summary>Bytes of memory that a page takes.</summary>
     public int BytesOf(int page) => _pages[page]?.Bytes ?? Limits.ColdPageBytes;
@@ -331,7 +337,8 @@ internal sealed class MessageStore(MessagePager cache, IndexParts parts)
         return page;
     }
 
-    private ulong HashOf(int slot)
+    /// <summary>A message's part of <see cref="HashSum"/>.</summary>
+    public ulong HashOf(int slot)
     {
         var page = PageOf(slot);
         var index = slot & IndexMask;

@@ -31,10 +31,8 @@ internal sealed class CommandSession(ulong id, uint account)
     /// <summary>The session's node in the LRU list of sessions. It is reused, so that a command allocates nothing.</summary>
     public LinkedListNode<CommandSession> Node => field ??= new(this);
 
-    /// <summary>
-    /// Updates the session's part of the digest (the hash of the replicated state) and returns the new part minus the old one.
-    /// </summary>
-    public ulong Seal()
+    /// <summary>Computes the session's part of the digest (the hash of the replicated state) from its fields.</summary>
+    public ulong ComputeHash()
     {
         var hash = StateHash.Mix(Id, LastUsed ^ ((ulong)Account << 32));
         for (var i = 0; i < QueueLimits.SessionWindow; i++)
@@ -42,6 +40,13 @@ internal sealed class CommandSession(ulong id, uint account)
             hash = StateHash.Mix(hash ^ Sequences[i], ReplyHashes[i]);
         }
 
+        return hash;
+    }
+
+    /// <summary>Updates the session's part of the digest, and returns the new part minus the old one.</summary>
+    public ulong Seal()
+    {
+        var hash = ComputeHash();
         var moved = hash - _hash;
         _hash = hash;
         return moved;

@@ -143,6 +143,29 @@ internal sealed class SessionTable
     /// <inheritdoc cref="Arena.Trim"/>
     public void Trim() => _replies.Trim();
 
+    /// <summary>Recomputes the totals and the hashes from the sessions, and checks their order. It reads all stored replies.</summary>
+    public void CheckInvariants()
+    {
+        var bytes = 0L;
+        var hashSum = 0UL;
+        CommandSession? older = null;
+        foreach (var session in _byUse)
+        {
+            Invariant.Check(Find(session.Id) == session && (older is null || older.LastUsed <= session.LastUsed));
+            for (var place = 0; place < QueueLimits.SessionWindow; place++)
+            {
+                var reply = Reply(session, place);
+                Invariant.Check(session.Sequences[place] == 0 ? reply.IsEmpty : session.ReplyHashes[place] == StateHash.Of(reply));
+                bytes += reply.Length;
+            }
+
+            hashSum += session.ComputeHash() + Link(older, session);
+            older = session;
+        }
+
+        Invariant.Check(_byUse.Count == Count && bytes == Bytes && hashSum == _hashSum);
+    }
+
     /// <summary>Restores the next session number from a snapshot. The caller then restores the sessions, the longest idle first.</summary>
     public void RestoreNextId(ulong nextId) => NextId = nextId;
 

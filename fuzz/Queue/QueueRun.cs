@@ -11,6 +11,9 @@ internal sealed class QueueRun(ulong seed, bool isCanary)
 {
     private const int Queues = 4;
 
+    /// <summary>After this many commands, one replica recounts its state. The replicas take turns.</summary>
+    private const int RecountCommands = 16;
+
     private readonly QueueMachine[] _replicas = [new(MemoryPayloadFiles.Tiny), new(MemoryPayloadFiles.Tiny), new()];
     private readonly ArrayBufferWriter<byte>[] _replies = [new(), new(), new()];
     private readonly List<(QueueId Queue, LeaseToken Token)> _leases = [];
@@ -80,6 +83,11 @@ internal sealed class QueueRun(ulong seed, bool isCanary)
         if (_prng.Chance(0.02))
         {
             Replace((int)_prng.Below(3), (int)_prng.Below(3));
+        }
+
+        if (step % RecountCommands == 0)
+        {
+            QueueRecount.Check(_replicas[step / RecountCommands % _replicas.Length]);
         }
 
         return Disagreement() ?? OtherValue() ?? Imbalance();

@@ -79,8 +79,10 @@ internal sealed class Replica(QueueMachine? machine = null)
 
     public QueueStats Stats(QueueId queue) => Machine.Stats(queue)!.Value;
 
+    /// <summary>Recounts the state, which costs no more than its snapshot, and returns the snapshot.</summary>
     public byte[] Snapshot()
     {
+        Machine.CheckInvariants();
         var bytes = new ArrayBufferWriter<byte>();
         Machine.Snapshot(bytes);
         return bytes.WrittenSpan.ToArray();
@@ -93,5 +95,6 @@ internal sealed class Replica(QueueMachine? machine = null)
         Machine.Dispose();
         Machine = new QueueMachine(MemoryPayloadFiles.Tiny);
         Machine.Restore(new BytesInMemory(snapshot));
+        Machine.CheckInvariants();
     }
 }

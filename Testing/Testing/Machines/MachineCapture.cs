@@ -16,6 +16,8 @@ internal sealed class MachineCapture : IStateCapture
     /// <exception cref="MachineStoppedException">The machine has thrown.</exception>
     public MachineCapture(MachineCore core)
     {
+        core.CheckInvariants();
+
         // The simulator creates each Raft group from an initial snapshot. That snapshot is empty, because the state machine has no version
         // yet, and must not be asked to save itself.
         var (write, isCopy) = core.Applied == default ? (static _ => { }, false) : Guard(() => (core.Capture(out var copies), copies));

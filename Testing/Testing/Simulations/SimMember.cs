@@ -281,6 +281,7 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
 
     IStateCapture IReplicatedState.Capture()
     {
+        CheckQueues();
         var padding = new byte[sizeof(int) + options.SnapshotPadding];
         BinaryPrimitives.WriteInt32LittleEndian(padding, options.SnapshotPadding);
         padding.AsSpan(sizeof(int)).Fill((byte)Id.Value);
@@ -300,9 +301,12 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
         return () =>
         {
             place();
+            CheckQueues();
             _seenApplied = Raft is null ? LogIndex.Zero : _seenApplied;
         };
     }
+
+    private void CheckQueues() => (_machine as ReplicatedQueues)?.Current.CheckInvariants();
 
     private sealed class PaddedCapture(byte[] padding, IStateCapture inner) : IStateCapture
     {

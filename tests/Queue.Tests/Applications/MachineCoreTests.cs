@@ -169,6 +169,7 @@ public sealed class MachineCoreTests
                     break;
             }
 
+            pair.Second.CheckInvariants();
             Assert.Equal((Bank.Total, commands), (((Bank)pair.Second.Machine).Sum, pair.Second.Commands));
             Assert.Equal(pair.First.Digest(), pair.Second.Digest());
             Assert.Equal(published.Skip(confirmed), pair.Second.Unpublished.Select(static message => message.Payload.ToArray()));

@@ -15,6 +15,7 @@ internal sealed class ReplicaPair
         var before = (_second.Machine.Digest, Content: Content(_second));
         var reply = _first.Apply(time, command);
         _second.Apply(time, command);
+        _first.Machine.CheckInvariants();
         var isChanged = !before.Content.AsSpan().SequenceEqual(Content(_second));
         Assert.True(isChanged == (before.Digest != _second.Machine.Digest), $"changed: {isChanged}, and the digest says otherwise");
         Assert.Equal(_first.LastReply, _second.LastReply);
