@@ -28,7 +28,7 @@ internal static class DateEntry
             using var message = new ScratchReader(copy.Set(command));
             return
                 message.GetRoot<Wire.Command.Reader>() is { Which: Wire.Command.Which.SetDate, Account: 0, SetDate.Date: > 0 and var date }
-                ? new MachineRequest(MachineRequestKind.SetDate, Number: date).Encode()
+                ? MachineRequests.SetDate(date).Encode()
                 : null;
         }
         catch (DecodeException)

@@ -98,7 +98,7 @@ internal sealed class ReplicaComparison
         }
 
         var entry = new byte[MachineRequest.Bytes + HeadBytes + (sizeof(ushort) * _trail.Count)];
-        new MachineRequest(MachineRequestKind.Report, Checkpoint.Value, self.Value).Write(entry);
+        MachineRequests.Report(Checkpoint, self).Write(entry);
         var body = entry.AsSpan(MachineRequest.Bytes);
         BinaryPrimitives.WriteUInt64LittleEndian(body, _own.Checksum);
         body[8] = _own.Digest is null ? (byte)0 : (byte)1;

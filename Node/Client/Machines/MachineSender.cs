@@ -21,7 +21,7 @@ internal sealed class MachineSender(PinnedSession source, string name, bool isSt
     protected override async Task<ulong> OpenSessionAsync(ulong secret)
     {
         Invariant.Check(!isStale);
-        var call = MachineCall.Of(new(MachineRequestKind.OpenSession, Number: secret));
+        var call = MachineCall.Of(MachineRequests.OpenSession(secret));
         var status = await SendAsync(call, CancellationToken.None).ConfigureAwait(false);
         var session =
             status == MachineStatus.Ok && BinaryPrimitives.TryReadUInt64LittleEndian(call.Reply.Span, out var number)

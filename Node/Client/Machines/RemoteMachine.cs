@@ -157,7 +157,7 @@ public sealed class RemoteMachine : IRemoteMachine
     /// </summary>
     internal async Task<ulong> OpenSessionAsync(ulong secret, CancellationToken cancellationToken)
     {
-        var call = MachineCall.Of(new(MachineRequestKind.OpenSession, Number: secret));
+        var call = MachineCall.Of(MachineRequests.OpenSession(secret));
         return BinaryPrimitives.ReadUInt64LittleEndian(await AskAsync(_link, call, cancellationToken).ConfigureAwait(false));
     }
 

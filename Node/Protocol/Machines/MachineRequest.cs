@@ -25,12 +25,6 @@ public readonly record struct MachineRequest(MachineRequestKind Kind, ulong Sess
     /// <summary>Whether the body has commands.</summary>
     internal bool HasCommands => Kind is MachineRequestKind.Execute or MachineRequestKind.ExecuteTagged or MachineRequestKind.Admitted;
 
-    /// <summary>
-    /// The value for the Account field of a Tick or Checkpoint request: the cluster level (the version of the replicated behaviour) from
-    /// level 8 on, and 0 below.
-    /// </summary>
-    internal static uint MarkOf(int level) => level >= FeatureLevel.RejectedEffects ? (uint)level : 0;
-
     /// <summary>Whether some bytes start with such a header.</summary>
     public static bool IsIn(ReadOnlySpan<byte> bytes) => bytes.Length >= Bytes && bytes.StartsWith("WWM"u8);
 

@@ -164,10 +164,7 @@ internal sealed class MachineWorkload<TInput, TOutput> : IWorkload, INarrator
             : new MachineRequest(MachineRequestKind.Published, Number: core.Unpublished.LastOrDefault().Number + 1).Encode();
         return payload is null ? null : new(payload);
 
-        byte[] Switch(int version) =>
-            new MachineRequest(MachineRequestKind.Switch, Number: (ulong)version)
-                .WithLevel(IsUpgraded ? FeatureLevel.MachineChecksums : 0u)
-                .Encode(name);
+        byte[] Switch(int version) => MachineRequests.Switch(version, IsUpgraded ? FeatureLevel.MachineChecksums : 0).Encode(name);
     }
 
     private Request? Call(int number)

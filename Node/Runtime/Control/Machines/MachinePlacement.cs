@@ -12,7 +12,6 @@ using Wetware.Protocol;
 using Wetware.Protocol.Machines;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
-using Wetware.Queue.Applications;
 
 namespace Wetware.Host.Control.Machines;
 
@@ -124,10 +123,7 @@ internal sealed class MachinePlacement(
     /// <summary>Switches a machine's group to the version in its record. Each step is idempotent.</summary>
     private async Task SwitchAsync(MachineRecord record, CancellationToken stop)
     {
-        var level = first.Status.Level >= FeatureLevel.MachineChecksums ? (uint)first.Status.Level : 0;
-        var entry = new MachineRequest(MachineRequestKind.Switch, Number: (ulong)record.Version)
-            .WithLevel(level)
-            .Encode(Encoding.UTF8.GetBytes(record.Name));
+        var entry = MachineRequests.Switch(record.Version, first.Status.Level).Encode(Encoding.UTF8.GetBytes(record.Name));
         await CommitAsync(record.Group, entry, stop).ConfigureAwait(false);
         await machines.WriteAsync(record with { Switched = record.Version }, stop).ConfigureAwait(false);
     }

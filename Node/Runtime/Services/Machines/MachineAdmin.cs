@@ -98,7 +98,7 @@ internal sealed class MachineAdmin(
     private async Task<bool> AcceptAsync(MachineRecord record, ulong revision, CancellationToken stop)
     {
         var voters = (await groups.ReadAsync().ConfigureAwait(false)).First(one => one.Id == record.Group).Wanted.Length;
-        var entry = new MachineRequest(MachineRequestKind.Accept, Number: (ulong)voters).Encode();
+        var entry = MachineRequests.Accept(voters).Encode();
         return await machines.ReplaceAsync(record, record, entry, revision, stop).ConfigureAwait(false);
     }
 

@@ -268,9 +268,7 @@ internal sealed class MachineChecks : IDisposable
     private static byte[]? NewDigestEntry(MachineCore core)
     {
         var (index, digest) = core.LastDigest ?? default;
-        return core.LastDigest is null && core.Digest() is null
-            ? null
-            : new MachineRequest(MachineRequestKind.Compare, index.Value, digest).Encode();
+        return core.LastDigest is null && core.Digest() is null ? null : MachineRequests.Compare(index, digest).Encode();
     }
 
     /// <summary>
@@ -281,9 +279,7 @@ internal sealed class MachineChecks : IDisposable
         !runner.IsChecked && Group.Topology is { Voters.Length: 2 } status && status.Voters.Contains(status.Node);
 
     private byte[] NewCheckpoint(MachineRunner runner) =>
-        new MachineRequest(MachineRequestKind.Checkpoint, Number: Abstains(runner) ? 1 : (ulong)Group.Topology.Voters.Length)
-            .WithLevel(MachineRequest.MarkOf(Group.Status.Level))
-            .Encode();
+        MachineRequests.Checkpoint(voters: Abstains(runner) ? 1 : Group.Topology.Voters.Length, Group.Status.Level).Encode();
 
     private Task<Outcome> ProposeAsync(byte[] entry, CancellationToken stop) => _replica.ProposeAsync(entry, default, stop).AsTask();
 }

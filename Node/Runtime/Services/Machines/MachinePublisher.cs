@@ -71,7 +71,7 @@ internal sealed class MachinePublisher(IGroupRouter groups, IQueueCommands comma
             QueueFailures.ThrowUnlessOk(reply.Status, string.Join("', '", queues.Keys));
         }
 
-        var published = new MachineRequest(MachineRequestKind.Published, Number: next).Encode();
+        var published = MachineRequests.Published(firstUnpublished: next).Encode();
         _ = GroupCalls.ReplyOf(group, await groups.SendAsync(new(group, RequestKind.Command, published), stop).ConfigureAwait(false));
     }
 

@@ -69,10 +69,10 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
         var request = question.Span[MachineRequest.Bytes..];
         return
             state is MachineRunner { IsLoaded: true } runner
-            && (ulong)runner.Registration.Version == header.Number
+            && (ulong)runner.Registration.Version == header.Version()
             && MachineRequest.IsIn(request)
             ? Outcome.Committed(LogIndex.Zero, CommandValidation.Judge(runner.Validator, runner.Registration, request))
-            : Outcome.Dropped($"{Subject} does not run version {header.Number}");
+            : Outcome.Dropped($"{Subject} does not run version {header.Version()}");
     }
 
     private async ValueTask<Outcome> ServeAsLastResortAsync(

@@ -146,7 +146,7 @@ internal sealed class MachineServer(
             MachineRequestKind.OpenSession => new(
                 default,
                 RequestKind.Command,
-                (header with { Session = 0, Account = rights.Number }).Encode()
+                MachineRequests.OpenSession(header.Secret(), rights.Number).Encode()
             ),
             MachineRequestKind.Query => new(default, isStale ? RequestKind.StaleQuery : RequestKind.Query, bytes),
             _ => throw new WetwareException(FailureReason.Invalid, "the request is not one that clients can send to a machine"),

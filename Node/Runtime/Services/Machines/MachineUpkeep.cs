@@ -4,7 +4,6 @@ using Wetware.Host.Replication;
 using Wetware.Host.Services.Machines.Runner;
 using Wetware.Protocol;
 using Wetware.Protocol.Machines;
-using Wetware.Queue.Applications;
 
 namespace Wetware.Host.Services.Machines;
 
@@ -164,11 +163,5 @@ internal sealed class MachineUpkeep : IDisposable
     }
 
     private Task<Outcome> TickAsync(CancellationToken stop) =>
-        _replica
-            .ProposeAsync(
-                new MachineRequest(MachineRequestKind.Tick).WithLevel(MachineRequest.MarkOf(Group.Status.Level)).Encode(),
-                default,
-                stop
-            )
-            .AsTask();
+        _replica.ProposeAsync(MachineRequests.Tick(Group.Status.Level).Encode(), default, stop).AsTask();
 }

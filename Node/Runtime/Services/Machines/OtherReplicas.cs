@@ -62,7 +62,7 @@ internal sealed class OtherReplicas(RaftLoop loop, RaftGroup group, MachinePeers
         foreach (var older in await CompareBuildsAsync(own).ConfigureAwait(false))
         {
             // Name the version, so that the replica answers only if it still runs that version.
-            var question = new MachineRequest(MachineRequestKind.Validate, Number: (ulong)older.Version).Encode(request.Span);
+            var question = MachineRequests.Validate(older.Version).Encode(request.Span);
             if (await peers.AskAsync(group.Id, older.Node, question, stop).ConfigureAwait(false) is { Kind: OutcomeKind.Committed } answer)
             {
                 return new(older.Version, answer.Reply);

@@ -125,11 +125,7 @@ internal sealed class MachineSaver(MachineRegistration registration, Action fail
         {
             // Timers that are due fire in a tick first, so that a failure in one of them is not blamed on the switch.
             copy.Apply(copy.Applied.Next, copy.Clock, new MachineRequest(MachineRequestKind.Tick).Encode());
-            copy.Apply(
-                copy.Applied.Next,
-                copy.Clock,
-                new MachineRequest(MachineRequestKind.Switch, Number: (ulong)registration.Version).Encode()
-            );
+            copy.Apply(copy.Applied.Next, copy.Clock, MachineRequests.Switch(registration.Version).Encode());
             if (copy.Refusal is var (index, finding) && index == copy.Applied)
             {
                 // The machine's OnVersion has ended early, because it asked for an invalid effect. The real switch would then continue with
