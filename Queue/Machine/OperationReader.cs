@@ -28,19 +28,30 @@ internal readonly struct OperationReader(Wire.Operation.Reader raw)
     /// <exception cref="Capnp.DecodeException">The run is malformed.</exception>
     public RunReader Run => new(raw.Run);
 
+    /// <summary>The lease of an ack, a nack or an extension, or the first lease of a range of acks.</summary>
     public LeaseToken Token =>
         raw.Which switch
         {
             Wire.Operation.Which.Ack => new LeaseToken(raw.Ack.Offset, raw.Ack.Lease),
             Wire.Operation.Which.AckRange => new LeaseToken(raw.AckRange.Offset, raw.AckRange.Lease),
             Wire.Operation.Which.Nack => new LeaseToken(raw.Nack.Offset, raw.Nack.Lease),
-            Wire.Operation.Which.Extend => new LeaseToken(raw.Extend.Offset, raw.Extend.Lease),
-            Wire.Operation.Which.Revive => new LeaseToken(raw.Revive, 0),
-            _ => new LeaseToken(raw.Drop, 0),
+            _ => new LeaseToken(raw.Extend.Offset, raw.Extend.Lease),
         };
 
-    public ulong Milliseconds =>
-        raw.Which == Wire.Operation.Which.Nack ? raw.Nack.Delay | ((ulong)raw.Nack.DelayHigh << 32) : raw.Extend.Visibility;
+    /// <summary>The offset of the message that the operation changes: a dead one for a revive or a drop, otherwise a leased one.</summary>
+    public ulong Offset =>
+        raw.Which switch
+        {
+            Wire.Operation.Which.Revive => raw.Revive,
+            Wire.Operation.Which.Drop => raw.Drop,
+            _ => Token.Offset,
+        };
+
+    /// <summary>The milliseconds until the message of a nack is ready again.</summary>
+    public ulong NackDelay => raw.Nack.Delay | ((ulong)raw.Nack.DelayHigh << 32);
+
+    /// <summary>The new duration of an extended lease in milliseconds.</summary>
+    public ulong Visibility => raw.Extend.Visibility;
 
     /// <summary>The message of an enqueue. <c>date</c> is the current date, which turns a scheduled time into a delay.</summary>
     public NewMessage MessageAt(ulong date)

@@ -163,11 +163,11 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
             ),
             OperationKind.Ack => _transaction.CheckAck(operation.Queue, operation.Token),
             OperationKind.Nack => CheckNack(operation),
-            OperationKind.Extend => operation.Milliseconds is 0 or > QueueLimits.DelayMillisecondsMax
+            OperationKind.Extend => operation.Visibility is 0 or > QueueLimits.DelayMillisecondsMax
                 ? QueueStatus.Malformed
-                : _transaction.CheckKeep(operation.Queue, operation.Token, operation.Milliseconds),
-            OperationKind.Revive => _transaction.CheckDead(operation.Queue, operation.Token.Offset, leaves: false),
-            OperationKind.Drop => _transaction.CheckDead(operation.Queue, operation.Token.Offset, leaves: true),
+                : _transaction.CheckKeep(operation.Queue, operation.Token, operation.Visibility),
+            OperationKind.Revive => _transaction.CheckDead(operation.Queue, operation.Offset, leaves: false),
+            OperationKind.Drop => _transaction.CheckDead(operation.Queue, operation.Offset, leaves: true),
             OperationKind.Expect or OperationKind.Put or OperationKind.Delete => CheckKey(operation),
             OperationKind.Pace => CheckPace(operation),
             OperationKind.ExpectOffset when state.Level >= FeatureLevel.ExpectedOffsets => CheckOffset(operation),
@@ -178,7 +178,7 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
     {
         // Reading the error text throws if it is malformed. That must happen in the first pass, before anything has changed.
         _ = ErrorOf(operation);
-        return _transaction.CheckKeep(operation.Queue, operation.Token, operation.Milliseconds);
+        return _transaction.CheckKeep(operation.Queue, operation.Token, operation.NackDelay);
     }
 
     private ReadOnlySpan<byte> ErrorOf(in OperationReader operation) => state.IsBounded ? operation.Error : default;
@@ -250,17 +250,17 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
     private void ChangeMessage(in OperationReader operation)
     {
         var queue = state.Queues.Find(operation.Queue)!;
-        var slot = queue.Index.Find(operation.Token.Offset);
+        var slot = queue.Index.Find(operation.Offset);
         switch (operation.Kind)
         {
             case OperationKind.Ack:
                 state.Lifecycle.Ack(queue, slot);
                 break;
             case OperationKind.Nack:
-                state.Lifecycle.Nack(queue, slot, operation.Milliseconds, operation.GivesBack, ErrorOf(operation));
+                state.Lifecycle.Nack(queue, slot, operation.NackDelay, operation.GivesBack, ErrorOf(operation));
                 break;
             case OperationKind.Extend:
-                state.Lifecycle.Extend(queue, slot, operation.Milliseconds);
+                state.Lifecycle.Extend(queue, slot, operation.Visibility);
                 break;
             case OperationKind.Revive:
                 state.Lifecycle.Revive(queue, slot);

@@ -99,13 +99,7 @@ internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
             case TransferStep.Release:
                 return Delete(queue, QueuePhase.Leaving, QueueLimits.PurgeCountMax);
             case TransferStep.Discard:
-                // In a Discard step, From holds a key revision. Raise this Raft group's revision to at least that value.
-                if (state.Level >= Protocol.FeatureLevel.RevisionGaps && wire.From > state.Keys.Revision)
-                {
-                    Require(wire.From < long.MaxValue);
-                    state.Keys.EndChange();
-                    state.Keys.RestoreRevision(wire.From);
-                }
+                SkipRevisions(lastRevision: wire.From);
 
                 // Using up the queue's number keeps a late Head step from creating the discarded copy again.
                 state.Queues.RestoreLastNumber(Math.Max(state.Queues.LastNumber, (int)wire.Queue));
@@ -119,6 +113,17 @@ internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
         }
 
         return QueueStatus.Ok;
+    }
+
+    /// <summary>Raises the revision of this Raft group's keys to at least <c>lastRevision</c>.</summary>
+    private void SkipRevisions(ulong lastRevision)
+    {
+        if (state.Level >= Protocol.FeatureLevel.RevisionGaps && lastRevision > state.Keys.Revision)
+        {
+            Require(lastRevision < long.MaxValue);
+            state.Keys.EndChange();
+            state.Keys.RestoreRevision(lastRevision);
+        }
     }
 
     private List<LiveQueue> In(QueuePhase phase) => [.. state.Queues.All.Where(queue => queue.Phase == phase)];

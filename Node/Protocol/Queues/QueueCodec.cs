@@ -363,7 +363,7 @@ public static class QueueCodec
                 var nack = wire.InitNack();
                 nack.Offset = operation.Token.Offset;
                 nack.Lease = operation.Token.Lease;
-                (nack.Delay, nack.DelayHigh) = ((uint)operation.Milliseconds, (uint)(operation.Milliseconds >> 32));
+                (nack.Delay, nack.DelayHigh) = ((uint)operation.NackDelay, (uint)(operation.NackDelay >> 32));
                 nack.GivesBack = operation.GivesBack;
                 if (operation.Error is { Length: > 0 } error)
                 {
@@ -375,7 +375,7 @@ public static class QueueCodec
                 var extend = wire.InitExtend();
                 extend.Offset = operation.Token.Offset;
                 extend.Lease = operation.Token.Lease;
-                extend.Visibility = (uint)operation.Milliseconds;
+                extend.Visibility = operation.Visibility;
                 break;
             case OperationKind.Expect:
                 var expect = wire.InitExpect();
@@ -396,21 +396,21 @@ public static class QueueCodec
                 LaneCodec.Write(wire.InitPace(), operation.NewPace!);
                 break;
             case OperationKind.ExpectOffset:
-                wire.ExpectOffset = operation.Token.Offset;
+                wire.ExpectOffset = operation.ExpectedOffset;
                 break;
             case OperationKind.Revive:
-                wire.Revive = operation.Token.Offset;
+                wire.Revive = operation.DeadOffset;
                 break;
             default:
-                wire.Drop = operation.Token.Offset;
+                wire.Drop = operation.DeadOffset;
                 break;
         }
     }
 
     private static void Encode(Generated.Operation.Enqueue.Builder wire, in QueueOperation operation)
     {
-        wire.Delay = (uint)operation.Milliseconds;
-        wire.DelayHigh = (uint)(operation.Milliseconds >> 32);
+        wire.Delay = (uint)operation.DelayOrDate;
+        wire.DelayHigh = (uint)(operation.DelayOrDate >> 32);
         wire.TimeToLive = operation.TimeToLiveMilliseconds;
         (wire.IsScheduled, wire.IsHeld) = (operation.IsScheduled, operation.IsHeld);
         wire.Priority = operation.Priority;

@@ -82,6 +82,21 @@ public readonly record struct QueueOperation
     /// <summary>The new rate limit of a lane, which is a part of a queue such as one host of a crawl.</summary>
     internal LaneRateLimit? NewPace { get; private init; }
 
+    /// <summary>In a revive or a drop: the offset of the dead message.</summary>
+    internal ulong DeadOffset => Token.Offset;
+
+    /// <summary>In a condition on a queue: the offset that its next message must get.</summary>
+    internal ulong ExpectedOffset => Token.Offset;
+
+    /// <summary>In an enqueue: the delay in milliseconds, or the date in Unix milliseconds if it <see cref="IsScheduled"/>.</summary>
+    internal ulong DelayOrDate => Milliseconds;
+
+    /// <summary>In a nack: the milliseconds until the message is ready again.</summary>
+    internal ulong NackDelay => Milliseconds;
+
+    /// <summary>In an extension: the new duration of the lease in milliseconds.</summary>
+    internal uint Visibility => (uint)Milliseconds;
+
     /// <summary>Returns the operation for the keys or queues of a placement group (shard).</summary>
     public QueueOperation In(GroupId group) => this with { Queue = Queue with { Group = group } };
 

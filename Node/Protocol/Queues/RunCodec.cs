@@ -107,7 +107,7 @@ internal static class RunCodec
     /// <summary>Whether an operation is an enqueue with no options other than headers and a priority.</summary>
     private static bool IsPlain(in QueueOperation operation) =>
         operation.Kind == OperationKind.Enqueue
-        && (operation.Milliseconds | operation.TimeToLiveMilliseconds | operation.Group) == 0
+        && (operation.DelayOrDate | operation.TimeToLiveMilliseconds | operation.Group) == 0
         && !operation.IsScheduled
         && !operation.IsHeld
         && !operation.Key.HasValue;

@@ -38,7 +38,7 @@ public sealed class NumberGapsTests
     {
         using var group = new OfflineGroup(PayloadOptions.InMemory);
         group.Execute(QueueCommand.RaiseLevel(level));
-        group.Apply(new Transfer(TransferStep.Discard, 9) { From = 77 }.Encode(RequestKind.Command));
+        group.Apply(Transfer.Skip(lastQueue: 9, lastRevision: 77).Encode(RequestKind.Command));
         Assert.Equal((revision, 9u), (group.Queues.Current.Revision, group.Queues.Current.LastQueue.Value));
     }
 }

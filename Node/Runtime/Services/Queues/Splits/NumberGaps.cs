@@ -72,12 +72,8 @@ internal static class NumberGaps
     {
         // Skip no queue numbers in the target of a split: the moving queues keep their numbers, which must still be free.
         var isSplit = (await SplitPlan.ReadAsync(groups, stop).ConfigureAwait(false))?.Target == group;
-        var skip = new Transfer(TransferStep.Discard, isSplit ? 0 : AfterQueue(0));
-        return
-        [
-            (level < FeatureLevel.RevisionGaps ? skip : skip with { From = AfterRevision(0, groups.Time.GetUtcNow()) }).Encode(
-                RequestKind.Command
-            ),
-        ];
+        var lastQueue = isSplit ? 0 : AfterQueue(0);
+        var lastRevision = level < FeatureLevel.RevisionGaps ? 0 : AfterRevision(0, groups.Time.GetUtcNow());
+        return [Transfer.Skip(lastQueue, lastRevision).Encode(RequestKind.Command)];
     }
 }

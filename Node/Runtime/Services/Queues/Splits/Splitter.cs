@@ -260,13 +260,7 @@ internal sealed class Splitter(SplitPlan plan, IGroupRouter queues, Func<Task> p
     {
         foreach (var some in keys.Chunk(CopiesMax))
         {
-            var steps = some.Select(static key => new Transfer(TransferStep.Key)
-            {
-                Fields = key.Key,
-                Payloads = key.Value,
-                From = key.Revision,
-            });
-            await Task.WhenAll(steps.Select(step => TakeAsync(plan.Target, step))).ConfigureAwait(false);
+            await Task.WhenAll(some.Select(key => TakeAsync(plan.Target, Transfer.CopyKey(key)))).ConfigureAwait(false);
         }
     }
 

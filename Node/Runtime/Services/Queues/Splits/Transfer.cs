@@ -13,10 +13,7 @@ namespace Wetware.Host.Services.Queues.Splits;
 /// <param name="Queue">The number of the queue, which is the same in both groups.</param>
 internal readonly record struct Transfer(TransferStep Step, uint Queue = 0)
 {
-    /// <summary>
-    /// Where the part starts. In a step that copies a key, it is that key's revision. In a <c>Discard</c> step that leaves a gap in a
-    /// group's numbers, it is the revision at which the group continues.
-    /// </summary>
+    /// <summary>Where the part starts. <see cref="CopyKey"/> and <see cref="Skip"/> store a revision here instead.</summary>
     public ulong From { get; init; }
 
     /// <summary>The offset up to which the new group has the payloads.</summary>
@@ -36,6 +33,20 @@ internal readonly record struct Transfer(TransferStep Step, uint Queue = 0)
 
         return new(TransferStep.Close) { Fields = numbers };
     }
+
+    /// <summary>The step that stores a key in the new group, with the revision that it has in the source.</summary>
+    public static Transfer CopyKey(in KeyValue key) =>
+        new(TransferStep.Key)
+        {
+            Fields = key.Key,
+            Payloads = key.Value,
+            From = key.Revision,
+        };
+
+    /// <summary>The step that leaves gaps in the numbers of a group.</summary>
+    /// <param name="lastQueue">New queues get higher numbers than this one; 0 for no gap.</param>
+    /// <param name="lastRevision">Changes of keys get higher revisions than this one; 0 for no gap.</param>
+    public static Transfer Skip(uint lastQueue, ulong lastRevision) => new(TransferStep.Discard, lastQueue) { From = lastRevision };
 
     public byte[] Encode(RequestKind kind)
     {
