@@ -28,7 +28,6 @@ public partial class FileCircleTests
         ),
         .. In("Node/Client/Queues", "Commands Consumers DeadLetters Keys Partitions"),
         .. In("Node/Host", "Backup Migration"),
-        .. In("Node/Runtime/Services/Queues", "Splits"),
         .. In("Queue", "Frontier Keys Messages Repair Sessions Snapshots Storage"),
         .. In("Raft/Log", "Format"),
         .. In("Rpc/Rpc", "Hooks Link"),

@@ -228,7 +228,7 @@ internal sealed class OfflineCluster : IDisposable
             )
         )
         {
-            var key = QueueDirectory.KeyOf(name);
+            var key = DirectoryKey.Of(name);
             if (First.Queues.Current.Find(name) == QueueId.None && First.Queues.Current.RevisionOf(key) == 0)
             {
                 Change(First, QueueOperation.Put(key, QueueIdCodec.Encode(id)));

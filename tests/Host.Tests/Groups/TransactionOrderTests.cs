@@ -82,7 +82,7 @@ public sealed class TransactionOrderTests
         public FirstGroup()
         {
             _state.Execute(QueueCommand.CreateQueue("near", default));
-            _state.Execute(QueueCommand.Transact(QueueOperation.Put(QueueDirectory.KeyOf("far"), QueueIdCodec.Encode(s_far))));
+            _state.Execute(QueueCommand.Transact(QueueOperation.Put(DirectoryKey.Of("far"), QueueIdCodec.Encode(s_far))));
         }
 
         /// <summary>A new query waits for this task, and is dropped if the result is false.</summary>

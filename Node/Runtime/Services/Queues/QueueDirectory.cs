@@ -31,8 +31,6 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Fun
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
 
-    public static byte[] KeyOf(string queue) => [.. QueueLimits.HomeKeys, .. System.Text.Encoding.UTF8.GetBytes(queue)];
-
     /// <summary>The names and numbers of the queues outside the first group, the oldest first.</summary>
     public async Task<IReadOnlyList<QueueInfo>> ListAsync(string prefix = "") =>
         [
@@ -152,7 +150,8 @@ internal sealed class QueueDirectory(ReservedKeys keys, IGroupRouter queues, Fun
     /// Looks up a queue in this node's copy of the directory, without a quorum. Null if the queue is not listed outside the first group.
     /// </summary>
     public async Task<QueueId?> FindStaleAsync(string name, CancellationToken stop) =>
-        (await queues.AskAsync(QueueQuery.Get(KeyOf(name)) with { IsStale = true }, stop).ConfigureAwait(false)).Keys is [var home]
+        (await queues.AskAsync(QueueQuery.Get(DirectoryKey.Of(name)) with { IsStale = true }, stop).ConfigureAwait(false)).Keys
+            is [var home]
             ? QueueIdCodec.Decode(home.Value.Span)
             : null;
 

@@ -36,7 +36,7 @@ internal static class RecentGroups
     )
     {
         // Read the directory before the tombstones, so that a queue that leaves its group meanwhile is not missed.
-        var homes = await queues.ListAsync(GroupInfo.First, QueueDirectory.KeyOf(prefix), stop).ConfigureAwait(false);
+        var homes = await queues.ListAsync(GroupInfo.First, DirectoryKey.Of(prefix), stop).ConfigureAwait(false);
         var left = await queues.ListAsync(GroupInfo.First, KeyOf(prefix), stop).ConfigureAwait(false);
         return homes
             .Where(home => isMeant(Encoding.UTF8.GetString(home.Key.Span[QueueLimits.HomeKeys.Length..])))

@@ -260,14 +260,14 @@ internal static class UpkeepTrials
     {
         var place = await cluster.PlaceAsync(PlaceOn(2).RecoverAt(Id(2), isEmptied: false));
         cluster.AddQueue(2, "deleted", isEntered: false);
-        cluster[1].Commit(QueueOperation.Put(QueueDirectory.KeyOf("lost"), QueueIdCodec.Encode(new(9) { Group = Placed })));
+        cluster[1].Commit(QueueOperation.Put(DirectoryKey.Of("lost"), QueueIdCodec.Encode(new(9) { Group = Placed })));
         await Expect.FailsAsync(
             FailureReason.Unavailable,
             new GroupOpening(cluster.Router, place with { Revision = 1 }, Id(2)).RunAsync(ClusterLevel.Max, default)
         );
         await Expect.WithinAsync(0.1, new GroupOpening(cluster.Router, place, Id(2)).RunAsync(ClusterLevel.Max, default));
         Expect.Same(["kept"], cluster[2].Machine.Ask(QueueQuery.Queues).Queues.Select(static one => one.Name));
-        Expect.That(cluster[1].Has(QueueDirectory.KeyOf("kept")) && !cluster[1].Has(QueueDirectory.KeyOf("lost")));
+        Expect.That(cluster[1].Has(DirectoryKey.Of("kept")) && !cluster[1].Has(DirectoryKey.Of("lost")));
 
         // An emptied group does not use the numbers of its lost queues again.
         place = await cluster.PlaceAsync(place with { Id = new(3), IsEmptied = true });

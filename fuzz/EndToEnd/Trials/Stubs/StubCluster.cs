@@ -148,7 +148,7 @@ internal sealed class StubCluster
         this[group].Commit(QueueOperation.Enqueue(id, new byte[1]));
         if (group > 1 && isEntered)
         {
-            this[1].Commit(QueueOperation.Put(QueueDirectory.KeyOf(name), QueueIdCodec.Encode(id with { Group = new(group) })));
+            this[1].Commit(QueueOperation.Put(DirectoryKey.Of(name), QueueIdCodec.Encode(id with { Group = new(group) })));
         }
 
         return id;

@@ -112,7 +112,7 @@ internal sealed record SplitPlan(GroupId Source, GroupId Target, ImmutableArray<
     public QueueOperation[] Redirect(List<QueueInfo> moving)
     {
         var moves = moving.ConvertAll(queue => new QueueMove(Before(queue.Id.Value), After(queue.Id.Value), queue.Name));
-        var homes = moves.Select(static move => QueueOperation.Put(QueueDirectory.KeyOf(move.Name), QueueIdCodec.Encode(move.To)));
+        var homes = moves.Select(static move => QueueOperation.Put(DirectoryKey.Of(move.Name), QueueIdCodec.Encode(move.To)));
         var tombstones = moves.Select(static move => RecentGroups.Tombstone(move.Name, move.From));
         return [.. homes, .. tombstones, .. moves.Select(static move => move.Put())];
     }
