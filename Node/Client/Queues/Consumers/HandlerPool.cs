@@ -39,10 +39,16 @@ internal sealed class HandlerPool : IDisposable
     private int _running;
     private int _hung;
 
-    /// <summary>The timestamp of the first periodic check that found all handlers busy; null if a handler has returned since.</summary>
-    private long? _busySince;
-    private volatile bool _isStalled;
+    /// <summary>Written under the lock. Invariant: it is <see cref="Progress.Moving"/> unless all handlers are running.</summary>
+    private volatile Progress _progress;
+
+    /// <summary>The timestamp at which the pool last became <see cref="Progress.Busy"/>.</summary>
+    private long _busySince;
+
+    /// <summary>A fact for health checks, which stays true. The pool itself does not depend on it.</summary>
     private volatile bool _hasLeased;
+
+    /// <summary>Whether the pool is disposed. Handlers can outlive it, so this is independent of their progress.</summary>
     private bool _isClosed;
 
     public HandlerPool(
@@ -61,6 +67,19 @@ internal sealed class HandlerPool : IDisposable
         _sweeper = Guard.CreateTimer(TimeProvider.System, Sweep);
         _sweeper.Change(new(period), new(period));
         options.Observe?.Invoke(this);
+    }
+
+    /// <summary>Whether handlers return. The periodic check moves down this list, and a handler that frees its place resets it.</summary>
+    private enum Progress : byte
+    {
+        /// <summary>No periodic check has found all handlers running since a place was last freed.</summary>
+        Moving,
+
+        /// <summary>All handlers have been running since <see cref="_busySince"/>.</summary>
+        Busy,
+
+        /// <summary>They have been running for a visibility timeout. The pool gives its waiting messages back, and leases none.</summary>
+        Stalled,
     }
 
     public Func<QueueMessage, CancellationToken, ValueTask> Handler { get; }
@@ -88,7 +107,7 @@ internal sealed class HandlerPool : IDisposable
     /// <summary>
     /// Whether all handlers are busy, and none has returned for a visibility timeout. The pool then holds no prefetched messages.
     /// </summary>
-    public bool IsStalled => _isStalled;
+    public bool IsStalled => _progress == Progress.Stalled;
 
     /// <summary>Whether no handler can start, because too many handlers run on past their timeouts.</summary>
     public bool IsStuck => Volatile.Read(ref _hung) >= HungMax + Options.Concurrency;
@@ -122,7 +141,7 @@ internal sealed class HandlerPool : IDisposable
                 // ack must finish before the next lease.
                 var unacked = (Capacity == 1 ? 1 : 2 * Capacity) - (_all.Count - _free.Count);
                 var room = Math.Min(Capacity - _running - _waiting.Count, unacked);
-                return _isStalled || _waiting.Count > Options.Prefetch / 2 ? 0 : Math.Clamp(room, 0, QueueLimits.LeaseCountMax);
+                return IsStalled || _waiting.Count > Options.Prefetch / 2 ? 0 : Math.Clamp(room, 0, QueueLimits.LeaseCountMax);
             }
         }
     }
@@ -299,8 +318,7 @@ internal sealed class HandlerPool : IDisposable
 
     private void PassPlace()
     {
-        _busySince = null;
-        _isStalled = false;
+        _progress = Progress.Moving;
         _running -= _waiting.TryDequeue(out var next) ? 0 : 1;
         next?.Start();
     }
@@ -320,13 +338,8 @@ internal sealed class HandlerPool : IDisposable
                 EndOverdue(timeout, hung);
             }
 
-            if (_running >= Options.Concurrency)
-            {
-                _busySince ??= TimeProvider.System.GetTimestamp();
-                _isStalled = TimeProvider.System.GetElapsedTime(_busySince.Value) >= Options.Visibility;
-            }
-
-            while (_isStalled && _waiting.TryDequeue(out var slot))
+            UpdateProgress();
+            while (IsStalled && _waiting.TryDequeue(out var slot))
             {
                 slot.GiveBack();
             }
@@ -338,6 +351,23 @@ internal sealed class HandlerPool : IDisposable
         }
 
         _changed.Set();
+    }
+
+    private void UpdateProgress()
+    {
+        if (_running < Options.Concurrency)
+        {
+            Invariant.Check(_progress == Progress.Moving && _waiting.Count == 0);
+        }
+        else if (_progress == Progress.Moving)
+        {
+            _busySince = TimeProvider.System.GetTimestamp();
+            _progress = Progress.Busy;
+        }
+        else if (TimeProvider.System.GetElapsedTime(_busySince) >= Options.Visibility)
+        {
+            _progress = Progress.Stalled;
+        }
     }
 
     private void EndOverdue(TimeSpan timeout, List<HandlerSlot> hung)

@@ -46,11 +46,31 @@ internal sealed class PayloadFiles(PartStore parts, ReaderPool readers, TimeSpan
     private readonly Queue<(long Write, ReadOnlyMemory<byte> Bytes, List<LogExtent>? Logged)> _waiting = new();
     private readonly Queue<(long Write, IStoredBytes? File)> _ended = new();
     private AwaitedRead _reader = new();
+
+    // 1 while a file is being read ahead. Further files are not read ahead meanwhile.
     private int _isReadingAhead;
-    private bool _isRunning;
+
+    // Guarded by _gate. Invariant: the writer is not stopped while a file waits.
+    private Writer _writer;
+
+    // Independent of the writer, which may still be in a write. It then deletes that file.
     private bool _isDisposed;
-    private bool _isFull;
-    private bool _isHung;
+
+    // Whether the last write has failed, so that a series of failures is reported once. Only the writer's thread uses it.
+    private bool _isFailing;
+
+    /// <summary>The state of the thread that writes the files.</summary>
+    private enum Writer : byte
+    {
+        /// <summary>There is no thread. The next file starts one.</summary>
+        Stopped,
+
+        /// <summary>It writes the waiting files, and stops when none has come for <c>patience</c>.</summary>
+        Running,
+
+        /// <summary>A file has waited for room for <c>patience</c>. Until a write ends, a file that finds no room fails at once.</summary>
+        Hung,
+    }
 
     /// <summary>Called on any thread with the reason why a file cannot be written.</summary>
     public Action<string>? Failed { get; init; }
@@ -100,13 +120,14 @@ internal sealed class PayloadFiles(PartStore parts, ReaderPool readers, TimeSpan
 
             )
             {
-                if (!_isHung && Stopwatch.GetElapsedTime(since) >= patience)
+                Invariant.Check(_writer != Writer.Stopped);
+                if (_writer == Writer.Running && Stopwatch.GetElapsedTime(since) >= patience)
                 {
-                    _isHung = true;
+                    _writer = Writer.Hung;
                     Log.PayloadsStay(logger, "the disk does not finish a write");
                 }
 
-                if (_isHung)
+                if (_writer == Writer.Hung)
                 {
                     _ended.Enqueue((write, null));
                     return;
@@ -117,9 +138,9 @@ internal sealed class PayloadFiles(PartStore parts, ReaderPool readers, TimeSpan
 
             _waiting.Enqueue((write, bytes, logged));
             Monitor.PulseAll(_gate);
-            if (!_isRunning)
+            if (_writer == Writer.Stopped)
             {
-                _isRunning = true;
+                _writer = Writer.Running;
                 readers.Guard.CreateThread("wetware-payloads", Run).UnsafeStart();
             }
         }
@@ -194,7 +215,7 @@ internal sealed class PayloadFiles(PartStore parts, ReaderPool readers, TimeSpan
             var file = TryWrite(work.Bytes.Span, CollectionsMarshal.AsSpan(work.Logged));
             lock (_gate)
             {
-                _isHung = false;
+                _writer = Writer.Running;
                 if (_isDisposed)
                 {
                     file?.Dispose();
@@ -211,14 +232,20 @@ internal sealed class PayloadFiles(PartStore parts, ReaderPool readers, TimeSpan
     {
         lock (_gate)
         {
-            Invariant.Check(_isRunning);
+            Invariant.Check(_writer != Writer.Stopped);
             if (_waiting.Count == 0)
             {
                 Monitor.Wait(_gate, patience);
             }
 
             Monitor.PulseAll(_gate);
-            return _isRunning = _waiting.TryDequeue(out work);
+            if (_waiting.TryDequeue(out work))
+            {
+                return true;
+            }
+
+            _writer = Writer.Stopped;
+            return false;
         }
     }
 
@@ -227,14 +254,14 @@ internal sealed class PayloadFiles(PartStore parts, ReaderPool readers, TimeSpan
         try
         {
             var file = parts.Write(bytes, logged);
-            _isFull = false;
+            _isFailing = false;
             return file;
         }
         catch (Exception failure) when (failure is IOException or LogException or UnauthorizedAccessException)
         {
-            if (!_isFull && !Volatile.Read(ref _isDisposed))
+            if (!_isFailing && !Volatile.Read(ref _isDisposed))
             {
-                _isFull = true;
+                _isFailing = true;
                 Failed?.Invoke(StorageFault.Explain(failure));
                 Log.PayloadsStay(logger, StorageFault.Explain(failure));
             }
