@@ -540,7 +540,7 @@ public static class QueueCodec
 
     // A list of empty structs takes no memory in a message, so a small message can claim any length.
     private static int Bounded(int count, int most) =>
-        count <= most ? count : throw new DecodeException("a list exceeds the limits of the machine");
+        count <= most ? count : throw new DecodeException("a list exceeds the limits of the queues");
 
     private static (string, string, ulong)[] Decode(StructListReader<Generated.Answer.MovedLetters.Reader> wire)
     {

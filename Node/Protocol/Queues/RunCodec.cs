@@ -52,7 +52,7 @@ internal static class RunCodec
             count += Math.Max(1, (int)outcome.Count);
             if (count > QueueLimits.OperationsMax)
             {
-                throw new DecodeException("a list exceeds the limits of the machine");
+                throw new DecodeException("a list exceeds the limits of the queues");
             }
         }
 

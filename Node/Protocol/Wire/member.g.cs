@@ -5032,7 +5032,7 @@ public static class GroupStatus
         /// <summary>The field applied.</summary>
         public ulong Applied => _raw.GetUInt64(5);
 
-        /// <summary>The digest of the state machine after the applied index. It is equal on every replica with the same index.</summary>
+        /// <summary>The digest of the state after the applied index. It is equal on every replica with the same index.</summary>
         public ulong Digest => _raw.GetUInt64(6);
 
         /// <summary>Whether voters is set.</summary>
@@ -5153,7 +5153,7 @@ public static class GroupStatus
             set => _raw.SetUInt64(5, value);
         }
 
-        /// <summary>The digest of the state machine after the applied index. It is equal on every replica with the same index.</summary>
+        /// <summary>The digest of the state after the applied index. It is equal on every replica with the same index.</summary>
         public ulong Digest
         {
             get => _raw.GetUInt64(6);

@@ -244,7 +244,7 @@ struct GroupStatus {
   commit @4 :UInt64;
   applied @5 :UInt64;
   digest @6 :UInt64;
-  # The digest of the state machine after the applied index. It is equal on every replica with the same index.
+  # The digest of the state after the applied index. It is equal on every replica with the same index.
 
   voters @7 :List(UInt64);
   learners @8 :List(UInt64);

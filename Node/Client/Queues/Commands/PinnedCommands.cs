@@ -55,7 +55,7 @@ internal sealed class PinnedCommands : IQueueCommands
 
     /// <summary>
     /// Takes the status that a <see cref="QueueSender"/> has returned. If a split has moved the queue, so that the command had no effect,
-    /// sends it to the new group. Acks and puts call the sender and this method directly, which saves an async state machine.
+    /// sends it to the new group. Acks and puts call the sender and this method directly, which saves an async method.
     /// </summary>
     public ValueTask<QueueStatus> FollowAsync(PooledCommand command, QueueStatus status, CancellationToken cancellationToken) =>
         MayHaveMoved(status) ? new(ResubmitAsync(command, status, cancellationToken)) : new(status);

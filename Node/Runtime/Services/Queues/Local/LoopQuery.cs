@@ -22,7 +22,7 @@ internal sealed class LoopQuery
     /// <summary>Answers the query from the current state. Must be called on the Raft loop.</summary>
     public Action Ask { get; }
 
-    public (ReplicatedQueues Machine, ReadOnlyMemory<byte> Query, PooledBuffer Answer) Request { get; set; }
+    public (ReplicatedQueues State, ReadOnlyMemory<byte> Query, PooledBuffer Answer) Request { get; set; }
 
     /// <summary>The damaged payload that prevented an answer; null if there is none.</summary>
     public DamagedPayload? Damaged { get; private set; }
@@ -55,13 +55,13 @@ internal sealed class LoopQuery
 
     private void Answer()
     {
-        var (machine, query, answer) = Request;
+        var (state, query, answer) = Request;
         try
         {
             Damaged = null;
             Missing = null;
             answer.Clear();
-            Missing = machine.Current.TryQuery(query.Span, answer, _mayWait ? null : _fetched);
+            Missing = state.Current.TryQuery(query.Span, answer, _mayWait ? null : _fetched);
         }
         catch (DamagedPayloadException failure)
         {
