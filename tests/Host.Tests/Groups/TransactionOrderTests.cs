@@ -103,7 +103,7 @@ public sealed class TransactionOrderTests
             }
 
             var answer = new ArrayBufferWriter<byte>();
-            _state.Machine.Query(request.Bytes.Span, answer);
+            _state.Queues.Query(request.Bytes.Span, answer);
             return Outcome.Committed(default, answer.WrittenMemory);
         }
 
