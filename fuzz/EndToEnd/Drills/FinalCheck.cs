@@ -1,3 +1,4 @@
+using Wetware.Fuzz.Raft;
 using Wetware.Host.Startup.Layers;
 using Wetware.Protocol.Members;
 using Wetware.Testing.Deterministic.Os;
@@ -63,6 +64,11 @@ internal static class FinalCheck
         }
 
         LogInvariants.Check(consensus.StoredLog);
+        foreach (var state in consensus.States.All)
+        {
+            QueueRecount.Check(state.Queues.Current);
+        }
+
         return true;
     }
 
