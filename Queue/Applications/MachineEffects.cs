@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using Wetware.Core;
+using Wetware.Protocol;
 using Wetware.Protocol.Machines;
 using Wetware.Protocol.Queues;
 
@@ -270,7 +271,9 @@ internal sealed class MachineEffects : MachineContext
     {
         if (!TakesOptions)
         {
-            throw RefuseOptions("a machine's message with options needs cluster level 8; run 'ww upgrade finalize'");
+            throw RefuseOptions(
+                $"a machine's message with options needs cluster level {FeatureLevel.RejectedEffects}; run 'ww upgrade finalize'"
+            );
         }
 
         Publish(queue, payload, options.Encode());

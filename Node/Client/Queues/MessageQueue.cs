@@ -201,7 +201,7 @@ public sealed class MessageQueue : IMessageQueue
                     ? await commands.ExecuteAsync(QueueCommand.Purge(id, offset + 1), cancellationToken).ConfigureAwait(false)
                     : throw new WetwareException(
                         FailureReason.Unsupported,
-                        $"removing a message that is not the oldest of queue '{Name}' needs cluster level 2; "
+                        $"removing a message that is not the oldest of queue '{Name}' needs cluster level {FeatureLevel.DamageTolerance}; "
                             + "consume the older ones first, or run 'ww upgrade finalize'"
                     );
         }

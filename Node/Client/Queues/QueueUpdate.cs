@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Wetware.Core;
+using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -60,7 +61,7 @@ internal static class QueueUpdate
             {
                 throw new WetwareException(
                     FailureReason.Unsupported,
-                    $"changing the options of queue '{name}' needs cluster level 2; run 'ww upgrade finalize'"
+                    $"changing the options of queue '{name}' needs cluster level {FeatureLevel.QueueUpdates}; run 'ww upgrade finalize'"
                 );
             }
 

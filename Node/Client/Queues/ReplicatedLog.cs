@@ -137,7 +137,7 @@ public sealed class ReplicatedLog
             ),
             QueueStatus.Malformed when command.CopyReply().Failed < first => throw new WetwareException(
                 FailureReason.Unsupported,
-                "appending at an expected offset needs cluster level 2; run 'ww upgrade finalize'"
+                $"appending at an expected offset needs cluster level {FeatureLevel.ExpectedOffsets}; run 'ww upgrade finalize'"
             ),
             _ => throw QueueFailures.Explain(status, Queue.Name, Queue.Options),
         };

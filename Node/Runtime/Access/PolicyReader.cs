@@ -199,7 +199,7 @@ internal sealed class PolicyReader
             SessionGrant.Parse(grant);
             _sections[section].Add(grant);
         }
-        catch (WetwareOptionsException) when (_isStored && FirstLevelLimits.Read(grant) is { } plain && plain != grant)
+        catch (WetwareOptionsException) when (_isStored && LimitsBeforeUnits.Read(grant) is { } plain && plain != grant)
         {
             Add(section, plain, line);
         }

@@ -244,8 +244,8 @@ internal sealed class PolicyWatch
 
     /// <summary>The lowest cluster level at which all nodes can parse a grant as it is written.</summary>
     private static int LevelOf(string grant) =>
-        FirstLevelLimits.Read(grant) is not null ? ClusterLevel.First
-        : SecondLevelLimits.CanRead(grant) ? FeatureLevel.PolicyUnits
+        LimitsBeforeUnits.Read(grant) is not null ? ClusterLevel.First
+        : LimitsBeforeSpellings.CanRead(grant) ? FeatureLevel.PolicyUnits
         : FeatureLevel.PolicySpellings;
 
     /// <summary>Parses a policy that the cluster has stored.</summary>

@@ -182,14 +182,14 @@ internal static class FoundingDrills
         var level = drill.Random.Between(ClusterLevel.First, ClusterLevel.Max - 1);
         var current = drill.Options.Release;
         drill.Options = drill.Options with { Release = current with { LevelMax = level } };
-        if (level > ClusterLevel.First)
+        if (level >= FeatureLevel.Machines)
         {
             drill.AddMachine();
         }
 
         await drill.StartAsync(4, groups: 2);
         await Expect.FailsAsync(
-            level < ClusterLevel.Fifth ? FailureReason.Unsupported : FailureReason.Conflict,
+            level < FeatureLevel.GroupRecovery ? FailureReason.Unsupported : FailureReason.Conflict,
             drill.Session.Groups.RecoverAsync(new(2), Drill.Timeout)
         );
         foreach (var node in drill.Nodes)

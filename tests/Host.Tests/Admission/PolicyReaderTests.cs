@@ -80,7 +80,7 @@ public sealed class PolicyReaderTests
     [InlineData("processes.wall-time-max=1h30m", false)]
     [InlineData("processes.count-max=1_000", false)]
     public void The_first_level_knows_fewer_spellings(string grant, bool isKnown) =>
-        Assert.Equal(isKnown, FirstLevelLimits.Read(grant) is not null);
+        Assert.Equal(isKnown, LimitsBeforeUnits.Read(grant) is not null);
 
     [Theory]
     [InlineData("queues.publish=a and b", true)]
@@ -92,7 +92,7 @@ public sealed class PolicyReaderTests
     [InlineData("processes.count-max=1 000", false)]
     [InlineData("processes.wall-time-max=1 hour and 5 minutes", false)]
     public void The_second_level_knows_fewer_spellings(string grant, bool isKnown) =>
-        Assert.Equal(isKnown, SecondLevelLimits.CanRead(grant));
+        Assert.Equal(isKnown, LimitsBeforeSpellings.CanRead(grant));
 
     private static ClusterPolicy Read(string text) => PolicyReader.Read(text, "test.toml", ServiceNames.All);
 

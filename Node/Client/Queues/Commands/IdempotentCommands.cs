@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -80,7 +81,7 @@ internal static class IdempotentCommands
                 case { Status: QueueStatus.Malformed }:
                     throw new WetwareException(
                         FailureReason.Unsupported,
-                        "an idempotency key needs cluster level 5; run 'ww upgrade finalize'"
+                        $"an idempotency key needs cluster level {FeatureLevel.IdempotencyKeys}; run 'ww upgrade finalize'"
                     );
                 case { Status: QueueStatus.LeaseLost } when !searchesFormerGroups && place.Group != Protocol.Members.GroupInfo.First:
                     searchesFormerGroups = true;

@@ -137,7 +137,7 @@ internal static class QueueFailures
         new(
             FailureReason.Failed,
             $"queue '{queue}' has accepted as many messages as it can, and has refused one. The other operations took effect, because the "
-                + "cluster is below level 5; run 'ww upgrade finalize'"
+                + $"cluster is below level {FeatureLevel.WholeTransactions}; run 'ww upgrade finalize'"
         );
 
     /// <summary>The failure of a lookup by name. A call on an opened queue uses its id, and fails as <see cref="Explain"/> says.</summary>

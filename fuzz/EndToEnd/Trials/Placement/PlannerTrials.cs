@@ -88,7 +88,10 @@ internal static class PlannerTrials
         var goal = trial.Shuffle(UpTo(4))[..trial.Between(1, 4)];
         Expect.Equal(!goal.ToHashSet().SetEquals(place.Wanted), settled.MoveTo(goal).IsMoving);
         var level = trial.Between(3, 5);
-        Expect.Equal(level > 3 && place is { Hosts: not null, IsPinned: false }, place.WithHosts(place.Hosts, level).KeepsSpares);
+        Expect.Equal(
+            level >= FeatureLevel.MachineSpares && place is { Hosts: not null, IsPinned: false },
+            place.WithHosts(place.Hosts, level).KeepsSpares
+        );
 
         static string Describe(GroupPlace one) =>
             $"{(one.Id, one.Replicas, one.Settled, one.Epoch, one.IsPinned, one.IsEmptied, one.AwaitsSplit)} "

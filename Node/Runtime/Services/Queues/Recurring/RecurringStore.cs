@@ -86,7 +86,10 @@ internal sealed class RecurringStore(ReservedKeys keys, IGroupRouter queues, Raf
         if (queues.LevelOf(first.Id) < FeatureLevel.RecurringPublishes)
         {
             // Below this cluster level, a node of an earlier release could become the leader, and would ignore recurring publishes.
-            throw new WetwareException(FailureReason.Unsupported, "recurring publishes need cluster level 8; see 'ww upgrade finalize'");
+            throw new WetwareException(
+                FailureReason.Unsupported,
+                $"recurring publishes need cluster level {FeatureLevel.RecurringPublishes}; see 'ww upgrade finalize'"
+            );
         }
 
         var count = counted is null ? 0 : BinaryPrimitives.ReadInt32LittleEndian(counted.Value.Span);

@@ -7,7 +7,7 @@ namespace Wetware.Host.Access;
 /// Parses the limits in a policy as nodes at cluster level 1 (the first version of the replicated behaviour) do. Those nodes know fewer
 /// units, so they would ignore a policy with 10GB. They also skip commas, so a stored policy can contain 1,024MiB.
 /// </summary>
-internal static class FirstLevelLimits
+internal static class LimitsBeforeUnits
 {
     private static readonly string[] s_times = ["", "ms", "s", "m", "h", "d"];
     private static readonly string[] s_sizes = ["", "KiB", "MiB", "GiB", "TiB"];

@@ -6,11 +6,11 @@ namespace Wetware.Host.Access;
 /// Tells which limits in a policy nodes at cluster level 2 (the second version of the replicated behaviour) can parse. Those nodes would
 /// ignore a policy with any other spelling.
 /// </summary>
-internal static partial class SecondLevelLimits
+internal static partial class LimitsBeforeSpellings
 {
     /// <summary>Whether nodes at level 2 can parse a valid grant.</summary>
     public static bool CanRead(string grant) =>
-        FirstLevelLimits.Read(grant) is not null || !LaterSpelling().IsMatch(grant.Split('=', 2)[1]);
+        LimitsBeforeUnits.Read(grant) is not null || !LaterSpelling().IsMatch(grant.Split('=', 2)[1]);
 
     /// <summary>
     /// Matches the spellings that level 2 cannot parse. In the order of the alternatives: <c>1 000</c>, <c>10,00,000</c>, <c>1,024Mi</c>,
