@@ -375,9 +375,9 @@ public record RuntimeOptions
 
     /// <summary>
     /// Whether this node can become a Raft voter. If false, a node that joins stays a learner of group 1, and gets no replica of other
-    /// groups. It still gossips, answers queries and crawls.
+    /// groups. It still gossips, serves clients and crawls.
     /// </summary>
-    [Setting("Take part in consensus. A node that joins with --votes=false gossips, answers queries and crawls only.")]
+    [Setting("Let this node become a voter. With --votes=false it still serves clients, but stores only group 1, as a learner.")]
     public bool Votes { get; init; } = true;
 
     /// <summary>

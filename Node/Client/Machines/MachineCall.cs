@@ -69,7 +69,7 @@ internal sealed class MachineCall : PendingCommand<MachineStatus>
 
     public override MachineStatus ReadReply(ReadOnlyMemory<byte> reply)
     {
-        // MachineTarget turns an empty reply of a node into an unknown outcome.
+        // The reply has at least its status byte. If a node sends an empty reply, the call fails before it gets here.
         Invariant.Check(!reply.IsEmpty);
         Reply = reply[1..];
         return (MachineStatus)reply.Span[0];

@@ -66,7 +66,8 @@ internal static class RecoveryEffects
     }
 
     /// <summary>
-    /// Reports the pinned blobs that the first folder, which the recovered node keeps, lacks, and which of the other folders have them.
+    /// The recovered node keeps only the first folder. This reports how many pinned blobs (files that the cluster must keep) are missing
+    /// from that folder, and how many of them each other folder has.
     /// </summary>
     public static IEnumerable<Effect> OfBlobs(OfflineGroup first, IReadOnlyList<SurvivingFolder> folders)
     {

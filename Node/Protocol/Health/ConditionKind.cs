@@ -72,7 +72,7 @@ public enum ConditionKind
     /// <summary>Another voter answers, but accepts no Raft messages.</summary>
     MemberFailed = 21,
 
-    /// <summary>Two processes have the same identity.</summary>
+    /// <summary>Two running nodes claim to be the same member, as after a data folder was copied.</summary>
     DuplicateMember = 22,
 
     /// <summary>The cluster is open: every host that can reach the node can join.</summary>

@@ -12,7 +12,9 @@ namespace Wetware.Protocol.Machines;
 public interface IReplicatedMachine
 {
     /// <summary>Applies a committed command.</summary>
-    /// <param name="context">The entry, its time, timers and queues. Valid during the call.</param>
+    /// <param name="context">
+    /// Has the command's log index and time, sets this machine's timers, and publishes to the cluster's queues. Valid during the call.
+    /// </param>
     /// <param name="command">Whatever a client has sent. Valid during the call.</param>
     /// <param name="reply">Receives the reply, at most <see cref="MachineLimits.ReplyBytesMax"/> bytes.</param>
     void Apply(MachineContext context, ReadOnlySpan<byte> command, IBufferWriter<byte> reply);

@@ -1,6 +1,6 @@
 namespace Wetware.Protocol.Routing;
 
-/// <summary>An error in the text of a query.</summary>
+/// <summary>A syntax error in the text of a routing query, which selects nodes by their names or labels.</summary>
 /// <param name="Text">The whole query.</param>
 /// <param name="Position">The index of the first wrong character, or the length of the text if something is missing.</param>
 /// <param name="Message">The error in one line.</param>

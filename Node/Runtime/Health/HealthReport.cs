@@ -14,7 +14,7 @@ internal sealed class HealthReport(IReadOnlyList<HealthCondition> conditions)
 
     public IReadOnlyList<HealthCondition> Conditions => conditions;
 
-    /// <summary>The conditions that are shown as warnings, but do not change the health state.</summary>
+    /// <summary>The warnings, and two kinds of severity Info that are shown with them. None changes the health state.</summary>
     public IEnumerable<HealthCondition> Notices =>
         conditions.Where(static one =>
             one.Severity == ConditionSeverity.Warning || one.Kind is ConditionKind.ClockAhead or ConditionKind.MachineUnderReplicated

@@ -40,7 +40,7 @@ public sealed class BatcherTests
         Assert.Equal((2, 2, 0), (await second, await third, reads.Reader.Count));
     }
 
-    /// <summary>A batcher in which the value of a request is its size, and a batch holds a total size of ten.</summary>
+    /// <summary>A batcher in which the value of a request is its size, and a batch is full at a total size of ten.</summary>
     private sealed class TwoInFlight : Batcher<int>
     {
         public List<string> Started { get; } = [];
