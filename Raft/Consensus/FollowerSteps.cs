@@ -52,7 +52,8 @@ internal static class FollowerSteps
         }
 
         // The leader reports entries that this node has acknowledged and may have lost. The node owes them until an append confirms them.
-        if (message.AcknowledgedUpTo > log.Committed)
+        // A late report of entries that are confirmed already is ignored, because an idle leader sends no append that would end the debt.
+        if (message.AcknowledgedUpTo > log.Committed && message.AcknowledgedUpTo > core.Agreed)
         {
             core.Debt.Claim(message.AcknowledgedUpTo, message.Term);
         }

@@ -187,7 +187,17 @@ public sealed class MemberGuardTests
         raft.Step(From(1, MessageType.MsgHeartbeat) with { Commit = new(10) });
         raft.Step(Append(from: 3, term: 2, after: 2, afterTerm: 2) with { Term = new(3) });
         raft.Step(From(3, MessageType.MsgApp, term: 3) with { Index = new(3), LogTerm = new(2), AcknowledgedUpTo = new(3) });
-        Assert.True(raft.Core.WouldForget(new(9), new(2)));
+        Assert.Equal(10UL, raft.RepairsUpTo.Value);
+    }
+
+    [Fact]
+    public void ALateReminderOfConfirmedEntriesBeginsNoDebt()
+    {
+        var raft = Start()[2].Raft;
+        raft.Step(Append(from: 3, term: 2, after: 2, afterTerm: 2) with { Term = new(3) });
+        raft.Step(Append(from: 3, term: 3, after: 3, afterTerm: 2));
+        raft.Step(From(3, MessageType.MsgApp, term: 3) with { Index = new(3), LogTerm = new(2), AcknowledgedUpTo = new(3) });
+        Assert.Equal((4UL, false), (raft.LastIndex.Value, raft.IsRepairing));
     }
 
     [Fact]

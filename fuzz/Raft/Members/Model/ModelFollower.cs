@@ -66,7 +66,7 @@ internal sealed class ModelFollower(ModelMember member)
             return StepResult.Forked;
         }
 
-        if (append.Hint > Log.Commit)
+        if (append.Hint > Math.Max(Log.Commit, _agreed))
         {
             member.Restart.Claim(append.Term, append.Hint);
         }
