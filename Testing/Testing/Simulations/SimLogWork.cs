@@ -17,18 +17,20 @@ internal sealed class SimLogWork(Simulation world, SimNode node) : ILogScheduler
     public void Flush(Action run)
     {
         Flushing = run;
-        var micros =
-            1 + (long)world.Agenda.Random.Below((ulong)(world.IsHealing ? SimNetwork.HealedDelayMicrosMax : world.Options.SyncMicrosMax));
+        var micros = 1 + (long)world.Agenda.Random.Below((ulong)DiskMicros);
         FinishAt(Math.Max(node.StalledUntil, world.Agenda.Now + micros));
     }
 
-    public void Store(GroupId group, Func<Action> run) => world.Agenda.After(world.Options.SyncMicrosMax, () =>
+    public void Store(GroupId group, Func<Action> run) => world.Agenda.After(DiskMicros, () =>
         {
             if (IsAlive)
             {
                 node.Turn(new RaftEvent(RaftEventKind.Call, group) { Subject = run() });
             }
         });
+
+    /// <summary>How slow the disk is. A slow disk is a fault, so it ends with the other faults, for reads as for writes.</summary>
+    private long DiskMicros => world.IsHealing ? SimNetwork.HealedDelayMicrosMax : world.Options.SyncMicrosMax;
 
     private bool IsAlive => _life == node.Life && node.IsUp;
 
