@@ -147,7 +147,15 @@ public sealed class WriteAheadLog : IDisposable
     /// <exception cref="IOException">The disk failed.</exception>
     public void RaiseFormat(int format)
     {
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(format, IdentityFile.VersionMax);
+        if (format > IdentityFile.VersionMax)
+        {
+            throw new ArgumentOutOfRangeException(
+                nameof(format),
+                format,
+                $"the highest format is {IdentityFile.VersionMax} (IdentityFile.VersionMax)"
+            );
+        }
+
         _metadata.RaiseFormat(format);
     }
 

@@ -78,12 +78,15 @@ internal static class ClusterFuzz
                     Seed = seed.Of(parsed),
                     Runs = parsed.GetValue(runs),
                     ShrinksMax = parsed.GetValue(shrinks),
-                    Replay = parsed.GetValue(replay),
+                    Replay = parsed.GetValue(replay) ?? Environment.GetEnvironmentVariable("WW_REPLAY"),
                     LogLevel = parsed.GetValue(level),
                     Argument = chosen.Length > 0 ? string.Join(',', chosen) : string.Join(',', parsed.GetValue(faults) ?? []),
                     OnRun = run => Print(run, chosen.Length > 0 ? $", {DefaultMix.InTurn(chosen, run.Seed)}" : ""),
                 };
-                Console.WriteLine($"fuzz {name} --seed {options.Seed} --runs {options.Runs}");
+                var start = string.IsNullOrEmpty(options.Replay)
+                    ? $"--seed {options.Seed} --runs {options.Runs}"
+                    : $"--replay {options.Replay}";
+                Console.WriteLine($"fuzz {name} {start}");
                 return parsed.GetValue(coverage)
                     ? MeasureAsync(options, stop)
                     : RunAsync(scenario, options, parsed.GetValue(survey), parsed.GetValue(compare), stop);

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 using Wetware.Architecture.Tests.Code;
 
@@ -12,6 +13,14 @@ public partial class FeatureLevelTests
             ["Node/Protocol/FeatureLevel.cs"],
             Sources.All.Where(static source => char.IsUpper(source.Path[0]) && Gate().IsMatch(source.Text)).Select(static one => one.Path)
         );
+
+    [Fact]
+    public void The_highest_format_of_the_log_is_the_highest_level_plus_two()
+    {
+        var identityFile = typeof(Raft.RawNode).Assembly.GetType("Wetware.Raft.Log.Format.IdentityFile")!;
+        var format = Convert.ToInt32(identityFile.GetField("VersionMax")!.GetRawConstantValue(), CultureInfo.InvariantCulture);
+        Assert.Equal(Protocol.ClusterLevel.Max + 2, format);
+    }
 
     [GeneratedRegex(
         @"ClusterLevel\.(?!(First|Min|Max|Implemented)\b)[A-Z]|( > | == | <= | != )(Protocol\.)?ClusterLevel\.First",

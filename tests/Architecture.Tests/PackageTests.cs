@@ -28,6 +28,16 @@ public class PackageTests
         Assert.Equal(libraries.Order(StringComparer.Ordinal), (IEnumerable<string>)known!, StringComparer.Ordinal);
     }
 
+    [Theory]
+    [InlineData("deploy/kubernetes/wetware.yaml", "image: wetware:")]
+    [InlineData("deploy/kubernetes/ephemeral.yaml", "image: wetware:")]
+    [InlineData("docs/guides/capnp.md", "Include=\"Wetware.Hosting\" Version=\"")]
+    public void An_example_names_the_current_version(string file, string prefix)
+    {
+        var version = XDocument.Load(Path.Combine(Sources.Root, "Directory.Build.props")).Descendants("Version").First().Value;
+        Assert.Contains(prefix + version, File.ReadAllText(Path.Combine(Sources.Root, file)), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void The_runtime_takes_its_highest_level_from_no_other_assembly()
     {

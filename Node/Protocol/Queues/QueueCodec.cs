@@ -162,8 +162,11 @@ public static class QueueCodec
             case CommandKind.RaiseLevel:
                 wire.RaiseLevel = (ushort)command.Level;
                 break;
-            default:
+            case CommandKind.Lease:
                 Encode(wire.InitLease(), command);
+                break;
+            default:
+                Invariant.Fail($"QueueCodec.Encode has no case for the command {command.Kind}");
                 break;
         }
     }
@@ -210,7 +213,7 @@ public static class QueueCodec
                 (changes.Token, changes.Ahead) = query.Window;
                 changes.Bytes = (uint)query.BytesMax;
                 break;
-            default:
+            case QueryKind.Scan:
                 var scan = wire.InitScan();
                 scan.Queue = query.Queue.Value;
                 scan.From = query.From;
@@ -218,6 +221,9 @@ public static class QueueCodec
                 scan.Bytes = (uint)query.BytesMax;
                 (scan.DeadOnly, scan.Letters) = (query.DeadOnly, query.IncludesLetters);
                 scan.Since = query.Since;
+                break;
+            default:
+                Invariant.Fail($"QueueCodec.Encode has no case for the query {query.Kind}");
                 break;
         }
 

@@ -298,7 +298,7 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
             default:
                 throw new WetwareException(
                     FailureReason.Invalid,
-                    $"the command is of a kind that this node does not take from clients; it runs Wetware {Release.Current}"
+                    $"the command is of a kind that this node does not take from clients ({wire.Which}); it runs Wetware {Release.Current}"
                 );
         }
 
