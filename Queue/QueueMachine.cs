@@ -192,9 +192,12 @@ public sealed class QueueMachine : IDisposable
             _sessions.Expire(_state.Clock);
             Retention.ForgetKeys(_state);
             _commands.Execute(reader, command.IsAwaited);
-            // Each operation of a transaction raises the budget of removals by one. So a queue that drops its oldest messages keeps up with
-            // its publishers.
-            Retention.Run(_state, step + (_state.Queues.Retaining.Count == 0 ? 0 : reader.CountOperations(_state.HasRuns)));
+            if (_state.Queues.Retaining.Count > 0)
+            {
+                // Each operation of a transaction lets retention remove one more message. So a queue that drops its oldest messages keeps
+                // up with its publishers.
+                Retention.Run(_state, step + reader.CountOperations(_state.HasRuns));
+            }
         }
         else
         {

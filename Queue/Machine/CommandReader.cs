@@ -96,7 +96,19 @@ internal readonly ref struct CommandReader
     public static CommandReader Read(MessageReader message, int level)
     {
         var raw = message.GetRoot<Wire.Command.Reader>();
-        return raw.Which == Wire.Command.Which.Idempotent && level >= Protocol.FeatureLevel.IdempotencyKeys
+        var which = raw.Which;
+        if (which is Wire.Command.Which.Idempotent or Wire.Command.Which.CreateQueue)
+        {
+            return ReadRare(raw, level);
+        }
+
+        return new CommandReader(raw, default, which == Wire.Command.Which.Transact ? raw.Transact : default);
+    }
+
+    // This type is large. Each temporary copy of it in the caller would be zeroed for every command.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static CommandReader ReadRare(Wire.Command.Reader raw, int level) =>
+        raw.Which == Wire.Command.Which.Idempotent && level >= Protocol.FeatureLevel.IdempotencyKeys
             ? Read(raw.Idempotent.Command) with
             {
                 Session = raw.Session,
@@ -105,7 +117,6 @@ internal readonly ref struct CommandReader
                 Idempotency = IdempotencyCodec.Read(raw.Idempotent, level),
             }
             : Read(raw);
-    }
 
     private static CommandReader Read(Wire.Command.Reader raw) =>
         raw.Which switch
