@@ -12,7 +12,9 @@ internal sealed class StateFile : IDisposable
     private readonly int _sectorBytes;
     private readonly uint _salt;
     private readonly byte[] _sector;
-    private readonly Dictionary<int, int> _believed = [];
+
+    // For each pair, the twin that WriteAgain writes first.
+    private readonly Dictionary<int, int> _expendable = [];
     private readonly Dictionary<(int Pair, int Twin), StateSlot> _written = [];
     private int _pairs;
 
@@ -99,9 +101,14 @@ internal sealed class StateFile : IDisposable
 
     /// <summary>
     /// Rewrites and syncs the slots that were read when the log was opened. After a failed sync, a slot may be readable but not on disk,
-    /// and a segment may be deleted only if a durable slot says that it is unneeded. In each pair, the slot that recovery did not use is
-    /// written first.
+    /// and a segment may be deleted only if a durable slot says that it is unneeded.
     /// </summary>
+    /// <remarks>
+    /// A power failure can tear the slot that is being written, so the twin that a pair can do without goes first. That is usually the one
+    /// that recovery did not use. But if the newer twin only repeats the state of the older one, the older one is the one that is surely
+    /// on disk. Say twin 0 of group 2 has its vote and is synced. The sync of the twins 1, which free segment 1, fails: that of group 1
+    /// reaches the disk, and that of group 2 only the cache. Tearing twin 0 of group 2 would then lose the vote.
+    /// </remarks>
     public void WriteAgain(List<(int Pair, StateSlot Slot)> slots)
     {
         if (slots.Count > 0)
@@ -115,7 +122,7 @@ internal sealed class StateFile : IDisposable
         {
             foreach (var (pair, slot) in slots)
             {
-                Write(pair, (_believed[pair] + 1 + round) & 1, slot);
+                Write(pair, (_expendable[pair] + round) & 1, slot);
             }
 
             Sync();
@@ -132,7 +139,8 @@ internal sealed class StateFile : IDisposable
         var isSecond = TryRead((2 * pair) + 1, out var second, out var isSecondBlank);
         var believed = isFirst && (!isSecond || first.Sequence >= second.Sequence) ? 0 : 1;
         slot = believed == 0 ? first : second;
-        _believed[pair] = believed;
+        var isRepeated = isFirst && isSecond && first.Sequence != second.Sequence && first.Batch == second.Batch;
+        _expendable[pair] = isRepeated ? believed : 1 - believed;
         if (isFirst || isSecond)
         {
             DamagedAtOpen += (isFirst || isFirstBlank) && (isSecond || isSecondBlank) ? 0 : 1;

@@ -26,12 +26,15 @@ internal sealed class SlotTrial(ulong seed)
         }
     }
 
+    // Each slot has another batch, and so another state.
+    private static StateSlot SlotOf(int sequence) => new() { Sequence = (ulong)sequence, Batch = (ulong)sequence };
+
     private byte[] Slot(int sequence)
     {
         var sector = sequence == Damaged ? _random.Bytes(Sector) : new byte[Sector];
         if (sequence > Blank)
         {
-            new StateSlot { Sequence = (ulong)sequence }.Write(sector, StateSlot.Salt(seed));
+            SlotOf(sequence).Write(sector, StateSlot.Salt(seed));
         }
 
         return sector;
@@ -49,7 +52,7 @@ internal sealed class SlotTrial(ulong seed)
             Unless(state.NewPair() > pair);
         });
         UnlessExactly(!isRefused, newest != Damaged);
-        Unless(slots.SequenceEqual(newest > Blank ? [(pair, new() { Sequence = (ulong)newest })] : []));
+        Unless(slots.SequenceEqual(newest > Blank ? [(pair, SlotOf(newest))] : []));
         var order = files.Writes.ConvertAll(write => (write.Offset / Sector) - (2 * pair));
         Unless(newest <= Blank || (order is [1, 0] && first == newest) || (order is [0, 1] && second == newest));
         UnlessLive(newest > Blank || disk.Steps == 0);

@@ -34,6 +34,11 @@ public sealed class InterruptedStartTests
         CutPowerAtEachStepOfAStart(new() { GarbageChance = 1, GarbageFile = FileNames.State });
     }
 
+    /// <summary>The sync of a checkpoint's second round fails, and the power fails while the next start rewrites the slots.</summary>
+    [Fact]
+    public void A_vote_survives_a_checkpoint_that_has_reached_the_disk_for_only_some_groups() =>
+        Assert.Null(Record.Exception(new FaultTrial(7570870266078743698).Run));
+
     private void WriteEntry(int bytes)
     {
         using var log = WriteAheadLog.Open(_disk, Logs.Small);
