@@ -164,6 +164,8 @@ internal static class DefaultMix
         StorageDrills.ForkedLogAsync,
         StorageDrills.WrongDigestAsync,
         CommandDrills.DiscardAsync,
+        ExpiryDrills.ExpiryInStopAsync,
+        ExpiryDrills.ExpiryWithoutQuorumAsync,
     ];
 
     public static string[] DrillNames => Array.ConvertAll(s_drills, static drill => drill.Method.Name[..^"Async".Length]);

@@ -204,9 +204,10 @@ public sealed class KeyClient : IKeyClient
     /// keeps overdue keys for a grace period; these count as expired too.
     /// </summary>
     /// <remarks>
-    /// The cluster's clock advances only with commands, so a read just after a restart sees the time of the stop. If this host's clock says
-    /// that a key has expired, this method sends a command without effect, which advances the cluster's clock, and so lets the cluster
-    /// decide. This host's clock decides only if the caller cannot write, or uses stale reads.
+    /// The cluster's clock advances only with commands, so a read can find a key just after its deadline. A stale read, or a node of release
+    /// 0.6, can even see the time of the last stop. If this host's clock says that a key has expired, this method sends a command without
+    /// effect, which advances the cluster's clock, and so lets the cluster decide. This host's clock decides only if the caller cannot
+    /// write, or uses stale reads.
     /// </remarks>
     internal async Task<KeyEntry?> GetUnexpiredAsync(string key, TimeProvider time, CancellationToken cancellationToken)
     {

@@ -35,7 +35,7 @@ internal sealed class ApiAccount
         (_run, Rights, Ended) = (run, rights, life.Token);
         _source = new(held)
         {
-            Owner = new() { RetriesQueries = true },
+            Owner = new() { RetriesQueries = true, Time = run.Layers.Env.Options.Clock ?? run.Layers.Env.Time },
             OutageMax = HttpLimits.OutageMax,
         };
         Session = new WetwareSession(_source);

@@ -24,6 +24,12 @@ internal sealed class LoopQuery
 
     public (ReplicatedQueues State, ReadOnlyMemory<byte> Query, PooledBuffer Answer) Request { get; set; }
 
+    /// <summary>Decides <see cref="NeedsTick"/>; null for a stale read, which waits for no command.</summary>
+    public OverdueTicks? Ticks { get; set; }
+
+    /// <summary>Whether the answer may show data that has expired, because the replicated clock is behind.</summary>
+    public bool NeedsTick { get; private set; }
+
     /// <summary>The damaged payload that prevented an answer; null if there is none.</summary>
     public DamagedPayload? Damaged { get; private set; }
 
@@ -50,12 +56,14 @@ internal sealed class LoopQuery
         _fetched.Clear();
         _mayWait = false;
         Request = default;
+        Ticks = null;
         Pool<LoopQuery>.Return(this);
     }
 
     private void Answer()
     {
         var (state, query, answer) = Request;
+        NeedsTick = Ticks?.IsOverdue(state.Current) == true;
         try
         {
             Damaged = null;

@@ -26,10 +26,16 @@ internal sealed class ReplicaQueues(GroupReplica replica, ReplicatedQueues state
     /// </summary>
     private const int KeyChecksPerSecondMax = 1000;
 
+    /// <summary>
+    /// The most tick commands for one read; see <see cref="OverdueTicks"/>. The second one replaces a command that was lost with its leader.
+    /// </summary>
+    private const int TicksMax = 2;
+
     /// <summary>The reply to a long poll if a message is available. Otherwise, the reply is empty.</summary>
     private static readonly byte[] s_yes = [1];
 
     private readonly LongPolls _polls = new(replica.Loop, replica.Group.Id, state, replica.Loop.Time);
+    private readonly OverdueTicks _ticks = new(replica);
     private readonly TokenBucketLimiter _keyChecks = new(KeyChecksPerSecondMax, burst: KeyChecksPerSecondMax, replica.Loop.Time);
 
     public GroupReplica Replica => replica;
@@ -188,6 +194,8 @@ internal sealed class ReplicaQueues(GroupReplica replica, ReplicatedQueues state
         var started = replica.Loop.Time.GetTimestamp();
         var asked = Pool<LoopQuery>.Rent();
         asked.Request = (state, query, answer);
+        asked.Ticks = isLinear ? _ticks : null;
+        var ticks = 0;
         while (true)
         {
             if (isLinear)
@@ -205,6 +213,11 @@ internal sealed class ReplicaQueues(GroupReplica replica, ReplicatedQueues state
             {
                 asked.EndFetch(await replica.Loop.Readers.TryQueryAsync(missing.TryFetch, replica.Loop.Time).ConfigureAwait(false));
                 await AskLocallyAsync(asked).ConfigureAwait(false);
+            }
+
+            if (asked.NeedsTick && ticks++ < TicksMax && await _ticks.TryTickAsync().ConfigureAwait(false))
+            {
+                continue;
             }
 
             if (asked.Damaged is not { } damaged)

@@ -1,0 +1,55 @@
+using Wetware.Host.Consensus.Proposals;
+using Wetware.Host.Platform.Loops;
+using Wetware.Host.Replication;
+using Wetware.Protocol;
+using Wetware.Protocol.Queues;
+using Wetware.Queue;
+
+namespace Wetware.Host.Services.Queues.Local;
+
+/// <summary>
+/// Advances the replicated clock for linearizable reads when the tick command of <see cref="DueTimer"/> is overdue, as it is after an
+/// outage. Concurrent reads share one command. Safe for concurrent use.
+/// </summary>
+/// <remarks>
+/// A key expires at 9:30. All nodes stop at 9:00, and start again at 9:45. An election applies no command, so the replicated clock still
+/// shows 9:00, and a read would find the key. The replica cannot hide the key by its own clock, because another replica, whose clock is a
+/// little behind, could then show the key again. So the read commits a tick command first.
+/// </remarks>
+internal sealed class OverdueTicks(GroupReplica replica)
+{
+    /// <summary>
+    /// A tick command is overdue after this many milliseconds. That is much longer than a commit, so the reads of a working group do not
+    /// wait for the disk, however often its keys expire.
+    /// </summary>
+    private const ulong LateMillisecondsMax = 250;
+
+    /// <summary>How long reads wait for the command. Then they are answered without it, so that they work while disks hang.</summary>
+    private static readonly TimeSpan s_waitMax = TimeSpan.FromSeconds(2);
+
+    private readonly ReadCoalescer<bool> _ticks = new(() => ProposeAsync(replica));
+
+    /// <summary>Whether a deadline has passed a while ago, and no recent command has advanced the clock. Must be called on the Raft loop.</summary>
+    public bool IsOverdue(QueueMachine machine)
+    {
+        var now = replica.Group.ReadClock(replica.Loop.Now);
+        return now > machine.Clock + LateMillisecondsMax && machine.NextDue is > 0 and var due && now > due + LateMillisecondsMax;
+    }
+
+    /// <summary>Proposes a tick command. Returns false if the group cannot store it, so that there is no point in reading again.</summary>
+    public Task<bool> TryTickAsync() => _ticks.ReadAsync();
+
+    private static async Task<bool> ProposeAsync(GroupReplica replica)
+    {
+        var tick = GroupCalls.Encode(QueueCommand.Tick);
+        var proposal = replica.ProposeAsync(tick, new Recipient(Reply: null, Resumption.Alone), CancellationToken.None).AsTask();
+        try
+        {
+            return await proposal.WaitAsync(s_waitMax, replica.Loop.Time).ConfigureAwait(false) is { Kind: not OutcomeKind.Refused };
+        }
+        catch (TimeoutException)
+        {
+            return false;
+        }
+    }
+}

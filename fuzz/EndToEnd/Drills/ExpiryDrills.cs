@@ -1,0 +1,57 @@
+using System.Buffers;
+using Wetware.Client;
+
+namespace Wetware.Fuzz.EndToEnd.Drills;
+
+/// <summary>A key expires while its group can commit nothing. The first read afterwards must not find it.</summary>
+internal static class ExpiryDrills
+{
+    private static readonly TimeSpan s_brief = TimeSpan.FromSeconds(10);
+
+    /// <summary>The longest stop starts a grace period, in which only a read into a buffer hides an expired key.</summary>
+    public static async Task ExpiryInStopAsync(Drill drill)
+    {
+        await StartAsync(drill, drill.Pick(1, 3));
+        var stop = TimeSpan.FromMinutes(drill.Pick(1, 90, 480));
+        drill.Nodes.ForEach(static node => node.Host.Kill());
+        drill.Nodes.ForEach(node => node.Host.StepClock(stop));
+        drill.Nodes.ForEach(static node => node.Host.Start());
+        await ReadAsync(drill);
+    }
+
+    public static async Task ExpiryWithoutQuorumAsync(Drill drill)
+    {
+        await StartAsync(drill, nodes: 3);
+        drill.Nodes.ForEach(drill.Isolate);
+        await Task.Delay(s_brief + TimeSpan.FromSeconds(2));
+        drill.Cluster.Heal();
+        await ReadAsync(drill);
+    }
+
+    private static async Task StartAsync(Drill drill, int nodes)
+    {
+        drill.HasTrouble = true;
+        drill.Options = drill.Options with { ClockGrace = TimeSpan.FromSeconds(20) };
+        await drill.StartAsync(nodes, groups: 2);
+        foreach (var keys in KeysOf(drill))
+        {
+            await keys.PutAsync("brief", "1"u8, new() { TimeToLive = s_brief });
+            await keys.PutAsync("lasting", "1"u8, new() { TimeToLive = TimeSpan.FromDays(1) });
+        }
+    }
+
+    private static async Task ReadAsync(Drill drill)
+    {
+        await Task.WhenAll(KeysOf(drill).Select(CheckAsync));
+        await drill.SettleAsync(seconds: 60);
+
+        static async Task CheckAsync(KeyClient keys)
+        {
+            var value = new ArrayBufferWriter<byte>();
+            Expect.Equal(0UL, await keys.GetAsync("brief", value));
+            Expect.That(await keys.GetAsync("lasting", value) > 0);
+        }
+    }
+
+    private static KeyClient[] KeysOf(Drill drill) => [drill.Session.Keys, drill.Session.Keys.In(new(2))];
+}
