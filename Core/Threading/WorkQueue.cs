@@ -19,7 +19,8 @@ internal sealed class WorkQueue : IWorkItem
     {
         while (_items.TryDequeue(out var item))
         {
-            if (!_items.IsEmpty)
+            // The plain read saves an atomic write for each item. A thread that is scheduled already will find the remaining items.
+            if (!Volatile.Read(ref _isScheduled) && !_items.IsEmpty)
             {
                 Schedule();
             }

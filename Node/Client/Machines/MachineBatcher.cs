@@ -12,8 +12,14 @@ namespace Wetware.Client;
 /// Invariants: the commands of a batch are answered in their order, and an answered command is never sent again. Each reply answers at
 /// least one command, so a batch ends.
 /// </remarks>
-internal sealed class MachineBatcher(MachineLink link) : CommandBatcher<MachineCall, MachineStatus>(new())
+internal sealed class MachineBatcher(MachineLink link) : CommandBatcher<MachineCall, MachineStatus>(new(), GatheredMax)
 {
+    /// <summary>
+    /// Only a full batch starts without waiting for more commands. The cluster replicates a batch as one block of bytes, so a command
+    /// costs it far less than a queue's message does.
+    /// </summary>
+    public const int GatheredMax = MachineLimits.BatchCommandsMax;
+
     /// <summary>The maximum total bytes of the commands in a batch. A single command may exceed it.</summary>
     private const int BytesMax = 256 << 10;
 

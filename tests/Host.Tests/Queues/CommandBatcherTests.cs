@@ -129,10 +129,18 @@ public sealed class CommandBatcherTests : IAsyncLifetime
     [InlineData(1, 10, 1, true)]
     [InlineData(1, 1, 127, false)]
     [InlineData(1, 1, 128, true)]
-    public async Task Few_commands_wait_for_a_joined_batch_unless_answers_take_long(int answerMs, int laterMs, int more, bool isSent)
+    [InlineData(1, 1, 2_047, false, MachineBatcher.GatheredMax)]
+    [InlineData(1, 1, 2_048, true, MachineBatcher.GatheredMax)]
+    public async Task Few_commands_wait_for_a_joined_batch_unless_answers_take_long(
+        int answerMs,
+        int laterMs,
+        int more,
+        bool isSent,
+        int gatheredMax = TransactionBatcher.GatheredMax
+    )
     {
         var clock = new FakeTimeProvider();
-        var batcher = new HeldBatcher { Time = clock };
+        var batcher = new HeldBatcher(gatheredMax) { Time = clock };
         var first = Join(4);
         clock.Advance(TimeSpan.FromMilliseconds(answerMs));
         for (var i = 0; i < 2; i++)
@@ -210,7 +218,8 @@ public sealed class CommandBatcherTests : IAsyncLifetime
         return Outcome.Committed(LogIndex.Zero, reply.WrittenMemory);
     }
 
-    private sealed class HeldBatcher() : CommandBatcher<PooledCommand, QueueStatus>(new())
+    private sealed class HeldBatcher(int gatheredMax = TransactionBatcher.GatheredMax)
+        : CommandBatcher<PooledCommand, QueueStatus>(new(), gatheredMax)
     {
         public List<TaskCompletionSource> Answers { get; } = [];
 

@@ -13,7 +13,12 @@ namespace Wetware.Client;
 /// The number of batches in flight for all placement groups (shards) of the client. The groups share the limit <c>InFlightMax</c>, so that
 /// more groups do not make batches smaller. Each group may always have one batch in flight, so no group waits for another.
 /// </param>
-internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFlight) : Batcher<TCommand>(isOrdered: true), IWorkItem
+/// <param name="gatheredMax">
+/// The number of commands whose own work outweighs the packets and syncs of a batch. The cheaper a command is, the higher is this number.
+/// </param>
+internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFlight, int gatheredMax)
+    : Batcher<TCommand>(isOrdered: true),
+        IWorkItem
     where TCommand : PendingCommand<TStatus>
 {
     /// <summary>
@@ -21,8 +26,7 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
     /// </summary>
     public const int InFlightMax = 2;
 
-    /// <summary>The number of waiting commands, or their bytes, from which <see cref="HasGathered"/> holds.</summary>
-    private const int GatheredMax = 128;
+    /// <summary>The bytes of waiting commands from which <see cref="HasGathered"/> holds.</summary>
     private const int GatheredBytesMax = 256 << 10;
 
     /// <summary>
@@ -61,10 +65,11 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
 
     /// <summary>Whether enough commands are waiting to justify the fixed cost of another batch.</summary>
     /// <remarks>
-    /// Take 256 callers in a loop. If all shared one batch, the cluster would be idle while they resume, and they would be idle while it
-    /// replicates. So the first 128 leave as soon as they are back, and from then on the two halves take turns.
+    /// Take 256 callers in a loop, and a <c>gatheredMax</c> of 128. If all shared one batch, the cluster would be idle while they resume,
+    /// and they would be idle while it replicates. So the first 128 leave as soon as they are back, and from then on the two halves take
+    /// turns. That costs two commits instead of one, so it is a loss if 128 commands take much less time than a commit.
     /// </remarks>
-    private bool HasGathered => Waiting >= GatheredMax || WaitingBytes >= GatheredBytesMax;
+    private bool HasGathered => Waiting >= gatheredMax || WaitingBytes >= GatheredBytesMax;
 
     /// <summary>
     /// Sends a command, alone or together with others. After a cancellation, a batch may still be using the command object.

@@ -17,8 +17,11 @@ namespace Wetware.Client;
 /// <param name="sender">Sends the commands.</param>
 /// <param name="allInFlight">The number of batches in flight for all placement groups (shards) of the client.</param>
 internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allInFlight)
-    : CommandBatcher<PooledCommand, QueueStatus>(allInFlight)
+    : CommandBatcher<PooledCommand, QueueStatus>(allInFlight, GatheredMax)
 {
+    /// <summary>With this many waiting transactions, a batch starts without waiting for more.</summary>
+    public const int GatheredMax = 128;
+
     /// <summary>The maximum number of operations in a batch. A replica applies that many in a fraction of a millisecond.</summary>
     private const int OperationsMax = 512;
 
