@@ -45,8 +45,10 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
         Jobs = jobs;
         _completions = new Completions(jobs.Guard);
         Readers = new ReaderPool(jobs.Guard);
-        _loop = new EventLoop<RaftEvent>("raft", this, tick, jobs.Time, callerTurnsMax: Turns.Max);
+
+        // The date is read before the loop's clock starts. A pause between the two then makes scheduled messages late, and never early.
         _clock = new ClockMonitor(calendar, logger);
+        _loop = new EventLoop<RaftEvent>("raft", this, tick, jobs.Time, callerTurnsMax: Turns.Max);
         _watchdog = new TurnWatchdog(logger);
     }
 
