@@ -1,3 +1,4 @@
+using Wetware.Core;
 using Wetware.Fuzz.Log;
 using Wetware.Raft.Log;
 using Wetware.Testing.Disks;
@@ -36,8 +37,35 @@ public sealed class InterruptedStartTests
 
     /// <summary>The sync of a checkpoint's second round fails, and the power fails while the next start rewrites the slots.</summary>
     [Fact]
-    public void A_vote_survives_a_checkpoint_that_has_reached_the_disk_for_only_some_groups() =>
-        Assert.Null(Record.Exception(new FaultTrial(7570870266078743698).Run));
+    public void A_vote_survives_a_checkpoint_that_has_reached_the_disk_for_only_some_groups()
+    {
+        // With this many groups, the failed sync stores some slots and loses others.
+        const int Groups = 16;
+        var ids = Enumerable.Range(1, Groups).Select(static id => new GroupId((ulong)id)).ToList();
+        var vote = new HardState(new(3), new(2), default);
+        using (var log = WriteAheadLog.Open(_disk, Logs.Small))
+        {
+            ids.ForEach(id => log.Group(id).SetHardState(vote));
+            log.Commit();
+
+            // A start copies the last batch to its new segment, so the votes must be in an earlier one.
+            log.Group(ids[0]).Append(1, 1, 1);
+            log.Commit();
+        }
+
+        using (var log = WriteAheadLog.Open(_disk, Logs.Small))
+        {
+            // A round writes one slot of each group, and syncs.
+            var steps = 2 * (Groups + 1);
+            _disk.Stepping = name => _disk.Faults = new() { SyncFailChance = name == FileNames.State && --steps == 0 ? 1 : 0 };
+            Assert.Throws<LogFailedException>(() => log.Room.Reclaim());
+        }
+
+        _disk.Faults = DiskFaults.None;
+        CutPowerAtEachStepOfAStart(new() { GarbageChance = 1, GarbageFile = FileNames.State }, log =>
+            Assert.All(ids, id => Assert.Equal(vote, log.Group(id).HardState))
+        );
+    }
 
     private void WriteEntry(int bytes)
     {
@@ -49,7 +77,10 @@ public sealed class InterruptedStartTests
     private void FailAt(string file, int step) =>
         _disk.Stepping = name => _ = name == file && --step == 0 ? throw new IOException("a planted failure") : 0;
 
-    private void CutPowerAtEachStepOfAStart(DiskFaults faults)
+    private void CutPowerAtEachStepOfAStart(DiskFaults faults) =>
+        CutPowerAtEachStepOfAStart(faults, static log => Assert.Single(Logs.Dump(log.Group(new(1)))));
+
+    private void CutPowerAtEachStepOfAStart(DiskFaults faults, Action<WriteAheadLog> check)
     {
         _disk.Stepping = _ =>
         {
@@ -57,7 +88,7 @@ public sealed class InterruptedStartTests
             copy.Faults = faults;
             copy.Crash();
             using var log = WriteAheadLog.Open(copy, Logs.Small);
-            Assert.Single(Logs.Dump(log.Group(new(1))));
+            check(log);
         };
         WriteAheadLog.Open(_disk, Logs.Small).Dispose();
     }
