@@ -212,7 +212,7 @@ public class LimitTests
     }
 
     [Fact]
-    public void A_frame_larger_than_the_head_room_traps_instead_of_overflowing()
+    public void Endless_recursion_with_many_unused_locals_traps_instead_of_overflowing()
     {
         var module = new ModuleWriter();
         var unit = module.Type([], []);

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Primitives;
 using Wetware.Extensions;
 using Wetware.Testing;
 
@@ -89,7 +90,14 @@ public sealed class LongStopTests
 
         // The configuration must drop the expired key although no node is left that could announce the expiry.
         var reloaded = new TaskCompletionSource();
-        using var change = configuration.GetReloadToken().RegisterChangeCallback(_ => reloaded.TrySetResult(), null);
+        using var change = ChangeToken.OnChange(configuration.GetReloadToken, () =>
+        {
+            // The notice of the first load can still arrive here.
+            if (configuration["later"] is null)
+            {
+                reloaded.TrySetResult();
+            }
+        });
         await cluster.KillAsync(cluster.Nodes[0]);
         clock.Shift += TimeSpan.FromMinutes(11);
         await reloaded.Task.WaitAsync(TimeSpan.FromMinutes(1), Limit);

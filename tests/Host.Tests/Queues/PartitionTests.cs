@@ -33,9 +33,11 @@ public sealed class PartitionTests(QueueNode shared) : IClassFixture<QueueNode>
         await shared.Node.Session.Keys.PutAsync(other, default, default, Limit);
         await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => queue.PublishAsync(default, default, Limit).AsTask()));
         await using var leases = queue.ConsumeAsync(null, Limit).GetAsyncEnumerator(Limit);
-        Assert.Equal(("shares#2of4", "shares#4of4"), (await NextAsync(), await NextAsync()));
+        Assert.Equal(["shares#2of4", "shares#4of4"], await NextTwoAsync());
         await shared.Node.Session.Keys.PutAsync(other, default, new PutOptions { TimeToLive = TimeSpan.FromMilliseconds(1) }, Limit);
-        Assert.Equal(("shares#1of4", "shares#3of4"), (await NextAsync(), await NextAsync()));
+        Assert.Equal(["shares#1of4", "shares#3of4"], await NextTwoAsync());
+
+        async Task<HashSet<string>> NextTwoAsync() => [await NextAsync(), await NextAsync()];
 
         async Task<string> NextAsync()
         {

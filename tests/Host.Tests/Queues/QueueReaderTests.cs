@@ -81,6 +81,7 @@ public sealed class QueueReaderTests(QueueNode shared) : IClassFixture<QueueNode
     {
         var queue = await Queues.OpenAsync("mixed", cancellationToken: Limit);
         await queue.PublishAsync("expired"u8.ToArray(), new PublishOptions { TimeToLive = TimeSpan.FromMilliseconds(1) }, Limit);
+        await Eventually.TrueAsync(async () => await queue.StatsAsync(Limit) is { Dropped: 1 });
         await queue.PublishAsync("plain"u8.ToArray(), default, Limit);
         var headers = new Dictionary<string, string> { ["trace"] = "7", ["größe"] = "" };
         await queue.PublishAsync("urgent"u8.ToArray(), new PublishOptions { Priority = 7, Headers = headers }, Limit);

@@ -135,7 +135,7 @@ public sealed partial class QueueVerbTests(QueueNode shared) : IClassFixture<Que
     {
         var queue = await Queues.OpenAsync("undone", cancellationToken: Limit);
         await queue.PublishAsync(Bytes("a"), default, Limit);
-        await using var lease = await TakeAsync(queue, s_brief);
+        await using var lease = await TakeAsync(queue);
         var failure = await Assert.ThrowsAnyAsync<WetwareException>(() =>
             Queues.Transaction().Ack(lease).Drop(queue, 7).CommitAsync(Limit).AsTask()
         );
