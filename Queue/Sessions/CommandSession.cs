@@ -5,8 +5,8 @@ namespace Wetware.Queue.Sessions;
 
 /// <summary>
 /// A command session, which lets a client retry commands without applying them twice. It stores the latest reply for each place of its
-/// window. The place of a sequence number is its remainder by the window size. So a client with at most a window of commands in flight can
-/// repeat each of them.
+/// window. The place of a sequence number is its remainder by the window size. A client must have at most one command in flight for each
+/// place. With a window of 16, command 17 overwrites the reply to command 1, so it must wait until command 1 needs no retry.
 /// </summary>
 internal sealed class CommandSession(ulong id, uint account)
 {

@@ -71,8 +71,8 @@ public readonly record struct QueueOperation
     internal bool IsRequired { get; init; }
 
     /// <summary>
-    /// Whether the transaction also has leases of another queue. A split of their shard then moves neither queue, unless the operator names
-    /// that queue for the split.
+    /// Whether the transaction acks or nacks messages of several queues. Later splits of their shard do not choose these queues to move.
+    /// An operator can still move one of them by naming it, which separates it from the others.
     /// </summary>
     internal bool IsTied { get; init; }
 

@@ -74,7 +74,7 @@ public sealed class IndexKey
             _ => "no such index",
         };
 
-    /// <summary>The operand in the syntax of queries, for example <c>host=web</c>.</summary>
+    /// <summary>The key for display: <c>host=web</c> if it is exact, and <c>host=web*</c> if it is a prefix.</summary>
     public override string ToString()
     {
         var text = Encoding.UTF8.GetString(_bytes) + (IsPrefix ? "*" : "");
