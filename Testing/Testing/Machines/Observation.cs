@@ -26,16 +26,20 @@ internal sealed record Observation(byte[] Reply, byte[][] Answers, PublishedMess
     /// <summary>The first difference between two lists of messages; null for none.</summary>
     public static string? CompareMessages(PublishedMessage[] got, PublishedMessage[] expected)
     {
-        var same = got.Zip(expected)
-            .TakeWhile(static pair =>
-                pair.First.Queue == pair.Second.Queue
-                && pair.First.Payload.Span.SequenceEqual(pair.Second.Payload.Span)
-                && pair.First.Options.Span.SequenceEqual(pair.Second.Options.Span)
-            )
-            .Count();
+        var same = 0;
+        while (same < got.Length && same < expected.Length && AreEqual(got[same], expected[same]))
+        {
+            same++;
+        }
+
         return same == got.Length && same == expected.Length
             ? null
             : $"had other published messages ({Show(got)} instead of {Show(expected)})";
+
+        static bool AreEqual(in PublishedMessage one, in PublishedMessage other) =>
+            one.Queue == other.Queue
+            && one.Payload.Span.SequenceEqual(other.Payload.Span)
+            && one.Options.Span.SequenceEqual(other.Options.Span);
 
         string Show(PublishedMessage[] all) =>
             same < all.Length ? $"{Replies.Show(all[same].Payload.Span)} to {all[same].Queue}{ShowOptions(all[same].Options)}" : "none";

@@ -81,7 +81,7 @@ internal sealed class SimNetwork(Simulation world)
 
         var (copies, to) = (Copy(batch), batch.To);
         batch.ReturnEnvelopes();
-        if (world.Options.SplitsBatches)
+        if (world.Options.SplitsBatches && copies.Length != 1)
         {
             Array.ForEach(copies, copy => Send(from, to, copy));
         }
@@ -248,25 +248,37 @@ internal sealed class SimNetwork(Simulation world)
         }
     }
 
-    private void Post(NodeId from, NodeId to, (GroupId Group, Message Message)[] messages)
-    {
-        world.Agenda.At(world.Agenda.Now + DrawDelay(), () =>
-        {
-            var node = world.Nodes[to.Value - 1];
-            if (node.IsUp && !_isCut[from.Value, to.Value])
-            {
-                var arrived = Array.FindAll(messages, sent => Passes(from, to, sent.Group, sent.Message));
-                foreach (var (group, message) in arrived)
-                {
-                    var receiver = world.Members((int)group.Value - 1)[node.Index];
-                    foreach (var rule in receiver.Oracle.Rules)
-                    {
-                        rule.Received(receiver, message);
-                    }
-                }
+    private void Post(NodeId from, NodeId to, (GroupId Group, Message Message)[] messages) =>
+        world.Agenda.At(world.Agenda.Now + DrawDelay(), () => Deliver(from, to, messages));
 
-                node.Turn(Array.ConvertAll(arrived, sent => RaftEvent.Of(sent.Group, sent.Message)));
+    private void Deliver(NodeId from, NodeId to, ReadOnlySpan<(GroupId Group, Message Message)> messages)
+    {
+        var node = world.Nodes[to.Value - 1];
+        if (!node.IsUp || _isCut[from.Value, to.Value])
+        {
+            return;
+        }
+
+        var events = new RaftEvent[messages.Length];
+        var count = 0;
+        foreach (ref readonly var sent in messages)
+        {
+            if (Passes(from, to, sent.Group, sent.Message))
+            {
+                events[count++] = RaftEvent.Of(sent.Group, sent.Message);
             }
-        });
+        }
+
+        var arrived = events.AsSpan(0, count);
+        foreach (ref readonly var one in arrived)
+        {
+            var receiver = world.Members((int)one.Group.Value - 1)[node.Index];
+            foreach (var rule in receiver.Oracle.Rules)
+            {
+                rule.Received(receiver, ((Envelope)one.Subject!).Message);
+            }
+        }
+
+        node.Turn(arrived);
     }
 }
