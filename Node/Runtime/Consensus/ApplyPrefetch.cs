@@ -1,9 +1,7 @@
 using Wetware.Core;
-using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Host.Consensus.Storage;
 using Wetware.Queue.Storage;
-using Wetware.Raft;
 
 namespace Wetware.Host.Consensus;
 
@@ -32,15 +30,14 @@ internal sealed class ApplyPrefetch(GroupId id, IReplicatedState state, ILogWrit
 
     public void Tick() => _ticksLeft = Math.Max(0, _ticksLeft - 1);
 
-    /// <summary>Starts to prefetch the data for the next entry. Returns true if applying the entry must wait for these reads.</summary>
-    public bool TryHold(in Entry entry, LogIndex commit, bool isAwaited)
+    /// <summary>Starts to prefetch the data for the next command. Returns true if applying it must wait for these reads.</summary>
+    public bool TryHold(in Queue.CommittedCommand command, LogIndex commit)
     {
-        if (_fetches > 0 || commit - entry.Index > LagMax || entry.Type != EntryType.Normal || entry.Data.Length < EntryHeader.Bytes)
+        if (_fetches > 0 || commit - command.Index > LagMax || state.Prefetch(command) is not [_, ..] reads)
         {
             return false;
         }
 
-        var reads = state.Prefetch(EntryHeader.CommandOf(entry) with { IsAwaited = isAwaited });
         var shares = Math.Min(reads.Length, ReaderPool.CountMax);
         _fetches = shares;
         _ticksLeft = TicksMax;

@@ -101,9 +101,11 @@ internal sealed class Envelope
     /// <summary>Holds the chunks of all reused payloads, or none if one of these is outside the group's memory.</summary>
     private bool TryHoldPayloads(EntryMemory memory)
     {
+        // Consecutive entries are mostly in one chunk, which is looked up only once.
+        ReadOnlySpan<byte> last = [];
         foreach (ref readonly var entry in Entries)
         {
-            if (!EntryMemory.IsReused(entry))
+            if (!EntryMemory.IsReused(entry) || last.Overlaps(entry.Data.Span))
             {
                 continue;
             }
@@ -114,11 +116,9 @@ internal sealed class Envelope
                 return false;
             }
 
-            if (_held.Count == 0 || _held[^1] != chunk)
-            {
-                chunk.Hold();
-                _held.Add(chunk);
-            }
+            chunk.Hold();
+            _held.Add(chunk);
+            last = chunk.Bytes;
         }
 
         return true;

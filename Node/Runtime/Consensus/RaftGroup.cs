@@ -542,23 +542,19 @@ internal sealed class RaftGroup : IAppendOwner
 
         var effort = 0L;
         var count = 0;
+        var commit = _node.HardState.Commit;
         foreach (ref readonly var entry in ready.CommittedEntries.Span)
         {
             Invariant.Check(entry.Index == _applied.Next);
-            if (_prefetch.TryHold(entry, _node.HardState.Commit, isAwaited: !_pending.IsEmpty))
+            var before = _state.Work;
+            if (entry.Type != EntryType.Normal)
+            {
+                _members.Apply(entry);
+            }
+            else if (!TryApplyCommand(entry, commit))
             {
                 _node.HoldsApply = true;
                 break;
-            }
-
-            var before = _state.Work;
-            if (entry.Type == EntryType.Normal)
-            {
-                ApplyCommand(entry);
-            }
-            else
-            {
-                _members.Apply(entry);
             }
 
             if (entry.Term != _appliedTerm)
@@ -593,27 +589,35 @@ internal sealed class RaftGroup : IAppendOwner
         }
     }
 
-    private void ApplyCommand(in Entry entry)
+    /// <summary>Applies an entry and answers its proposal. Returns false if it must wait until its data is read from the disk.</summary>
+    private bool TryApplyCommand(in Entry entry, LogIndex commit)
     {
         if (!EntryHeader.TryRead(entry.Data.Span, out var header))
         {
             // A new leader's first entry has no payload.
             _ = _pending.Applied(entry.Index, default);
-            return;
+            return true;
         }
 
-        _reply.ResetWrittenCount();
         var command = EntryHeader.CommandOf(entry) with
         {
             IsAwaited = !_pending.IsEmpty,
             Position = _log.PositionOf(Id, entry.Index).Plus(EntryHeader.Bytes),
         };
+        if (_prefetch.TryHold(command, commit))
+        {
+            return false;
+        }
+
+        _reply.ResetWrittenCount();
         _state.Apply(command, _reply);
         if (_pending.Applied(entry.Index, header) is { } proposal)
         {
             proposal.Commit(entry.Index, _reply.WrittenSpan);
             proposal.Release();
         }
+
+        return true;
     }
 
     /// <summary>Called when the log has made a job durable. Sends the messages that waited for it, in the order of the jobs.</summary>
