@@ -71,6 +71,14 @@ public sealed class QueueVerbTests
             _states.Add((index, number, _states[^1].World.Send(new Sent(command!, QueueCodec.DecodeReply(reply.ToArray()).Clock, 0, 0))));
         }
 
+        public void Raised(int level, LogIndex index, ulong time)
+        {
+            if (index > _states[^1].Index)
+            {
+                _states.Add((index, 0, _states[^1].World.Send(new Sent(QueueCommand.RaiseLevel(level), time, 0, 0))));
+            }
+        }
+
         public void Answer(ulong number, LogIndex index, ReadOnlySpan<byte> reply)
         {
             var (_, query, seen) = _begun[(int)number - 1];

@@ -30,6 +30,12 @@ internal interface IWorkload
     void Applied(ulong number, LogIndex index, ReadOnlySpan<byte> reply);
 
     /// <summary>
+    /// Called when a replica of queues has applied the simulator's own command that raises the cluster level. The founding level has index
+    /// 1. Each replica reports the command, also when it replays its log.
+    /// </summary>
+    void Raised(int level, LogIndex index, ulong time) { }
+
+    /// <summary>
     /// The client received the answer. For a query, <paramref name="index"/> is the last log index that the answering replica had applied.
     /// </summary>
     void Answer(ulong number, LogIndex index, ReadOnlySpan<byte> reply);

@@ -114,7 +114,11 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
     public void Found()
     {
         Forget();
-        (_machine as ReplicatedQueues)?.Apply(new(1), time: 0, SimUpgrade.CommandFor(options.Level), _answer);
+        if (_machine is ReplicatedQueues queues)
+        {
+            queues.Apply(new(1), time: 0, SimUpgrade.CommandFor(options.Level), _answer);
+            workload.Raised(options.Level, new(1), time: 0);
+        }
     }
 
     /// <summary>Whether the entry would survive a crash now, or is reported as lost.</summary>
@@ -266,6 +270,11 @@ internal sealed class SimMember(int group, NodeId id, GroupOracle oracle, IWorkl
         )
         {
             workload.Applied(number, index, _answer.WrittenSpan);
+        }
+
+        if (number == SimUpgrade.Number)
+        {
+            workload.Raised(_machine.Level, index, committed.Time);
         }
 
         reply.Write(_answer.WrittenSpan);
