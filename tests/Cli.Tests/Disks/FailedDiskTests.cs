@@ -81,6 +81,7 @@ public sealed class FailedDiskTests : IDisposable
         using var disk = new SmallDisk(_folder.File("disk"));
         using var node = new WwNode("node", disk.Path) { Launcher = s_withoutSignal };
         await node.StartAsync();
+        await Patience.Until(node.StatusAsync, static status => status is { IsReady: true }, "a founded cluster");
         await disk.FillAsync(Limit);
         LimitFiles(node, "0");
         (await Ww.RunAsync("kv", "put", "a", "b", "--join", node.Address)).Refused(1, "consensus has stopped on this node");

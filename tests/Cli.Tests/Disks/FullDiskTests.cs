@@ -26,14 +26,14 @@ public sealed class FullDiskTests : IDisposable
         using var disk = new SmallDisk(_folder.File("disk"));
         using var node = new WwNode("node", disk.Path);
         await node.StartAsync();
-        await disk.FillAsync(Limit);
-
         await using var client = await WetwareClient.ConnectAsync([node.Address], WetwareClientOptions.Default, Limit);
         var commands = client.Session.Queues.Commands;
         var queue = (await commands.ExecuteAsync(QueueCommand.CreateQueue("t", QueueOptions.Default), Limit)).Queue;
         var request = new CrawlRequest(["http://127.0.0.1:1/a", "http://127.0.0.1:1/b"]) { Delay = TimeSpan.FromHours(1) };
         var crawl = await client.Session.Crawls.StartAsync(request, Limit);
         await (await client.Session.Queues.OpenPartitionedAsync("parts", 2, default, Limit)).PublishAsync(default, default, Limit);
+
+        await disk.FillAsync(Limit);
         var (acknowledged, refusal) = await PublishUntilRefusedAsync(commands, queue);
         Assert.Contains("no space", refusal, StringComparison.Ordinal);
         await client.Session.Crawls.CancelAsync(crawl, Limit);
@@ -129,9 +129,9 @@ public sealed class FullDiskTests : IDisposable
         using var disk = new SmallDisk(_folder.File("disk"));
         using var node = new WwNode("node", disk.Path);
         await node.StartAsync();
-        await disk.FillAsync(Limit, freeBytes: 1 << 20);
         await using var client = await WetwareClient.ConnectAsync([node.Address], WetwareClientOptions.Default, Limit);
         var queue = await client.Session.Queues.OpenAsync("t", default, Limit);
+        await disk.FillAsync(Limit, freeBytes: 1 << 20);
         var (count, _) = await PublishUntilRefusedAsync(client.Session.Queues.Commands, queue.Id);
 
         // Each deletion takes two sectors of the log segment.
