@@ -36,6 +36,7 @@ internal sealed class RecoveryTrial(SimulatedDisk disk, LogOptions options, SimM
             while (_random.Chance(0.4))
             {
                 Interrupt();
+                slots = WithoutTornRepeats(slots);
             }
 
             using var log = WriteAheadLog.Open(disk, options);
@@ -95,6 +96,16 @@ internal sealed class RecoveryTrial(SimulatedDisk disk, LogOptions options, SimM
         }
 
         return slots;
+    }
+
+    /// <summary>
+    /// A recovery may tear the newer slot of a group if the older one covers the same batches of the log; see
+    /// <see cref="StateFile.WriteAgain"/>. Returns the slots without those that were lost in this way.
+    /// </summary>
+    private List<StateSlot> WithoutTornRepeats(List<StateSlot> before)
+    {
+        var left = ReadSlots();
+        return before.FindAll(slot => left.Contains(slot) || !left.Exists(twin => twin.Group == slot.Group && twin.Batch == slot.Batch));
     }
 
     private void Interrupt()
