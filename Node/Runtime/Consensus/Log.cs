@@ -84,7 +84,7 @@ internal static partial class Log
         6644,
         LogLevel.Error,
         "the Raft loop is blocked, most likely because the disk does not finish a write: this node stores no commands and does not lead; "
-            + "see the system's log for errors of the disk"
+            + "see the system's log for errors of the disk, and check whether the host is overloaded"
     )]
     public static partial void LoopBlocked(ILogger logger);
 

@@ -8,7 +8,9 @@ public readonly record struct PutOptions
     /// </summary>
     public ulong? ExpectedRevision { get; init; }
 
-    /// <summary>The time after which the key is deleted; zero for never. Each write restarts this time.</summary>
+    /// <summary>
+    /// The time after which the key is deleted; zero for never. Each write replaces the key's expiry, so zero also removes an earlier one.
+    /// </summary>
     public TimeSpan TimeToLive { get; init; }
 
     /// <summary>

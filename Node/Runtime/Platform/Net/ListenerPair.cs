@@ -58,7 +58,7 @@ internal sealed class ListenerPair : IDisposable
                 if (!mayRetry || left == 1)
                 {
                     throw new WetwareException(
-                        $"cannot listen on UDP {bound}: {failure.Message}; choose another address with --listen",
+                        $"cannot listen on UDP {bound}: {failure.Message}; choose another address with --listen or the option Listen",
                         failure
                     );
                 }
@@ -83,7 +83,10 @@ internal sealed class ListenerPair : IDisposable
         }
         catch (SocketException failure)
         {
-            throw new WetwareException($"cannot listen on {name}: {failure.Message}; choose another address with --listen", failure);
+            throw new WetwareException(
+                $"cannot listen on {name}: {failure.Message}; choose another address with --listen or the option Listen",
+                failure
+            );
         }
     }
 }

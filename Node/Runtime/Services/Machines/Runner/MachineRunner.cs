@@ -409,7 +409,7 @@ internal sealed class MachineRunner : IMachineState
             ?? new($"machine '{Registration.Name}' has stopped: {MachineText.Describe(failure)}", failure);
         if (Stop(new(stopped.Kind, stopped.Message)))
         {
-            Log.Stopped(_logger, stopped.Message, stopped.InnerException);
+            Log.Stopped(_logger, stopped.Message.TrimEnd('.'), stopped.InnerException);
             Metrics.Stops.Add(1, _tag);
             _changed(this);
         }
