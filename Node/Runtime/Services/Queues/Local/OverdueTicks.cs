@@ -1,3 +1,4 @@
+using Wetware.Core;
 using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Platform.Loops;
 using Wetware.Host.Replication;
@@ -29,11 +30,25 @@ internal sealed class OverdueTicks(GroupReplica replica)
 
     private readonly ReadCoalescer<bool> _ticks = new(() => ProposeAsync(replica));
 
+    // The next deadline as of an applied entry. It is kept, because finding it visits each queue with a retention. Owned by the Raft loop.
+    private (LogIndex Applied, ulong Due) _next;
+
     /// <summary>Whether a deadline has passed a while ago, and no recent command has advanced the clock. Must be called on the Raft loop.</summary>
     public bool IsOverdue(QueueMachine machine)
     {
         var now = replica.Group.ReadClock(replica.Loop.Now);
-        return now > machine.Clock + LateMillisecondsMax && machine.NextDue is > 0 and var due && now > due + LateMillisecondsMax;
+        if (now <= machine.Clock + LateMillisecondsMax)
+        {
+            return false;
+        }
+
+        var applied = replica.Group.Applied.Index;
+        if (_next.Applied != applied)
+        {
+            _next = (applied, machine.NextDue);
+        }
+
+        return _next.Due > 0 && now > _next.Due + LateMillisecondsMax;
     }
 
     /// <summary>Proposes a tick command. Returns false if the group cannot store it, so that there is no point in reading again.</summary>
