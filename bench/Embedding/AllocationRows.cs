@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Wetware.Client;
 using static Wetware.Bench.Embedding.AllocationMeter;
 
 namespace Wetware.Bench.Embedding;
@@ -11,71 +12,97 @@ internal sealed class AllocationRows
     /// </summary>
     private const int PerCall = 256;
 
-    /// <summary>Reads in a round. They are quick, and among so many, a pool that grows or a periodic job adds only a few bytes to each.</summary>
-    private const int Reads = 256;
+    /// <summary>The operations in a round of a concurrent load.</summary>
+    private const int Many = 32 * HostLoads.InFlight;
+
+    /// <summary>The calls in a round of a sequential load.</summary>
+    private const int Few = 512;
+
+    /// <summary>The batches of sequential writes in a smoke run. A batch has as many calls as a consumer leases messages at once.</summary>
+    private const int WriteBatches = 25;
+
+    /// <summary>The batches of reads in a smoke run. They are many, because the first few hundred reads of a cluster can allocate more.</summary>
+    private const int ReadBatches = 200;
 
     private readonly HostLoads _loads;
     private readonly bool _isSmoke;
+    private double _idleBytesPerSecond;
 
     public AllocationRows(HostLoads loads, bool isSmoke)
     {
         (_loads, _isSmoke) = (loads, isSmoke);
-        var (few, many) = (isSmoke ? 32 : 256, 32 * HostLoads.InFlight);
 
         // Each round has a new consumer, which allocates its slots for messages on demand. So the consumer reaches its steady state only in
         // a long round.
-        var (handled, looped) = ((isSmoke ? 3 : 8) * many, (isSmoke ? 2 : 8) * few);
+        var handled = (isSmoke ? 3 : 8) * Many;
         const int WithValue = PerCall + HostLoads.PayloadBytes;
         All =
         [
-            new("publish, 256 in flight", Amortized, stop => PublishedAsync(many, loads.PublishManyAsync, stop)),
-            new("`ProcessAsync` with ack, 256 in flight", Amortized, stop => ConsumedAsync(handled, loads.ProcessAsync, stop)),
-            new("publish, one at a time", PerCall, stop => PublishedAsync(few, loads.PublishAsync, stop)),
-            new("`ConsumeAsync` with ack, including the payload", WithValue, stop => ConsumedAsync(looped, loads.ConsumeAsync, stop)),
-            new("put", PerCall, stop => MeasureWholeAsync(few, loads.PutAsync, stop)),
-            new("put of a span", PerCall, stop => MeasureWholeAsync(few, loads.PutSpanAsync, stop)),
-            new("get, including the value", WithValue, stop => MeasureWholeAsync(Reads, loads.GetAsync, stop)),
-            new("get to a buffer writer", PerCall, stop => MeasureWholeAsync(Reads, loads.GetToBufferAsync, stop)),
-            new("routing query with a callback, per record", 1, stop => MeasureWholeAsync(many, loads.QueryAsync, stop)),
+            Concurrent("publish, 256 in flight", Many, Purging(loads.PublishManyAsync)),
+            Concurrent("`ProcessAsync` with ack, 256 in flight", handled, Purging(Filling(loads.ProcessAsync))),
+            Sequential("publish, one at a time", PerCall, Purging(loads.PublishAsync)),
+            Sequential("`ConsumeAsync` with ack, including the payload", WithValue, Purging(Filling(loads.ConsumeAsync))),
+            Sequential("put", PerCall, loads.PutAsync),
+            Sequential("put of a span", PerCall, loads.PutSpanAsync),
+            Sequential("get, including the value", WithValue, loads.GetAsync, ReadBatches),
+            Sequential("get to a buffer writer", PerCall, loads.GetToBufferAsync, ReadBatches),
+            new("routing query with a callback, per record", 1, stop => MedianAsync(() => MeasureQueriesAsync(stop))),
         ];
     }
 
     public IReadOnlyList<Row> All { get; }
 
-    /// <summary>Bytes per second that the node allocates without a load: for gossip and periodic checks.</summary>
+    /// <summary>
+    /// Measures the bytes per second that the node allocates without a load: for gossip and periodic checks. A full run subtracts this
+    /// rate from the sequential loads that follow, so that their results do not depend on the speed of the disk.
+    /// </summary>
     public async Task<double> MeasureIdleAsync(CancellationToken stop)
     {
-        var (before, started) = (Total, Stopwatch.GetTimestamp());
-        await Task.Delay(TimeSpan.FromSeconds(_isSmoke ? 0.1 : 2), stop);
-        return (Total - before) / Stopwatch.GetElapsedTime(started).TotalSeconds;
+        _idleBytesPerSecond = await MedianAsync(RoundAsync);
+        return _idleBytesPerSecond;
+
+        async Task<double> RoundAsync()
+        {
+            var (before, started) = (Total, Stopwatch.GetTimestamp());
+            await Task.Delay(TimeSpan.FromSeconds(2), stop);
+            return (Total - before) / Stopwatch.GetElapsedTime(started).TotalSeconds;
+        }
     }
 
-    private static async Task<double> MeasureWholeAsync(int count, Func<int, CancellationToken, Task> load, CancellationToken stop)
+    private Row Concurrent(string name, int count, CountedLoad load) =>
+        new(name, Amortized, stop => MeasureRoundsAsync(count, _isSmoke ? SmokeWindows(count, HostLoads.InFlight) : 1, load, stop));
+
+    private Row Sequential(string name, int bytesMax, CountedLoad load, int smokeBatches = WriteBatches) =>
+        _isSmoke
+            ? new(name, bytesMax, stop => MeasureEachAsync(smokeBatches, new ConsumeOptions().Prefetch, load, stop))
+            : new(name, bytesMax, stop => MedianAsync(() => MeasureAboveAsync(_idleBytesPerSecond, Few, load, stop)));
+
+    private async Task<double> MeasureQueriesAsync(CancellationToken stop)
     {
         var before = Total;
-        await load(count, stop);
-        return (double)(Total - before) / count;
+        await _loads.QueryAsync(Many, stop);
+        return (double)(Total - before) / Many;
     }
 
-    /// <summary>A queue that only grows has no steady state until its cache is full, so each round leaves it empty.</summary>
-    private async Task<double> PublishedAsync(int count, CountedLoad load, CancellationToken stop)
-    {
-        // A window that is shorter than a batch can miss what the batch allocates.
-        var windows = _isSmoke ? Math.Clamp(count / 2 / HostLoads.InFlight, 1, SmokeWindows) : 1;
-        var bytes = await MeasureAsync(count, windows, load, stop);
-        await _loads.PurgeAsync(stop);
-        return bytes;
-    }
+    /// <summary>Empties the queue after a load. A queue that only grows has no steady state until its cache is full.</summary>
+    private CountedLoad Purging(CountedLoad load) =>
+        async (count, done, stop) =>
+        {
+            await load(count, done, stop);
+            await _loads.PurgeAsync(stop);
+        };
 
-    private async Task<double> ConsumedAsync(int count, CountedLoad consume, CancellationToken stop)
-    {
-        await _loads.PublishManyAsync(Math.Max(count, HostLoads.InFlight), published: null, stop);
-        return await PublishedAsync(count, consume, stop);
-    }
+    /// <summary>Publishes the messages that a consumer needs before it starts.</summary>
+    private CountedLoad Filling(CountedLoad consume) =>
+        async (count, done, stop) =>
+        {
+            await _loads.PublishManyAsync(Math.Max(count, HostLoads.InFlight), published: null, stop);
+            await consume(count, done, stop);
+        };
 
     /// <summary>An operation.</summary>
     /// <param name="Name">Its name in the table.</param>
     /// <param name="BytesMax">The bytes per operation at or above which the run fails.</param>
-    /// <param name="MeasureAsync">Runs one round, and returns its bytes per operation.</param>
+    /// <param name="MeasureAsync">Measures the bytes per operation.</param>
     internal sealed record Row(string Name, int BytesMax, Func<CancellationToken, Task<double>> MeasureAsync);
 }

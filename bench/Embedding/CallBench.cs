@@ -41,7 +41,7 @@ internal static class CallBench
 
         async Task RowAsync(string name, string role, int calls, CountedLoad load, int limit)
         {
-            var bytes = await MedianAsync(() => MeasureAsync(calls, load, stop));
+            var bytes = await MeasureRoundsAsync(calls, windows: 1, load, stop);
             Console.WriteLine(Invariant($"| {name} | {role} | {bytes:N0} | {limit:N0} |"));
             if (bytes > limit)
             {

@@ -77,7 +77,7 @@ internal static class EmbedBench
                 await loads.PublishManyAsync(200 * HostLoads.InFlight, published: null, stop);
                 await loads.PurgeAsync(stop);
                 columns.Add([]);
-                isRight &= await MeasureBytesAsync(rows, role, columns[^1], stop);
+                isRight &= await MeasureBytesAsync(rows, role, columns[^1], isSmoke, stop);
             }
 
             if (parts.Contains("latency") && i > 0)
@@ -90,7 +90,8 @@ internal static class EmbedBench
         {
             Console.WriteLine($"| managed bytes per operation, whole process, 256 B payloads | {string.Join(" | ", s_roles)} |");
             Console.WriteLine("| --- | --- | --- | --- |");
-            foreach (var (i, name) in rows.All.Select(static row => row.Name).Append("an idle node, per second").Index())
+            var names = rows.All.Select(static row => row.Name);
+            foreach (var (i, name) in (isSmoke ? names : names.Append("an idle node, per second")).Index())
             {
                 Console.WriteLine($"| {name} | {string.Join(" | ", columns.Select(column => Invariant($"{column[i]:N0}")))} |");
             }
@@ -101,12 +102,19 @@ internal static class EmbedBench
         return isRight;
     }
 
-    private static async Task<bool> MeasureBytesAsync(AllocationRows rows, string role, List<double> column, CancellationToken stop)
+    private static async Task<bool> MeasureBytesAsync(
+        AllocationRows rows,
+        string role,
+        List<double> column,
+        bool isSmoke,
+        CancellationToken stop
+    )
     {
         var isRight = true;
+        double[] idle = isSmoke ? [] : [await rows.MeasureIdleAsync(stop)];
         foreach (var row in rows.All)
         {
-            var bytes = await AllocationMeter.MedianAsync(() => row.MeasureAsync(stop));
+            var bytes = await row.MeasureAsync(stop);
             column.Add(bytes);
             if (bytes >= row.BytesMax)
             {
@@ -117,7 +125,7 @@ internal static class EmbedBench
             }
         }
 
-        column.Add(await rows.MeasureIdleAsync(stop));
+        column.AddRange(idle);
         return isRight;
     }
 

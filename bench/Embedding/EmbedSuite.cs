@@ -37,19 +37,19 @@ public class EmbedSuite
 
     /// <summary>A put with a task.</summary>
     [Benchmark(OperationsPerInvoke = Few)]
-    public Task Put() => _loads.PutAsync(Few, CancellationToken.None);
+    public Task Put() => _loads.PutAsync(Few, done: null, CancellationToken.None);
 
     /// <summary>A put of a span.</summary>
     [Benchmark(OperationsPerInvoke = Few)]
-    public Task PutSpan() => _loads.PutSpanAsync(Few, CancellationToken.None);
+    public Task PutSpan() => _loads.PutSpanAsync(Few, done: null, CancellationToken.None);
 
     /// <summary>A get with a task and a copy of the value.</summary>
     [Benchmark(OperationsPerInvoke = Few)]
-    public Task Get() => _loads.GetAsync(Few, CancellationToken.None);
+    public Task Get() => _loads.GetAsync(Few, done: null, CancellationToken.None);
 
     /// <summary>A get to a buffer writer.</summary>
     [Benchmark(OperationsPerInvoke = Few)]
-    public Task GetToBuffer() => _loads.GetToBufferAsync(Few, CancellationToken.None);
+    public Task GetToBuffer() => _loads.GetToBufferAsync(Few, done: null, CancellationToken.None);
 
     /// <summary>A routing query with one record.</summary>
     [Benchmark(OperationsPerInvoke = Few)]

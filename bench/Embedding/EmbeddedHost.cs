@@ -33,9 +33,11 @@ internal sealed class EmbeddedHost : IAsyncDisposable
     /// <summary>Adds two processes of <c>ww start</c>, and waits until they vote.</summary>
     public async Task GrowAsync(CancellationToken stop)
     {
+        // An allocation check turns tiered compilation off for this process. The others are not measured, and start sooner with it.
+        var environment = new Dictionary<string, string> { ["DOTNET_TieredCompilation"] = "1" };
         while (_others.Count < Nodes - 1)
         {
-            _others.Add(new WwProgram(WwProgram.Built).Start(WwNode.Arguments(_folder.Take(), Node.Addresses[0].ToString())));
+            _others.Add(new(WwProgram.Built, WwNode.Arguments(_folder.Take(), Node.Addresses[0].ToString()), environment));
         }
 
         await UntilAsync(() => Task.FromResult(Node.Groups[0].Voters.Length == Nodes), stop);

@@ -20,7 +20,7 @@ internal sealed class HostLoads(WetwareSession session, MessageQueue queue)
     public static async Task<HostLoads> OpenAsync(WetwareSession session, CancellationToken stop)
     {
         var loads = new HostLoads(session, await session.Queues.OpenAsync("orders", cancellationToken: stop));
-        await loads.PutAsync(1, stop);
+        await loads.PutAsync(1, done: null, stop);
         return loads;
     }
 
@@ -41,11 +41,12 @@ internal sealed class HostLoads(WetwareSession session, MessageQueue queue)
     public Task PublishManyAsync(int count, Action? published, CancellationToken stop) =>
         Task.WhenAll(Enumerable.Range(0, InFlight).Select(_ => PublishAsync(count / InFlight, published, stop)));
 
-    public async Task PutAsync(int count, CancellationToken stop)
+    public async Task PutAsync(int count, Action? done, CancellationToken stop)
     {
         for (var i = 0; i < count; i++)
         {
             Check(await session.Keys.PutAsync(Key, _payload, cancellationToken: stop) > 0);
+            done?.Invoke();
         }
     }
 
@@ -58,28 +59,31 @@ internal sealed class HostLoads(WetwareSession session, MessageQueue queue)
             async (i, token) => await session.Keys.PutAsync($"orders/{i % 1_000:0000}", _payload, cancellationToken: token)
         );
 
-    public async Task PutSpanAsync(int count, CancellationToken stop)
+    public async Task PutSpanAsync(int count, Action? done, CancellationToken stop)
     {
         for (var i = 0; i < count; i++)
         {
             Check(await session.Keys.PutAsync(Key, _payload.AsSpan(), cancellationToken: stop) > 0);
+            done?.Invoke();
         }
     }
 
-    public async Task GetAsync(int count, CancellationToken stop)
+    public async Task GetAsync(int count, Action? done, CancellationToken stop)
     {
         for (var i = 0; i < count; i++)
         {
             Check(await session.Keys.GetAsync(Key, stop) is { } entry && IsPayload(entry.Value));
+            done?.Invoke();
         }
     }
 
-    public async Task GetToBufferAsync(int count, CancellationToken stop)
+    public async Task GetToBufferAsync(int count, Action? done, CancellationToken stop)
     {
         for (var i = 0; i < count; i++)
         {
             _value.ResetWrittenCount();
             Check(await session.Keys.GetAsync(Key, _value, stop) > 0 && IsPayload(_value.WrittenMemory));
+            done?.Invoke();
         }
     }
 

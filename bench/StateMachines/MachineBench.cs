@@ -25,18 +25,22 @@ internal static class MachineBench
         var member = new Command("member", "One of the three processes.") { arguments };
         member.Hidden = true;
         member.SetAction((parsed, _) => ServeAsync(parsed.GetValue(arguments)!));
+        var allocations = new Option<bool>("--allocations") { Description = "Only checks that a command does not allocate." };
         var command = new Command(
             "machine",
             "A replicated state machine in three processes, through the public API, beside DotNext.Net.Cluster."
         )
         {
             member,
+            allocations,
         };
         var schedule = new ScheduleOptions(command);
-        return command.WithReport((parsed, stop) => RunAsync(schedule.Read(parsed), schedule.IsSmoke(parsed), stop));
+        return command.WithReport(
+            (parsed, stop) => RunAsync(schedule.Read(parsed), schedule.IsSmoke(parsed), compares: !parsed.GetValue(allocations), stop)
+        );
     }
 
-    private static async Task RunAsync(Schedule schedule, bool isSmoke, CancellationToken stop)
+    private static async Task RunAsync(Schedule schedule, bool isSmoke, bool compares, CancellationToken stop)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
         limit.CancelAfter(TimeSpan.FromMinutes(6) + (2 * s_inFlight.Length * (schedule.WarmUp + (schedule.Rounds * schedule.Time))));
@@ -47,9 +51,27 @@ internal static class MachineBench
         await ours.CompleteAsync();
         isRight &= await GateAsync(ours, ours.Leader, "the leader", isSmoke);
         isRight &= await GateAsync(ours, (ours.Leader + 1) % MemberGroup.Size, "a follower", isSmoke);
+        if (compares)
+        {
+            await CompareAsync(ours, folder, schedule, isSmoke, limit.Token);
+        }
 
+        if (!isRight)
+        {
+            throw new InvalidDataException("a command allocates");
+        }
+    }
+
+    private static async Task CompareAsync(
+        MemberGroup ours,
+        TemporaryFolder folder,
+        Schedule schedule,
+        bool isSmoke,
+        CancellationToken stop
+    )
+    {
         // The allocation checks have warmed up these members. For a fair comparison, start new ones.
-        using var fresh = isSmoke ? null : new MemberGroup(Ours, folder.Take(), limit.Token);
+        using var fresh = isSmoke ? null : new MemberGroup(Ours, folder.Take(), stop);
         if (fresh is not null)
         {
             ours.Dispose();
@@ -58,7 +80,7 @@ internal static class MachineBench
 
         var rivalFolder = Directory.CreateDirectory(folder.Take()).FullName;
         DotNextMember.Prepare(rivalFolder);
-        using var theirs = new MemberGroup(Rival, rivalFolder, limit.Token);
+        using var theirs = new MemberGroup(Rival, rivalFolder, stop);
         await theirs.CompleteAsync();
         var comparison = new Comparison(schedule);
         foreach (var callers in s_inFlight)
@@ -71,15 +93,11 @@ internal static class MachineBench
                 + "by its code, it waits only for the leader's."
         );
         comparison.Print();
-        if (!isRight)
-        {
-            throw new InvalidDataException("a command allocates");
-        }
     }
 
     private static async Task<bool> GateAsync(MemberGroup group, int member, string role, bool isSmoke)
     {
-        var bytes = await group.AskAsync<double>(member, Invariant($"{MemberProcess.Gate} {(isSmoke ? AllocationMeter.SmokeWindows : 1)}"));
+        var bytes = await group.AskAsync<double>(member, $"{MemberProcess.Gate} {isSmoke}");
         await Console.Error.WriteLineAsync(
             Invariant($"a command on {role} allocates {bytes:N1} B; the limit is {AllocationMeter.Amortized}")
         );

@@ -17,8 +17,8 @@ internal static class MemberProcess
     public const string Leads = "leads";
 
     /// <summary>
-    /// A request for the bytes that a command allocates, as measured by <see cref="AllocationMeter.MedianAsync"/>. Its argument is the
-    /// number of measuring windows into which each round is divided.
+    /// A request for the bytes that a command allocates, as measured by <see cref="AllocationMeter.MeasureRoundsAsync"/>. Its argument is
+    /// True for a smoke run, and False for a full one.
     /// </summary>
     public const string Gate = "gate";
 
@@ -40,7 +40,7 @@ internal static class MemberProcess
                 line.Split(' ') switch
                 {
                     [Leads] => leading.IsCompleted ? "1" : "0",
-                    [Gate, var windows] => Invariant($"{await GateAsync(member, Number(windows))}"),
+                    [Gate, var isSmoke] => Invariant($"{await GateAsync(member, bool.Parse(isSmoke))}"),
                     [Load, var callers, var time] => await LoadAsync(member, Number(callers), TimeSpan.FromMilliseconds(Number(time))),
                     _ => throw new InvalidDataException($"unknown request '{line}'"),
                 }
@@ -50,12 +50,13 @@ internal static class MemberProcess
         static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
     }
 
-    private static async Task<double> GateAsync(IMember member, int windows)
+    private static async Task<double> GateAsync(IMember member, bool isSmoke)
     {
         // Fill the log's cache first. Until it is full, a node keeps every entry in memory, which would count as allocation.
         const int FillBytes = 256;
         await DriveAsync(member, GateCallers, static own => own * GateCallers * FillBytes < LogLimits.CacheBytesDefault, FillBytes);
-        return await AllocationMeter.MedianAsync(() => AllocationMeter.MeasureAsync(GateCommands, windows, RunAsync, default));
+        var windows = isSmoke ? AllocationMeter.SmokeWindows(GateCommands, GateCallers) : 1;
+        return await AllocationMeter.MeasureRoundsAsync(GateCommands, windows, RunAsync, default);
 
         Task RunAsync(int count, Action done, CancellationToken _) => DriveAsync(member, GateCallers, own =>
             {

@@ -27,8 +27,11 @@ internal sealed class WetwareMember(WetwareNode node) : IMember
     {
         await node.WhenReadyAsync();
         await CountAsync();
+
+        // The local status comes first. Listing the groups allocates, which the check of a single node would count.
         while (
-            await node.Session.Groups.ListAsync() is not [{ Voters.Length: 3 }, { Voters.Length: 3, IsMoving: false } group]
+            node.Groups[0].Voters.Length < 3
+            || await node.Session.Groups.ListAsync() is not [{ Voters.Length: 3 }, { Voters.Length: 3, IsMoving: false } group]
             || group.Leader != group.Wanted[0]
         )
         {
