@@ -70,6 +70,17 @@ public sealed class PrimitiveTests
         Comparison.RequireWitnesses(primitive, program, transcripts, TimeSpan.FromSeconds(30));
     }
 
+    [Theory]
+    [InlineData("enter and pulse +")]
+    [InlineData("enter and pulse all +")]
+    public void A_real_wait_can_time_out_while_the_thread_that_will_pulse_holds_the_lock(string pulse)
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "it asks Linux whether a thread sleeps");
+        Step[] program = [new(0, "enter"), new(1, pulse), new(0, "wait + briefly")];
+        string[] transcript = ["done", "done -", "done done False"];
+        Comparison.RequireWitnesses("Monitor", program, [transcript], TimeSpan.FromSeconds(30));
+    }
+
     /// <summary>Each wrong transcript lets the right number of waiters pass, but has a wrong waiter or a wrong result.</summary>
     [Theory]
     [InlineData("SemaphoreSlim", "wait async,wait async,release", "~,~ ~,True ~ 0", "~ True 0")]

@@ -52,8 +52,8 @@ internal static class Catalog
             ["wait +"] = () => Monitor.Wait(gate),
             ["wait + briefly"] = () => Locked(gate, () => Monitor.Wait(gate, Short + Crew.Lateness)),
             ["pulse"] = Do(() => Monitor.Pulse(gate)),
-            ["enter and pulse +"] = () => Locked(gate, Do(() => Monitor.Pulse(gate))),
-            ["enter and pulse all +"] = () => Locked(gate, Do(() => Monitor.PulseAll(gate))),
+            ["enter and pulse +"] = () => Locked(gate, Do(() => Crew.MayOutlastTimeouts(() => Monitor.Pulse(gate)))),
+            ["enter and pulse all +"] = () => Locked(gate, Do(() => Crew.MayOutlastTimeouts(() => Monitor.PulseAll(gate)))),
         };
 
     private static Operations OfLock(Lock gate) =>

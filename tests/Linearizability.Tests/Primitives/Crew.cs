@@ -48,6 +48,19 @@ internal sealed class Crew
         return true;
     }
 
+    /// <summary>Makes a call before which a real thread may be preempted until the timeouts of the others have expired, even late ones.</summary>
+    public static void MayOutlastTimeouts(Action call)
+    {
+        // The thread spins, because a sleeping one would look as if its operation blocked.
+        var end = Environment.TickCount64 + (Lateness * 3 / 2);
+        while (Lateness > 0 && Environment.TickCount64 < end)
+        {
+            Thread.Yield();
+        }
+
+        call();
+    }
+
     /// <summary>A thread that still waits skips the step.</summary>
     /// <param name="step">The step.</param>
     /// <param name="isHeld">Whether the thread is preempted just before its call, until <see cref="Release"/>.</param>
