@@ -113,8 +113,9 @@ internal sealed class QuorumMonitor(GroupId group, RawNode node, MemberLiveness 
             Invariant.Check(node.SoftState.Role == Role.Leader);
             Log.QuorumHindered(logger, group.Value, hindrance.Message);
         }
-        else
+        else if (node.SoftState.Role == Role.Leader)
         {
+            // A node that has lost the leadership only forgets the faults. It does not know whether they have ended.
             Log.QuorumStoresAgain(logger, group.Value);
         }
     }

@@ -141,7 +141,7 @@ internal sealed class QuorumTrial
             (
                 messages
                 + (
-                    isHindered == _wasHindered ? ""
+                    isHindered == _wasHindered || !Leads ? ""
                     : isHindered ? "QuorumHindered"
                     : "QuorumStoresAgain"
                 )
