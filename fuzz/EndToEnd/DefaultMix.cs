@@ -166,6 +166,7 @@ internal static class DefaultMix
         CommandDrills.DiscardAsync,
         ExpiryDrills.ExpiryInStopAsync,
         ExpiryDrills.ExpiryWithoutQuorumAsync,
+        ExpiryDrills.ExpiryWithHungDisksAsync,
     ];
 
     public static string[] DrillNames => Array.ConvertAll(s_drills, static drill => drill.Method.Name[..^"Async".Length]);

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Wetware.Client;
+using Wetware.Protocol.Health;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
 
@@ -7,6 +8,7 @@ namespace Wetware.Fuzz.EndToEnd.Drills;
 internal static class ExpiryDrills
 {
     private static readonly TimeSpan s_brief = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_hang = TimeSpan.FromSeconds(12);
 
     /// <summary>The longest stop starts a grace period, in which only a read into a buffer hides an expired key.</summary>
     public static async Task ExpiryInStopAsync(Drill drill)
@@ -26,6 +28,29 @@ internal static class ExpiryDrills
         await Task.Delay(s_brief + TimeSpan.FromSeconds(2));
         drill.Cluster.Heal();
         await ReadAsync(drill);
+    }
+
+    /// <summary>
+    /// The followers answer heartbeats, but cannot store the command that advances the clock. The leader must still answer reads: both
+    /// before it learns of their fault, when the command waits, and afterwards, when it refuses the command.
+    /// </summary>
+    public static async Task ExpiryWithHungDisksAsync(Drill drill)
+    {
+        await StartAsync(drill, nodes: 3);
+        var leader = drill.Leader;
+        var followers = drill.Nodes.FindAll(node => node != leader);
+        await drill.Session.Keys.PutAsync("brief", "1"u8, new() { TimeToLive = TimeSpan.FromSeconds(1) });
+        await Task.Delay(500);
+        followers.ForEach(static node => node.Host.DiskLatency = s_hang);
+        await Task.Delay(1_000);
+        await Expect.WithinAsync(3, GetAsync());
+        await Expect.UntilAsync(2, () => leader.HasAsync(ConditionKind.QuorumCannotStore));
+        await Expect.WithinAsync(0.5, GetAsync());
+        followers.ForEach(static node => node.Host.DiskLatency = TimeSpan.FromMilliseconds(1));
+        await Task.Delay(2 * s_hang);
+        await ReadAsync(drill);
+
+        async Task GetAsync() => Expect.That(await leader.Host.RunAsync(static node => node.Session.Keys.GetAsync("lasting")) is not null);
     }
 
     private static async Task StartAsync(Drill drill, int nodes)
