@@ -411,7 +411,8 @@ struct Operation {
   # From cluster level 5 on. The queues of the cluster itself ignore it.
 
   isTied @33 :Bool;
-  # The transaction has leases of another queue too, so a split moves neither unless it is named. From cluster level 5 on.
+  # The transaction acks or nacks messages of several queues, which works only while they are in one Raft group. So a split of the group
+  # moves this queue only if the operator names it. From cluster level 5 on.
 
   checksum @34 :UInt32;
   # The CRC-32C of the payload or value; 0 for none. If the only copy of the log entry is damaged, it tells which messages are sound.

@@ -2578,7 +2578,10 @@ internal static class Operation
         /// </summary>
         public bool IsRequired => _raw.GetBool(256);
 
-        /// <summary>The transaction has leases of another queue too, so a split moves neither unless it is named. From cluster level 5 on.</summary>
+        /// <summary>
+        /// The transaction acks or nacks messages of several queues, which works only while they are in one Raft group. So a split of the group
+        /// moves this queue only if the operator names it. From cluster level 5 on.
+        /// </summary>
         public bool IsTied => _raw.GetBool(257);
 
         /// <summary>The CRC-32C of the payload or value; 0 for none. If the only copy of the log entry is damaged, it tells which messages are sound.</summary>
@@ -2827,7 +2830,10 @@ internal static class Operation
             set => _raw.SetBool(256, value);
         }
 
-        /// <summary>The transaction has leases of another queue too, so a split moves neither unless it is named. From cluster level 5 on.</summary>
+        /// <summary>
+        /// The transaction acks or nacks messages of several queues, which works only while they are in one Raft group. So a split of the group
+        /// moves this queue only if the operator names it. From cluster level 5 on.
+        /// </summary>
         public bool IsTied
         {
             get => _raw.GetBool(257);
