@@ -17,6 +17,7 @@ public sealed class PrimitiveTests
     /// <c>WW_CASES</c> gives one program of each primitive for each 200 cases.
     /// </summary>
     [Fact]
+    [Long]
     public void Generated_programs_do_the_same_on_real_threads()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "it asks Linux whether a thread sleeps");

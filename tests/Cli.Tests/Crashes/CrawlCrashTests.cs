@@ -11,6 +11,7 @@ public sealed class CrawlCrashTests
     private const int Pages = 200;
 
     [Fact]
+    [Long]
     public async Task One_of_three_dies_and_comes_back_and_every_page_is_found_once()
     {
         var prng = new Prng(Property.Seed());

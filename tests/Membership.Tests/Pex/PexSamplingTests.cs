@@ -28,6 +28,7 @@ public class PexSamplingTests
     }
 
     [Fact]
+    [Long]
     public void A_sampler_that_keeps_its_samples_is_detected()
     {
         var stuck = PexOptions.Default with { Swap = 0, Protect = PexOptions.Default.View - 1 };
@@ -53,6 +54,7 @@ public class PexSamplingTests
     }
 
     [Fact]
+    [Long]
     public void Without_protection_the_memory_of_the_other_half_would_be_lost()
     {
         var sim = Settled(PexOptions.Default with { Protect = 0 });
