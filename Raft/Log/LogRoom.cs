@@ -20,7 +20,9 @@ public sealed class LogRoom
     private readonly LogTail _tail;
     private readonly DiskHealth _health;
     private readonly Checkpoint _checkpoint;
-    private readonly IReadOnlyCollection<GroupLog> _groups;
+
+    // The concrete type, because a loop over an interface would allocate an enumerator for each batch that moves entries.
+    private readonly Dictionary<GroupId, GroupLog>.ValueCollection _groups;
     private readonly int _segmentBytes;
     private readonly List<Segment> _leaving = [];
 
@@ -42,7 +44,7 @@ public sealed class LogRoom
         LogTail tail,
         DiskHealth health,
         Checkpoint checkpoint,
-        IReadOnlyCollection<GroupLog> groups,
+        Dictionary<GroupId, GroupLog>.ValueCollection groups,
         SegmentSizes sizes,
         SegmentMaker maker,
         PartFiles parts

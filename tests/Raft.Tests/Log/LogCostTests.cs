@@ -129,6 +129,26 @@ public sealed class LogCostTests
     }
 
     [Fact]
+    public void Moving_an_entry_out_of_an_old_segment_allocates_nothing()
+    {
+        using var log = WriteAheadLog.Open(_disk, Logs.Small);
+        log.Group(new(1)).Append(1, 1, 9, 16);
+        log.Group(new(2)).Append(1, 1, 3, log.EntryBytesMax);
+        log.Commit();
+        var bytes = new long[7];
+        for (var i = 0; i < bytes.Length; i++)
+        {
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            var hasMoved = log.Room.MoveOldest(bytesMax: 1);
+            bytes[i] = GC.GetAllocatedBytesForCurrentThread() - before;
+            Assert.True(hasMoved);
+        }
+
+        // The median, because one of the moves may start a segment.
+        Assert.Equal(0, bytes.Order().ElementAt(bytes.Length / 2));
+    }
+
+    [Fact]
     public void A_look_shows_the_current_room()
     {
         var files = new WatchedDisk(_disk, 1);

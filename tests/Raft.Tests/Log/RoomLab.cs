@@ -23,7 +23,7 @@ internal sealed class RoomLab
         Maker = new(Files, Logs.Identity, Sizes, Options.SectorBytes);
         Tail = new(Options, Segments, Sizes, Maker, health);
         Recycling = new(Segments, Tail, Sizes, parts.Segments);
-        Room = new(Files, Segments, Tail, health, null!, [], Sizes, Maker, parts);
+        Room = new(Files, Segments, Tail, health, null!, new([]), Sizes, Maker, parts);
         foreach (var fields in old.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(static one => one.Split(':')))
         {
             var number = (ulong)Segments.Count + 1;
