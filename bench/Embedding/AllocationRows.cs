@@ -21,7 +21,8 @@ internal sealed class AllocationRows
     /// <summary>The batches of sequential writes in a smoke run. A batch has as many calls as a consumer leases messages at once.</summary>
     private const int WriteBatches = 25;
 
-    /// <summary>The batches of reads in a smoke run. They are many, because the first few hundred reads of a cluster can allocate more.</summary>
+    // Leases and reads need more batches, because their first calls can fill the pools that each thread has. A batch has only one lease.
+    private const int LeaseBatches = 100;
     private const int ReadBatches = 200;
 
     private readonly HostLoads _loads;
@@ -41,7 +42,7 @@ internal sealed class AllocationRows
             Concurrent("publish, 256 in flight", Many, Purging(loads.PublishManyAsync)),
             Concurrent("`ProcessAsync` with ack, 256 in flight", handled, Purging(Filling(loads.ProcessAsync))),
             Sequential("publish, one at a time", PerCall, Purging(loads.PublishAsync)),
-            Sequential("`ConsumeAsync` with ack, including the payload", WithValue, Purging(Filling(loads.ConsumeAsync))),
+            Sequential("`ConsumeAsync` with ack, including the payload", WithValue, Purging(Filling(loads.ConsumeAsync)), LeaseBatches),
             Sequential("put", PerCall, loads.PutAsync),
             Sequential("put of a span", PerCall, loads.PutSpanAsync),
             Sequential("get, including the value", WithValue, loads.GetAsync, ReadBatches),
@@ -96,7 +97,8 @@ internal sealed class AllocationRows
     private CountedLoad Filling(CountedLoad consume) =>
         async (count, done, stop) =>
         {
-            await _loads.PublishManyAsync(Math.Max(count, HostLoads.InFlight), published: null, stop);
+            // Rounded up, because the publishers take equal shares.
+            await _loads.PublishManyAsync(count + HostLoads.InFlight - 1, published: null, stop);
             await consume(count, done, stop);
         };
 
