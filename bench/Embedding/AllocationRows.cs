@@ -15,8 +15,8 @@ internal sealed class AllocationRows
     /// <summary>The operations in a round of a concurrent load.</summary>
     private const int Many = 32 * HostLoads.InFlight;
 
-    /// <summary>The calls in a round of a sequential load.</summary>
-    private const int Few = 512;
+    /// <summary>A full run's round of a sequential load has this many calls for each batch of a smoke run.</summary>
+    private const int CallsPerSmokeBatch = 20;
 
     /// <summary>The batches of sequential writes in a smoke run. A batch has as many calls as a consumer leases messages at once.</summary>
     private const int WriteBatches = 25;
@@ -76,7 +76,9 @@ internal sealed class AllocationRows
     private Row Sequential(string name, int bytesMax, CountedLoad load, int smokeBatches = WriteBatches) =>
         _isSmoke
             ? new(name, bytesMax, stop => MeasureEachAsync(smokeBatches, new ConsumeOptions().Prefetch, load, stop))
-            : new(name, bytesMax, stop => MedianAsync(() => MeasureAboveAsync(_idleBytesPerSecond, Few, load, stop)));
+            : new(name, bytesMax, stop =>
+                MedianAsync(() => MeasureAboveAsync(_idleBytesPerSecond, smokeBatches * CallsPerSmokeBatch, load, stop))
+            );
 
     private async Task<double> MeasureQueriesAsync(CancellationToken stop)
     {
