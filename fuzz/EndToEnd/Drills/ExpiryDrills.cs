@@ -47,7 +47,9 @@ internal static class ExpiryDrills
         await Expect.UntilAsync(2, () => leader.HasAsync(ConditionKind.QuorumCannotStore));
         await Expect.WithinAsync(0.5, GetAsync());
         followers.ForEach(static node => node.Host.DiskLatency = TimeSpan.FromMilliseconds(1));
-        await Task.Delay(2 * s_hang);
+
+        // A simulated write that has begun can take several times the latency.
+        await drill.SettleAsync(seconds: 150);
         await ReadAsync(drill);
 
         async Task GetAsync() => Expect.That(await leader.Host.RunAsync(static node => node.Session.Keys.GetAsync("lasting")) is not null);
