@@ -1,0 +1,11 @@
+@0xeb0d831668c6ed9f;
+# Annotations for the generated C#. All are optional. None of them changes the encoding.
+
+$namespace("Wetware.Schemas");
+
+annotation namespace @0xeb0d831668c6eda0 (file) :Text;
+# The namespace of all declarations in the file, such as "Wetware.Rpc". The default is the namespace on the generator's command line, or
+# else the name of the file.
+
+annotation name @0xeb0d831668c6eda1 (struct, field, union, group, enum, enumerant, interface, method, param, const) :Text;
+# The C# name of a declaration or member. The default is derived from the schema's name.
