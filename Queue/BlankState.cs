@@ -21,6 +21,7 @@ internal static class BlankState
             0x0b93b7de2008c618,
             0x881127c5f192c070,
             0x3b83e3b4b0e175a0,
+            0x61489ea67373d496,
         ];
 
     /// <summary>Computes the digest and the snapshot of the blank state at a cluster level.</summary>
