@@ -86,6 +86,9 @@ internal static class SharedOptions
             HelpName = "file",
         };
 
+    /// <summary>Turns a command's warnings about likely mistakes into errors. Like a node's option, it can come from WW_STRICT or a file.</summary>
+    public static Option<bool> Strict(string description) => new("--strict") { Description = description };
+
     public static Option<bool> Json() => new("--json") { Description = "Print JSON, one object per line." };
 
     public static Option<double> Timeout() =>

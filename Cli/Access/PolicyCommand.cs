@@ -134,9 +134,7 @@ internal static class PolicyCommand
     }
 
     private static Command Clear() =>
-        Replacing(new Command("clear", "Remove the policy of the cluster, which needs --open. Then clients can use all data."), static _ =>
-            ""
-        );
+        Replacing(new Command("clear", "Remove the policy of the cluster. Then clients can use all data."), static _ => "");
 
     private static Command Replacing(Command command, Func<ParseResult, string> text)
     {

@@ -13,13 +13,18 @@ namespace Wetware.Cli.Changes;
 
 /// <summary>
 /// The options of a command that shows the predicted effects of a change before it makes the change: <c>--dry-run</c>, and a confirmation
-/// flag such as <c>--force</c>. A change with a critical effect is called dangerous, and needs that flag.
+/// flag such as <c>--force</c>. A change with a critical effect is called dangerous, and needs that flag. If all such effects are
+/// advisory, the command needs the flag only with <c>--strict</c>. Otherwise it asks at a terminal, and warns in a script.
 /// </summary>
 internal sealed class ChangeOptions
 {
     private readonly Option<bool> _dry = new("--dry-run") { Description = "Print the effects, and change nothing." };
+    private readonly Option<bool> _strict = SharedOptions.Strict(
+        "Refuse each dangerous change that no flag confirms, instead of asking or warning."
+    );
     private readonly ResultLine _result;
     private readonly ConfirmationFlag? _confirmation;
+    private bool _hasUserAgreed;
 
     /// <summary>Adds the options to a command.</summary>
     public ChangeOptions(Command command, ResultLine result, ConfirmationFlag? confirmation = null)
@@ -30,6 +35,7 @@ internal sealed class ChangeOptions
         if (confirmation is not null)
         {
             command.Add(confirmation);
+            command.Add(_strict);
         }
     }
 
@@ -47,20 +53,22 @@ internal sealed class ChangeOptions
 
     public bool IsDry(ParseResult parsed) => parsed.GetValue(_dry);
 
-    public bool IsConfirmed(ParseResult parsed) => _confirmation is not null && parsed.GetValue(_confirmation);
+    public bool IsConfirmed(ParseResult parsed) => _hasUserAgreed || (_confirmation is not null && parsed.GetValue(_confirmation));
 
     public MemberClient MembersOf(ParseResult parsed, WetwareSession session) =>
         IsConfirmed(parsed) ? session.Members.Forced : session.Members;
 
     /// <summary>
-    /// Shows the effects of a change that the node itself refuses if it is dangerous. A dangerous, unconfirmed change is sent without
-    /// showing its effects, so that the node reports the refusal.
+    /// Shows the effects of a change that the node itself refuses if it is dangerous. A change that lacks a required flag is sent
+    /// without showing its effects, so that the node reports the refusal.
     /// </summary>
     /// <returns>Whether to send the change.</returns>
     public async Task<bool> ShowAsync(ParseResult parsed, Task<Assessment> assessing)
     {
         var assessment = await AwaitAsync(parsed, assessing);
-        return (assessment.IsDangerous && !IsDry(parsed) && !IsConfirmed(parsed)) || Show(parsed, assessment);
+        return IsUnconfirmed(parsed, assessment)
+            ? assessment.NeedsConfirmation(isStrict: false) || Require(parsed, assessment)
+            : Show(parsed, assessment);
     }
 
     /// <summary>
@@ -69,9 +77,14 @@ internal sealed class ChangeOptions
     /// </summary>
     public async Task ShowLeftOutAsync(ParseResult parsed, Task<Assessment> assessing)
     {
-        if (assessing.IsCompletedSuccessfully && await assessing is { IsDangerous: true } assessment && !IsConfirmed(parsed))
+        if (
+            assessing.IsCompletedSuccessfully
+            && await assessing is var assessment
+            && assessment.NeedsConfirmation(isStrict: false)
+            && !IsConfirmed(parsed)
+        )
         {
-            Show(parsed, new(assessment.Effects.Where(static effect => effect.Severity < ConditionSeverity.Critical)));
+            Show(parsed, new(assessment.Effects.Where(static effect => effect.Severity < ConditionSeverity.Critical || effect.IsAdvisory)));
         }
     }
 
@@ -96,8 +109,14 @@ internal sealed class ChangeOptions
     /// <exception cref="CommandException">An effect is critical, and not confirmed.</exception>
     public bool Require(ParseResult parsed, Assessment assessment)
     {
-        if (assessment.IsDangerous && !IsDry(parsed) && !IsConfirmed(parsed))
+        if (IsUnconfirmed(parsed, assessment))
         {
+            if (!assessment.NeedsConfirmation(parsed.GetValue(_strict)))
+            {
+                WarnOrAsk(parsed, assessment);
+                return true;
+            }
+
             var first = assessment.Effects[0];
             var more = assessment.Effects.Count(static effect => effect.Severity == ConditionSeverity.Critical) - 1;
             string[] parts =
@@ -123,12 +142,11 @@ internal sealed class ChangeOptions
     {
         if (IsDry(parsed))
         {
-            var needs =
-                assessment.Effects.Any(effect => effect.Severity == ConditionSeverity.Critical && effect.Kind == Forbids)
-                    ? "; the change is refused"
-                : assessment.IsDangerous && _confirmation is not null ? $"; the change is refused without {_confirmation.Name}"
-                : "";
-            string[] lines = [.. assessment.Effects.Select(Line).DefaultIfEmpty("no effects"), $"nothing was changed{needs}"];
+            string[] lines =
+            [
+                .. assessment.Effects.Select(Line).DefaultIfEmpty("no effects"),
+                $"nothing was changed{RefusalOf(parsed, assessment)}",
+            ];
             _result.Print(parsed, AssessmentDisplay.Json(assessment), string.Join(Environment.NewLine, lines));
             return false;
         }
@@ -141,6 +159,48 @@ internal sealed class ChangeOptions
         }
 
         return true;
+    }
+
+    private bool IsUnconfirmed(ParseResult parsed, Assessment assessment) =>
+        assessment.IsDangerous && !IsDry(parsed) && !IsConfirmed(parsed);
+
+    /// <summary>The end of a dry run's last line, which says what the real change needs.</summary>
+    private string RefusalOf(ParseResult parsed, Assessment assessment)
+    {
+        if (assessment.Effects.Any(effect => effect.Severity == ConditionSeverity.Critical && effect.Kind == Forbids))
+        {
+            return "; the change is refused";
+        }
+
+        if (!assessment.IsDangerous || _confirmation is null)
+        {
+            return "";
+        }
+
+        var condition = assessment.NeedsConfirmation(parsed.GetValue(_strict)) ? "" : " if the command or the node has --strict";
+        return $"; the change is refused without {_confirmation.Name}{condition}";
+    }
+
+    /// <exception cref="CommandException">The user at the terminal has not agreed.</exception>
+    private void WarnOrAsk(ParseResult parsed, Assessment assessment)
+    {
+        if (Console.IsInputRedirected || Console.IsErrorRedirected)
+        {
+            Show(
+                parsed,
+                new(assessment.Effects.Select(static one => one.IsAdvisory ? one with { Severity = ConditionSeverity.Warning } : one))
+            );
+            return;
+        }
+
+        Show(parsed, assessment);
+        Console.Error.Write("Continue? [y/N] ");
+        using var blocking = Interruption.Blocking();
+        _hasUserAgreed = Console.ReadLine()?.Trim().ToUpperInvariant() is "Y" or "YES";
+        if (!_hasUserAgreed)
+        {
+            throw new CommandException($"nothing was changed; {_confirmation?.Name} confirms the change without a question");
+        }
     }
 
     private async Task<Assessment> AwaitAsync(ParseResult parsed, Task<Assessment> assessing)

@@ -181,7 +181,7 @@ internal static class ProgramCommand
         var argument = Name();
         var command = new Command("rm", "Stop a program on all nodes, and delete its private folders.") { argument };
         var result = new ResultLine(command);
-        var change = new ChangeOptions(command, result, ChangeOptions.Yes("Do it even if a private folder has files."));
+        var change = new ChangeOptions(command, result, ChangeOptions.Yes("Do not ask, even if a private folder has files."));
         return ConnectOptions.Connected(command, async (parsed, client, _, stop) =>
         {
             var name = parsed.GetValue(argument)!;

@@ -96,7 +96,7 @@ internal static class DeadCommand
         var (queue, offsets) = (QueuesCommand.Queue(), Offsets("all that have not moved to a dead-letter queue"));
         var command = new Command("drop", "Remove dead messages.") { queue, offsets };
         var result = new ResultLine(command);
-        var change = new ChangeOptions(command, result, ChangeOptions.Yes("Without offsets, remove all."));
+        var change = new ChangeOptions(command, result, ChangeOptions.Yes("Without offsets, remove all and do not ask."));
         return QueuesCommand.WithPartitions(command, queue, async (parsed, queues, found, timeout, stop) =>
         {
             if (!change.Require(parsed, await AssessDropAsync(found, parsed.GetValue(offsets)!.Length, timeout, stop)))
@@ -112,7 +112,7 @@ internal static class DeadCommand
     }
 
     /// <summary>
-    /// Assesses a drop of dead messages. Dropping all of them needs confirmation: that command has no offsets, so a script whose list of
+    /// Assesses a drop of dead messages. Dropping all of them is dangerous: that command has no offsets, so a script whose list of
     /// offsets happens to be empty would run it by accident.
     /// </summary>
     private static async Task<Assessment> AssessDropAsync(PartitionedQueue queue, int named, TimeSpan timeout, CancellationToken stop)
@@ -128,7 +128,7 @@ internal static class DeadCommand
         var counts = await Task.WhenAll(queue.Partitions.Select(part => RequestTimeout.WithinAsync(timeout, part.StatsAsync, stop)));
         var dead = counts.Sum(static one => (long)one.Dead);
         var message = $"no offset is given, so all {dead} dead messages of queue '{queue.Name}' would be lost";
-        return new(dead > 0 ? [new(EffectKind.DataLost, ConditionSeverity.Critical, subject, message)] : []);
+        return new(dead > 0 ? [new(EffectKind.DataLost, ConditionSeverity.Critical, subject, message) { IsAdvisory = true }] : []);
     }
 
     private static async Task<long> DropAllAsync(QueueClient queues, PartitionedQueue queue, TimeSpan timeout, CancellationToken stop)

@@ -61,7 +61,11 @@ internal static class ConfigCommand
         {
             var options = node.Read(parsed);
             options.Validate();
-            StartCommand.CheckAccess(options);
+            if (StartCommand.CheckAccess(options) is { } warning)
+            {
+                Console.Error.WriteLine($"ww: warning: {warning}");
+            }
+
             http.Read(parsed, options);
             _ = DataFolder.FindAbsent(Path.GetFullPath(options.DataFolder));
             print(node, http, parsed);

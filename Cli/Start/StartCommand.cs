@@ -50,20 +50,24 @@ internal static class StartCommand
         new("--log") { Description = "Lowest severity that is logged to standard error.", DefaultValueFactory = _ => LogLevel.Information };
 
     /// <summary>Refuses options with which a node would give more rights than its operator is likely to mean.</summary>
-    /// <exception cref="WetwareOptionsException">Other hosts could connect unchecked, or WW_POLICY_FILE is empty.</exception>
-    public static void CheckAccess(WetwareOptions options)
+    /// <returns>A warning; null for none.</returns>
+    /// <exception cref="WetwareOptionsException">Other hosts could connect unchecked, or WW_POLICY_FILE of a strict node is empty.</exception>
+    public static string? CheckAccess(WetwareOptions options)
     {
         Exposure.Check(options);
 
-        // Other empty variables count as unset. An empty WW_POLICY_FILE is refused, because running without an access policy would let
-        // every admitted client read and change all data.
+        // An empty variable counts as unset, but without a policy every admitted client can read and change all data. The node itself
+        // refuses to start if it had a policy file at its last start.
         if (
             options is { PolicyFile: null } and ({ Authority: not null } or { Allow.Count: > 0 })
             && Environment.GetEnvironmentVariable("WW_POLICY_FILE") is ""
         )
         {
-            throw new WetwareOptionsException("WW_POLICY_FILE is empty; name the policy file, or unset the variable to run without one");
+            const string Problem = "WW_POLICY_FILE is empty; name the policy file, or unset the variable to run without one";
+            return options.Strict ? throw new WetwareOptionsException(Problem) : Problem;
         }
+
+        return null;
     }
 
     private static async Task<int> RunAsync(
@@ -74,11 +78,16 @@ internal static class StartCommand
         CancellationToken cancellationToken
     )
     {
-        CheckAccess(options);
+        var warning = CheckAccess(options);
         _ = Task.Run(GuestThread.GrowFutexTable, CancellationToken.None);
         options = options with { HasHttpLogin = web?.NeedsLogin };
         using var logging = new Logging(level, json);
         var logs = logging.Factory;
+        if (warning is not null)
+        {
+            Log.OptionsSuspect(logs.CreateLogger("Wetware"), warning);
+        }
+
         _ = Rpc.CleanupFailures.WatchAsync(
             failure => Host.Startup.Log.CleanupFailed(logs.CreateLogger("Wetware"), failure),
             cancellationToken
@@ -93,6 +102,13 @@ internal static class StartCommand
 
         if (options is { Join: [], Discover: [], ExpectedNodes: 0 } && Environment.GetEnvironmentVariable("WW_JOIN") is not null)
         {
+            if (options.Strict)
+            {
+                throw new WetwareOptionsException(
+                    "WW_JOIN is empty, so the node would found a cluster of its own; for a single node, unset it"
+                );
+            }
+
             Host.Control.Founding.Log.FoundsAlone(logs.CreateLogger("Wetware"), "WW_JOIN is empty");
         }
 

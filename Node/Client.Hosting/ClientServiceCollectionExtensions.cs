@@ -66,15 +66,19 @@ public static class ClientServiceCollectionExtensions
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(addresses);
-        HostedConnection.Register(services, isNode: false, "wetware-client", provider => new HostedClient(
-            WetwareClient.Create(
-                RequireSome(addresses(provider)),
-                configure?.Invoke(provider, WetwareClientOptions.Default) ?? WetwareClientOptions.Default
-            ),
-            provider.GetRequiredService<ILoggerFactory>().CreateLogger("Wetware"),
-            provider.GetRequiredService<IHostApplicationLifetime>(),
-            provider.GetRequiredService<ApplicationConditions>()
-        ));
+        HostedConnection.Register(services, isNode: false, "wetware-client", provider =>
+        {
+            var nodes = RequireSome(addresses(provider));
+            var options = configure?.Invoke(provider, WetwareClientOptions.Default) ?? WetwareClientOptions.Default;
+            var isStrict = options.Strict || HostedConnection.IsConfiguredStrict(provider);
+            return new HostedClient(
+                WetwareClient.Create(nodes, options),
+                provider.GetRequiredService<ILoggerFactory>().CreateLogger("Wetware"),
+                provider.GetRequiredService<IHostApplicationLifetime>(),
+                provider.GetRequiredService<ApplicationConditions>(),
+                isStrict
+            );
+        });
         services.TryAddSingleton(static provider => provider.GetRequiredService<HostedClient>().Client);
         services.TryAddSingleton(static provider => provider.GetRequiredService<WetwareClient>().Session);
         return services;

@@ -10,17 +10,21 @@ namespace Wetware.Client.Hosting;
 /// <param name="logger">The log.</param>
 /// <param name="lifetime">Tells when the host begins to stop.</param>
 /// <param name="application">The health conditions of the host's consumers, singletons and queues.</param>
+/// <param name="isStrict">Whether the host has the strict option.</param>
 internal sealed partial class HostedClient(
     WetwareClient client,
     ILogger logger,
     IHostApplicationLifetime lifetime,
-    ApplicationConditions application
+    ApplicationConditions application,
+    bool isStrict
 ) : HostedConnection(lifetime)
 {
     /// <summary>How long the host's start waits for nodes that neither answer nor refuse.</summary>
     private static readonly TimeSpan s_startMax = TimeSpan.FromSeconds(3);
 
     public WetwareClient Client => client;
+
+    protected override bool IsStrict => isStrict;
 
     protected override string? EndReason => client.IsDisposed ? client.Outage?.Message : null;
 
@@ -32,6 +36,9 @@ internal sealed partial class HostedClient(
     protected override async Task OpenAsync(CancellationToken cancellationToken)
     {
         client.Owner.Log = SessionLog.For(logger);
+
+        // A watch that throws in a BackgroundService would end the host.
+        client.Owner.OutagesEndWatches = false;
         try
         {
             if (await client.KeepDialing().WaitAsync(s_startMax, cancellationToken).ConfigureAwait(false) is not { } failure)

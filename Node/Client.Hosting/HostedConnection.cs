@@ -1,7 +1,10 @@
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using Wetware.Core;
+using Wetware.Core.Text;
 
 namespace Wetware.Client.Hosting;
 
@@ -16,6 +19,28 @@ internal abstract class HostedConnection(IHostApplicationLifetime lifetime) : IH
 
     /// <summary>Why the node or client has ended for good; null if it runs, starts or restarts.</summary>
     protected abstract string? EndReason { get; }
+
+    /// <summary>Whether the options of the node or client ask for errors instead of warnings.</summary>
+    protected abstract bool IsStrict { get; }
+
+    /// <summary>
+    /// Returns a function that reads the strict option of a host. A node's options are not created before its start unless it is called,
+    /// and it still works while the services are disposed.
+    /// </summary>
+    public static Func<bool> StrictOptionOf(IServiceProvider provider)
+    {
+        var connection = provider.GetService<Marker>()?.Resolve(provider);
+        return () => connection?.IsStrict ?? IsConfiguredStrict(provider);
+    }
+
+    /// <summary>Reads the strict option of a host that has no node, and so binds no section of options.</summary>
+    /// <exception cref="WetwareOptionsException">The value is not a Boolean.</exception>
+    public static bool IsConfiguredStrict(IServiceProvider provider)
+    {
+        const string Key = "Wetware:Strict";
+        return provider.GetService<IConfiguration>()?[Key] is [_, ..] text
+            && (BooleanText.Find(text) ?? throw new WetwareOptionsException($"{Key} must be true or false, not '{text}'"));
+    }
 
     /// <summary>Adds a connection to a host, with its checks for readiness, traffic and liveness.</summary>
     /// <param name="services">The host's services.</param>
@@ -40,7 +65,7 @@ internal abstract class HostedConnection(IHostApplicationLifetime lifetime) : IH
             );
         }
 
-        services.AddSingleton(new Marker(isNode));
+        services.AddSingleton(new Marker(isNode, static provider => provider.GetRequiredService<T>()));
         services.AddSingleton(create);
         ApplicationConditions.AddTo(services);
         AddClients(services);
@@ -106,7 +131,7 @@ internal abstract class HostedConnection(IHostApplicationLifetime lifetime) : IH
     /// </summary>
     private HealthCheckResult CheckLive() => EndReason is { } why ? HealthCheckResult.Unhealthy(why) : HealthCheckResult.Healthy();
 
-    private sealed record Marker(bool IsNode);
+    private sealed record Marker(bool IsNode, Func<IServiceProvider, HostedConnection> Resolve);
 
     private sealed class Check(Func<HealthCheckResult> check) : IHealthCheck
     {

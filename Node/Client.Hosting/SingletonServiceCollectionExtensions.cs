@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
+using Wetware.Protocol.Health;
 
 namespace Wetware.Client.Hosting;
 
@@ -62,13 +63,25 @@ public static class SingletonServiceCollectionExtensions
             var locks = provider.GetService<LockClient>() ?? ServiceGraph.SessionOf(provider, part).Locks;
             provider.GetRequiredService<ServiceGraph>().RequireResolvable(typeof(TService), key, part);
             var application = provider.GetRequiredService<ApplicationConditions>();
+            var isStrict = HostedConnection.StrictOptionOf(provider);
             var health = new SingletonHealth(key.Name, application);
             var logger = provider.GetRequiredService<ILoggerFactory>().CreateLogger("Wetware");
             var canary =
                 hasTrial && provider.GetService<WetwareSession>() is { } session
                     ? new SingletonCanary(key.Name, SingletonCanary.BuildOf(typeof(TService)), session.Keys, health, logger)
                     : null;
-            application.Add(() => health.Read() ?? canary?.Condition);
+            application.Add(() =>
+                health.Read() switch
+                {
+                    // An exception does not prove a broken build: the service may only have started before its database.
+                    { StopsRollout: true } early when !hasTrial && !isStrict() => early with
+                    {
+                        Severity = ConditionSeverity.Warning,
+                        StopsRollout = false,
+                    },
+                    var condition => condition ?? canary?.Condition,
+                }
+            );
             return new SingletonRunner(
                 locks,
                 key.Name,

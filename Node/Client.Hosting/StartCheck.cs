@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 
 namespace Wetware.Client.Hosting;
 
@@ -7,7 +8,7 @@ namespace Wetware.Client.Hosting;
 /// A hosted service that does nothing. A host creates all hosted services before it starts any, so this one's factory can check the wiring
 /// first.
 /// </summary>
-internal sealed class StartCheck : IHostedService
+internal sealed partial class StartCheck : IHostedService
 {
     /// <summary>Registers a check that runs when the host starts. If the check throws, the start fails with that exception.</summary>
     public static void Add(IServiceCollection services, Action<IServiceProvider> check) =>
@@ -17,7 +18,25 @@ internal sealed class StartCheck : IHostedService
             return new StartCheck();
         });
 
+    /// <summary>Reports something that is probably a mistake, but can be right. It is a warning, unless the host is strict.</summary>
+    /// <exception cref="InvalidOperationException">The host has the strict option.</exception>
+    public static void Suspect(IServiceProvider provider, string problem)
+    {
+        if (HostedConnection.StrictOptionOf(provider)())
+        {
+            throw new InvalidOperationException(problem);
+        }
+
+        if (provider.GetService<ILoggerFactory>()?.CreateLogger("Wetware") is { } logger)
+        {
+            Suspected(logger, problem);
+        }
+    }
+
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    [LoggerMessage(3180, LogLevel.Warning, "{Problem}. With the option Strict, this fails the start")]
+    private static partial void Suspected(ILogger logger, string problem);
 }

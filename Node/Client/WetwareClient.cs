@@ -37,6 +37,7 @@ public sealed class WetwareClient : IAsyncDisposable
         (_given, _dialer) = (given, dialer);
         _source = new SessionSwitch("the client is not connected; it connects when the host starts", options.OutageMax);
         _source.Owner.RetriesQueries = options.RetriesQueries;
+        _source.Owner.OutagesEndWatches = options.ExplicitOutageMax is not null;
         Session = new WetwareSession(_source);
         Session.Queues.Commands.Held = options.Held;
     }

@@ -20,8 +20,21 @@ public sealed record WetwareClientOptions
     /// <summary>The timeout for connecting to one node, including the login.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(15);
 
-    /// <summary>How long a call is repeated while no node or no leader answers. Then it fails. Cancellation ends it earlier.</summary>
-    public TimeSpan OutageMax { get; init; } = TimeSpan.FromSeconds(60);
+    /// <summary>
+    /// How long a call is repeated while no node or no leader answers; 60 s by default. Then it fails. Cancellation ends it earlier. A watch
+    /// fails only if this option is set, and its client does not belong to a .NET host. Other watches wait until the outage ends.
+    /// </summary>
+    public TimeSpan OutageMax
+    {
+        get => ExplicitOutageMax ?? TimeSpan.FromSeconds(60);
+        init => ExplicitOutageMax = value;
+    }
+
+    /// <summary>
+    /// Whether a likely mistake in the wiring of this client's .NET host fails its start, instead of causing a warning. <c>Wetware:Strict</c>
+    /// in the host's configuration also turns this on. Recommended for new applications. A later release can add checks to it.
+    /// </summary>
+    public bool Strict { get; init; }
 
     /// <summary>The file with the account's private key, for nodes whose policy depends on the identity; null for a new key.</summary>
     public string? IdentityFile { get; init; }
@@ -31,6 +44,9 @@ public sealed record WetwareClientOptions
     /// node that is missing one of these services only if no other node answers.
     /// </summary>
     public IReadOnlyList<string> PreferredServices { get; init; } = [];
+
+    /// <summary>The value that the application has given to <see cref="OutageMax"/>; null for none.</summary>
+    internal TimeSpan? ExplicitOutageMax { get; private init; }
 
     /// <summary>The registry in which a test cluster tracks this client's leases; null outside a test cluster.</summary>
     internal HeldLeases? Held { get; init; }

@@ -118,6 +118,13 @@ public record RuntimeOptions
     public int ExpectedNodes { get; init; }
 
     /// <summary>
+    /// Whether a likely mistake is an error instead of a warning: in the options, in the wiring of the host, or in an operator's change that
+    /// is not confirmed. Recommended for new applications. A later release can add checks to it.
+    /// </summary>
+    [Setting("Fail instead of warning if the options or an unconfirmed change look like a mistake.")]
+    public bool Strict { get; init; }
+
+    /// <summary>
     /// Where to search for peers, in the syntax of <c>Wetware.Membership.Boot.BootTarget</c>: <c>lan</c>, a multicast group to survey
     /// (<c>/ip4/228.8.8.8/udp/8822/multicast/lo</c>, with <c>/survey</c> at the end to ask the nearest peers first), a network to scan
     /// (<c>/ip4/10.0.1.0/udp/8822/cidr/24</c>), a UDP port to ask, where 0 stands for any port (<c>/ip4/127.0.0.1/udp/0</c>), or a peer to

@@ -151,7 +151,7 @@ public sealed class DryRunClient
                             ? "has files, which would be lost"
                             : "is deleted, and the node cannot say what it holds";
                         var message = $"the private folder of program '{name}' on node {node} {state}";
-                        effects.Add(new(EffectKind.DataLost, ConditionSeverity.Critical, subject, message));
+                        effects.Add(new(EffectKind.DataLost, ConditionSeverity.Critical, subject, message) { IsAdvisory = true });
                     }
                 }
 

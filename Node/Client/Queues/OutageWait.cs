@@ -19,7 +19,9 @@ internal sealed class OutageWait(string watch, SessionOwner? owner)
 
     /// <summary>Whether the failure is an outage that can be waited out.</summary>
     public bool Covers(WetwareException failure) =>
-        QueueProcessor.IsOutage(failure) && !IncarnationException.HasCaused(failure) && owner?.EndReason is null;
+        QueueProcessor.IsOutage(failure)
+        && !IncarnationException.HasCaused(failure)
+        && owner is null or { EndReason: null, OutagesEndWatches: false };
 
     /// <summary>Waits until the next attempt is due.</summary>
     public async Task PauseAsync(WetwareException failure, CancellationToken stop)

@@ -33,6 +33,9 @@ internal sealed class SessionOwner
     /// <summary>Whether queries of queues and keys wait for a quorum as long as commands do.</summary>
     public bool RetriesQueries { get; set; }
 
+    /// <summary>Whether a watch fails after <c>OutageMax</c>, as other calls do, instead of waiting until the outage ends.</summary>
+    public bool OutagesEndWatches { get; set; }
+
     /// <summary>
     /// Whether the node has a fault after which it restarts by itself. Commands that it refuses meanwhile wait for the restart.
     /// </summary>

@@ -20,7 +20,7 @@ public static class WetwareHostExtensions
     public static WetwareBuilder AddWetware(this IHostApplicationBuilder builder, Func<WetwareOptions, WetwareOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        builder.Services.AddSingleton(new SectionCheck.Strict(WetwareOptions.Default));
+        builder.Services.AddSingleton(new SectionCheck.OnBuilder(WetwareOptions.Default));
         return new(builder.Services.AddWetware(builder.Configuration.GetSection(WetwareBuilder.Section), configure));
     }
 }

@@ -3575,6 +3575,9 @@ public static class ChangeEffect
         /// <summary>The field remedy.</summary>
         public global::Wetware.Capnp.TextReader Remedy => _raw.GetPointer(2).GetText();
 
+        /// <summary>A critical effect that needs a confirmation only with the strict option.</summary>
+        public bool IsAdvisory => _raw.GetBool(24);
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -3658,6 +3661,13 @@ public static class ChangeEffect
 
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownRemedy() => _raw.GetPointer(2).Disown();
+
+        /// <summary>A critical effect that needs a confirmation only with the strict option.</summary>
+        public bool IsAdvisory
+        {
+            get => _raw.GetBool(24);
+            set => _raw.SetBool(24, value);
+        }
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.ChangeEffect.Reader AsReader() => new(_raw.AsReader());

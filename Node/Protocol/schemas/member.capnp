@@ -112,6 +112,9 @@ struct ChangeEffect {
   subject @2 :Text;
   message @3 :Text;
   remedy @4 :Text;
+
+  isAdvisory @5 :Bool;
+  # A critical effect that needs a confirmation only with the strict option.
 }
 
 struct Release {

@@ -35,6 +35,9 @@ internal static partial class Log
     [LoggerMessage(6582, LogLevel.Warning, "{File} has no section for these peers of the allow list, so they have all rights: {Peers}")]
     public static partial void PeersUnrestricted(ILogger logger, string file, string peers);
 
+    [LoggerMessage(3181, LogLevel.Warning, "an operator's change goes ahead without a confirmation, which Strict would require: {Effect}")]
+    public static partial void ChangeUnconfirmed(ILogger logger, string effect);
+
     [LoggerMessage(6583, LogLevel.Warning, "{File} was not compared with the policy of a member: {Reason}")]
     public static partial void PolicyNotCompared(ILogger logger, string file, string reason);
 

@@ -32,7 +32,11 @@ internal static class PolicyEffects
                 ConditionSeverity.Critical,
                 "cluster",
                 $"this change would open the cluster: {opening}"
-            );
+            )
+            {
+                // A removal or a grant states its intent. A missing section does not.
+                IsAdvisory = after is null || PolicyOpening.FindLostSection(before, after, listed) is null,
+            };
         }
 
         var trusted = listed.Select(static peer => $"{ClusterPolicy.Peer}.{peer}").ToHashSet(StringComparer.Ordinal);

@@ -48,7 +48,9 @@ internal sealed class PolicyHandler(GrantRules rules, PolicyWatch watch, PolicyB
         catch (WetwareOptionsException failure)
         {
             var message = $"this node cannot tell whether the change would open the cluster, because it cannot read {failure.Message}";
-            effects.Add(new(EffectKind.Unchecked, ConditionSeverity.Critical, "policy", message) { Remedy = "ask another node" });
+            effects.Add(
+                new(EffectKind.Unchecked, ConditionSeverity.Critical, "policy", message) { Remedy = "ask another node", IsAdvisory = true }
+            );
             return new(null, after, effects);
         }
     }

@@ -67,7 +67,7 @@ internal sealed class PolicyReader
     public static ClusterPolicy RequireContent(ClusterPolicy policy) =>
         policy.Count == 0
             ? throw new WetwareOptionsException(
-                $"{policy.Source} is empty, or has only comments; a policy that grants nothing has the line [anyone], and 'ww policy clear --open' removes a policy"
+                $"{policy.Source} is empty, or has only comments; a policy that grants nothing has the line [anyone], and 'ww policy clear' removes a policy"
             )
             : policy;
 

@@ -73,7 +73,7 @@ internal sealed class PolicyWatch
             _guardsSections = rules.Listed.Count > 0 && !options.DropSecurity.Contains(SecurityGuard.Policy);
             if (_guardsSections)
             {
-                _restricted.Require(policy, hasAuthority: options.Authority is not null);
+                _restricted.Require(policy, needsPeerSection: options is { Strict: true, Authority: null });
             }
 
             var trusted = rules.Listed.Where(peer => !policy.Names(peer)).Select(static peer => $"{peer}").Order(StringComparer.Ordinal);

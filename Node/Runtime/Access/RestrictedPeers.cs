@@ -15,18 +15,18 @@ internal sealed class RestrictedPeers(DataFolder folder, IReadOnlySet<PeerId> li
 
     /// <summary>Checks the policy with which the node starts.</summary>
     /// <param name="policy">The policy in the node's policy file.</param>
-    /// <param name="hasAuthority">Whether there can be clients with certificates.</param>
+    /// <param name="needsPeerSection">Whether the node is strict, and has no clients with certificates.</param>
     /// <exception cref="WetwareOptionsException">
-    /// A peer has lost its section, or the policy file of a new node without an authority has no section other than <c>[anyone]</c>.
+    /// A peer has lost its section, or the policy file of such a node is new, and has no section other than <c>[anyone]</c>.
     /// </exception>
-    public void Require(ClusterPolicy policy, bool hasAuthority)
+    public void Require(ClusterPolicy policy, bool needsPeerSection)
     {
         var known = (_file.ReadText() ?? "").Split('\n', StringSplitOptions.TrimEntries);
         var opening = PolicyOpening.FindLostSection(listed.Where(peer => known.Contains(peer.ToString())), policy);
 
         // A new folder has no record. But [anyone] alone restricts no peer of the allow list, and without an authority there are no other
         // peers. So a file with no other section is probably truncated.
-        if (!folder.WasUsed && !hasAuthority && policy.Sections.All(static section => section == ClusterPolicy.Anyone))
+        if (!folder.WasUsed && needsPeerSection && policy.Sections.All(static section => section == ClusterPolicy.Anyone))
         {
             opening ??= $"it has no section [{ClusterPolicy.Peer}.ID], and a peer in the allow list has all rights unless it has one";
         }

@@ -15,7 +15,7 @@ namespace Wetware.Host.Hosting;
 /// <summary>A node that starts and stops with the .NET generic host. If the node fails for good, it stops the host.</summary>
 internal sealed class HostedNode : HostedConnection
 {
-    private readonly Func<RuntimeOptions> _options;
+    private readonly Lazy<RuntimeOptions> _options;
     private readonly ILogger _logger;
     private readonly IHostApplicationLifetime _lifetime;
     private readonly NodeSupervisor _supervisor;
@@ -34,7 +34,7 @@ internal sealed class HostedNode : HostedConnection
     )
         : base(lifetime)
     {
-        _options = options;
+        _options = new(options);
         _logger = logger;
         _lifetime = lifetime;
         _supervisor = new NodeSupervisor(isHosted: true, logger);
@@ -43,6 +43,8 @@ internal sealed class HostedNode : HostedConnection
     }
 
     public WetwareRuntime Node { get; }
+
+    protected override bool IsStrict => _options.Value.Strict;
 
     protected override string? EndReason => _supervisor.Completion.IsCompleted ? _supervisor.Session.Reason : null;
 
@@ -86,7 +88,7 @@ internal sealed class HostedNode : HostedConnection
 
     protected override async Task OpenAsync(CancellationToken cancellationToken)
     {
-        await _supervisor.StartAsync(_options(), cancellationToken).ConfigureAwait(false);
+        await _supervisor.StartAsync(_options.Value, cancellationToken).ConfigureAwait(false);
         _ = StopHostAtEndAsync();
     }
 

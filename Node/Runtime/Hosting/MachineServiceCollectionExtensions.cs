@@ -41,7 +41,7 @@ public static class MachineServiceCollectionExtensions
 
     /// <summary>
     /// Registers a state machine. With <c>hasTrial</c>, the host's start creates a trial instance, and checks that the name in the
-    /// machine's contract is the registered name.
+    /// machine's contract is the registered name. A missing node or a scoped service then fails the start also if the host is not strict.
     /// </summary>
     internal static IServiceCollection AddMachine<
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors | DynamicallyAccessedMemberTypes.Interfaces)] TMachine
@@ -66,11 +66,14 @@ public static class MachineServiceCollectionExtensions
         void Check(IServiceProvider provider)
         {
             var part = $"machine '{name}'";
+            Action<string> suspect = hasTrial
+                ? static problem => throw new InvalidOperationException(problem)
+                : problem => StartCheck.Suspect(provider, problem);
             if (provider.GetService<HostedNode>() is null)
             {
-                throw new InvalidOperationException(
-                    $"{part} needs a node; call AddWetware or AddWetwareRuntime, or AddMachineClient to call it on other hosts"
-                );
+                // A front end can share its registrations with the hosts that run the machine, and use only the machine's client.
+                suspect($"{part} needs a node; call AddWetware or AddWetwareRuntime, or AddMachineClient to call it on other hosts");
+                return;
             }
 
             // Check the constructor's services only if the callback has not replaced the factory.
@@ -78,7 +81,7 @@ public static class MachineServiceCollectionExtensions
             var registration = configure(own);
             if (registration.Create == own.Create)
             {
-                provider.GetRequiredService<ServiceGraph>().RequireUnscoped(typeof(TMachine), part);
+                provider.GetRequiredService<ServiceGraph>().RequireUnscoped(typeof(TMachine), part, suspect);
             }
 
             if (hasTrial)

@@ -21,8 +21,8 @@ internal static class SectionCheck
     ];
 
     /// <summary>
-    /// Refuses a configuration that is certainly a mistake. One that an existing application might intend is refused only if the host has
-    /// the <see cref="Strict"/> marker service.
+    /// Refuses a configuration that is certainly a mistake. One that an existing application might intend is refused only with the strict
+    /// option, or if the host has the <see cref="OnBuilder"/> marker service.
     /// </summary>
     /// <param name="options">The options of the node.</param>
     /// <param name="host">The services of the host, with its configuration and its log.</param>
@@ -31,10 +31,11 @@ internal static class SectionCheck
     /// </exception>
     public static RuntimeOptions Run(RuntimeOptions options, IServiceProvider host)
     {
-        var strict = host.GetService<Strict>();
-        if (strict is not null && host.GetService<IConfiguration>() is { } configuration)
+        var builder = host.GetService<OnBuilder>();
+        var isStrict = options.Strict || builder is not null;
+        if (builder is not null && host.GetService<IConfiguration>() is { } configuration)
         {
-            RequireNoStrays(options, strict.Defaults, configuration);
+            RequireNoStrays(options, builder.Defaults, configuration);
         }
 
         if (options is not { Section: IConfigurationSection section, Join: [], Discover: [], ExpectedNodes: 0 })
@@ -48,7 +49,7 @@ internal static class SectionCheck
             let path = SectionOf(pair.Key)
             where path is not null && IsMisspelling(path, section.Path)
             select (pair.Key, Path: path);
-        var stray = strays.FirstOrDefault();
+        var stray = strays.OrderByDescending(one => IsTypo(one.Path, section.Path)).FirstOrDefault();
         var isEmpty = section.GetChildren().Any(static child => Setting.IsSame(child.Key, nameof(RuntimeOptions.Join)));
         var doubt =
             stray.Key is not null ? $"the node reads the section '{section.Path}', so '{stray.Key}' has no effect"
@@ -57,14 +58,15 @@ internal static class SectionCheck
             : null;
 
         // Refuse only a likely mistake: two nodes may well read the sections NodeA and NodeB of one file.
-        if (stray.Key is not null && (!section.Exists() || IsUsual(stray.Path) || IsUsual(section.Path)))
+        var isLikely = stray.Key is not null && (!section.Exists() || IsUsual(stray.Path) || IsUsual(section.Path));
+        if (isLikely && (isStrict || IsTypo(stray.Path, section.Path)))
         {
             throw new WetwareOptionsException(
                 $"{doubt}, and the node would found a cluster of its own. Correct the name; for a single node, set ExpectedNodes to 1"
             );
         }
 
-        if (strict is not null && isEmpty)
+        if (isStrict && isEmpty)
         {
             throw new WetwareOptionsException(
                 $"{doubt}, so the node would found a cluster of its own. "
@@ -104,6 +106,14 @@ internal static class SectionCheck
         }
     }
 
+    /// <summary>
+    /// Whether one of two similar names is the usual one, and the other garbles it, as Wetwear does. A name that adds to it, such as
+    /// WetwareEu, can be the section of a second cluster.
+    /// </summary>
+    private static bool IsTypo(string path, string read) => (IsUsual(path) || IsUsual(read)) && !AddsToUsual(path) && !AddsToUsual(read);
+
+    private static bool AddsToUsual(string path) => path.Length > Usual.Length && path.Contains(Usual, StringComparison.OrdinalIgnoreCase);
+
     private static bool IsUsual(string path) => path.Equals(Usual, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>
@@ -132,5 +142,5 @@ internal static class SectionCheck
     /// A marker service that turns on the strict checks. It is present if the node was added through <c>IHostApplicationBuilder</c>, which
     /// always reads the section <c>Wetware</c>.
     /// </summary>
-    public sealed record Strict(RuntimeOptions Defaults);
+    public sealed record OnBuilder(RuntimeOptions Defaults);
 }

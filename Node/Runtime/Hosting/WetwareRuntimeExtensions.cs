@@ -25,7 +25,7 @@ public static class WetwareRuntimeExtensions
     )
     {
         ArgumentNullException.ThrowIfNull(builder);
-        builder.Services.AddSingleton(new SectionCheck.Strict(RuntimeOptions.Default));
+        builder.Services.AddSingleton(new SectionCheck.OnBuilder(RuntimeOptions.Default));
         return new(builder.Services.AddWetwareRuntime(builder.Configuration.GetSection(WetwareBuilder.Section), configure));
     }
 

@@ -36,5 +36,27 @@ public sealed class QueueOperationTests(LiveNode live) : IClassFixture<LiveNode>
         Assert.Equal(1UL, (await jobs.StatsAsync(limit)).Ready);
     }
 
+    [Theory]
+    [InlineData("script", "\"$@\" < /dev/null", 0, "warning: no offset is given")]
+    [InlineData("strict", "WW_STRICT=true \"$@\"", 1, "repeat the command with --yes")]
+    [InlineData("confirmed", "\"$@\" --strict --yes", 0, "removed: 1 messages")]
+    [InlineData("agreed", "echo y | TERM=dumb script -qec \"${*@Q}\" /dev/null", 0, "Continue?")]
+    [InlineData("declined", "echo n | TERM=dumb script -qec \"${*@Q}\" /dev/null", 1, "nothing was changed")]
+    public async Task Dropping_all_dead_messages_warns_in_a_script_and_asks_at_a_terminal(string name, string shell, int code, string says)
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux() && File.Exists("/usr/bin/script"), "script provides the terminal");
+        var limit = TestContext.Current.CancellationToken;
+        await using var client = await WetwareClient.ConnectAsync([live.Nodes[0].Address], WetwareClientOptions.Default, limit);
+        var queue = await client.Session.Queues.OpenAsync(name, new(AttemptsMax: 1), limit);
+        await queue.PublishAsync("tea"u8.ToArray(), default, limit);
+        await (await queue.ConsumeAsync(null, limit).FirstAsync(limit)).FailAsync("no cup", default, limit);
+
+        var ended = await Ww.RunUnderAsync(["bash", "-c", shell, "bash"], "queue", "dead", "drop", name, "--join", live.Nodes[0].Address);
+
+        Assert.True(ended.Code == code, ended.ToString());
+        Assert.Contains(says, ended.Output + ended.Error, StringComparison.Ordinal);
+        Assert.Equal(code == 0 ? 0UL : 1UL, (await queue.StatsAsync(limit)).Dead);
+    }
+
     private Task<Ended> RunAsync(params string[] arguments) => Ww.RunAsync([.. arguments, "--join", live.Nodes[0].Address]);
 }

@@ -148,8 +148,14 @@ public sealed class AuthTests : IDisposable
 
         join[^1] = admin;
         (await Ww.RunAsync(["policy", "set", policy, .. join])).Succeeded();
-        (await Ww.RunAsync(["policy", "clear", .. join])).Refused(1, "every client could read and change all data", "--open");
-        (await Ww.RunAsync(["policy", "clear", "--open", .. join])).Succeeded();
+        (await Ww.RunAsync(["policy", "clear", "--strict", .. join])).Refused(1, "every client could read and change all data", "--open");
+        (await Ww.RunAsync(["policy", "clear", "--strict", "--open", .. join])).Succeeded();
+        (await Ww.RunAsync(["policy", "set", policy, .. join])).Succeeded();
+        Assert.Contains(
+            "warning: this change",
+            (await Ww.RunAsync(["policy", "clear", .. join])).Succeeded().Error,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]

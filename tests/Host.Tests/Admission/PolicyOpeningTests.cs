@@ -77,9 +77,29 @@ public sealed class PolicyOpeningTests : IAsyncDisposable
 
     [Fact]
     [Simulated]
-    public async Task A_node_removes_the_policy_only_when_that_is_confirmed()
+    public async Task A_removal_or_a_grant_states_its_intent_and_a_missing_section_does_not()
     {
-        await using var node = await _cluster.StartClosedAsync("one");
+        var peer = _cluster.Identity("client").Peer;
+        var options = await ListingAsync("one", "", peer);
+        await using var node = await WetwareNode.StartAsync(options with { PolicyFile = null }, cancellationToken: Limit);
+        await node.WhenReadyAsync(Limit);
+        var members = node.Session.Members;
+        await members.SetPolicyAsync($"[anyone]\nall = true\n[peer.{peer}]", Limit);
+        await PolicyTests.UntilPolicyAsync(node);
+        var refusal = await Assert.ThrowsAnyAsync<WetwareException>(() => members.SetPolicyAsync("[anyone]", Limit));
+        Assert.Equal(FailureReason.Conflict, refusal.Reason);
+
+        await members.SetPolicyAsync("", Limit);
+        await Eventually.TrueAsync(async () => (await members.GetPolicyAsync(Limit)).Source.Length == 0);
+    }
+
+    [Fact]
+    [Simulated]
+    public async Task A_strict_node_removes_the_policy_only_when_that_is_confirmed()
+    {
+        var options = await ListingAsync("one", "", _cluster.Identity("client").Peer);
+        await using var node = await WetwareNode.StartAsync(options with { PolicyFile = null, Strict = true }, cancellationToken: Limit);
+        await node.WhenReadyAsync(Limit);
         var members = node.Session.Members;
         await members.SetPolicyAsync("", Limit);
         await members.SetPolicyAsync(Tenants, Limit);
@@ -136,19 +156,19 @@ public sealed class PolicyOpeningTests : IAsyncDisposable
     [InlineData("[anyone]")]
     [InlineData("[anyone]\nview = true\n")]
     [Simulated]
-    public async Task The_first_start_refuses_a_file_that_ends_before_its_first_peer(string text)
+    public async Task Only_a_strict_first_start_refuses_a_file_that_ends_before_its_first_peer(string text)
     {
         var options = await ListingAsync("one", text, _cluster.Identity("client").Peer);
         for (var start = 0; start < 2; start++)
         {
             var refusal = await Assert.ThrowsAsync<WetwareOptionsException>(() =>
-                WetwareNode.StartAsync(options, cancellationToken: Limit)
+                WetwareNode.StartAsync(options with { Strict = true }, cancellationToken: Limit)
             );
             Assert.Contains("may be cut off, and would open the cluster: it has no section", refusal.Message, StringComparison.Ordinal);
         }
 
         var log = new Warnings();
-        await (await WetwareNode.StartAsync(options with { DropSecurity = ["policy"] }, log, Limit)).DisposeAsync();
+        await (await WetwareNode.StartAsync(options, log, Limit)).DisposeAsync();
         Assert.Contains(log.Lines, line => line.Contains($"they have all rights: {options.Allow[0]}", StringComparison.Ordinal));
         await using var again = await WetwareNode.StartAsync(options, cancellationToken: Limit);
     }

@@ -63,8 +63,17 @@ public sealed class ApplicationHealthTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_singleton_in_a_crash_loop_stops_the_rollout()
+    public async Task A_singleton_that_throws_on_a_new_copy_degrades_it()
     {
+        var host = await _copies.StartAsync(wetware => wetware.Services.AddSingleton(_isBroken).AddWetwareSingleton<Crashing>("job"));
+        await UntilAsync(host, HealthStatus.Degraded, "singleton 'job' does not work: IOException: a bug");
+        Assert.True(_copies.Node.IsReady);
+    }
+
+    [Fact]
+    public async Task A_singleton_in_a_crash_loop_stops_the_rollout_of_a_strict_host()
+    {
+        _copies.IsStrict = true;
         var host = await _copies.StartAsync(wetware => wetware.Services.AddSingleton(_isBroken).AddWetwareSingleton<Crashing>("job"));
         await UntilAsync(host, HealthStatus.Unhealthy, "singleton 'job' does not work: IOException: a bug");
         for (var i = 0; i < 20; i++)

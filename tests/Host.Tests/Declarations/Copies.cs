@@ -14,6 +14,8 @@ internal sealed class Copies : IAsyncDisposable
 
     public static CancellationToken Stop => TestContext.Current.CancellationToken;
 
+    public bool IsStrict { get; set; }
+
     public WetwareNode Node => _hosts[0].Services.GetRequiredService<WetwareNode>();
 
     public QueueClient Queues => Node.Session.Queues;
@@ -40,6 +42,7 @@ internal sealed class Copies : IAsyncDisposable
         var isFirst = _hosts.Count == 0;
         builder.Configuration.AddInMemoryCollection([
             isFirst ? new("Wetware:DataFolder", _folder) : new("Wetware:Join", Node.Addresses[0].ToString()),
+            new("Wetware:Strict", $"{IsStrict}"),
         ]);
         var wetware = isFirst ? builder.AddWetware() : builder.AddWetwareClient();
         declare?.Invoke(wetware);

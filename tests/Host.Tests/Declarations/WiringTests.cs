@@ -43,19 +43,12 @@ public sealed partial class WiringTests : IDisposable
     {
         const string Remedy = "takes the scoped service Database; give it only singletons";
         await FailsAsync(Remedy, static wetware => WithRepository(wetware).AddMachine<Dependent>("m").Services.AddScoped<Database>());
-        await FailsAsync(Remedy, static wetware =>
-            WithRepository(wetware).Services.AddScoped<Database>().AddWetwareMachine<Dependent>("m")
-        );
     }
 
     [Fact]
     public async Task The_runtime_is_missing()
     {
-        await FailsAsync(
-            "needs a node; call AddWetware",
-            static wetware => wetware.Services.AddWetwareMachine<Seats>("seats"),
-            hasNode: false
-        );
+        await FailsAsync("needs a node; call AddWetware", static wetware => wetware.AddMachine<Seats>("seats"), hasNode: false);
         await FailsAsync("needs a node or a client; call AddWetware", static wetware => wetware.AddQueue<int>("q"), hasNode: false);
     }
 

@@ -215,7 +215,7 @@ public sealed class HostedLifecycleTests : IDisposable
     }
 
     [Fact]
-    public async Task A_watch_reports_an_outage_and_waits_until_it_ends_or_is_cancelled()
+    public async Task A_hosted_watch_waits_through_an_outage_and_another_ends_after_its_retry_timeout()
     {
         var address = $"/ip4/127.0.0.1/tcp/{Ports.Take()}";
         var options = Options("b") with { Join = [address], ProposalTimeout = TimeSpan.FromSeconds(1) };
@@ -223,7 +223,11 @@ public sealed class HostedLifecycleTests : IDisposable
         await host.StartAsync(Limit);
         var node = host.Services.GetRequiredService<WetwareNode>();
         var brief = WetwareClientOptions.Default with { OutageMax = 2 * options.ProposalTimeout };
-        await using var client = await WetwareClient.ConnectAsync([node.Addresses[0].ToString()], brief, Limit);
+        await using var plain = await WetwareClient.ConnectAsync([node.Addresses[0].ToString()], brief, Limit);
+        var ended = plain.Session.Keys.WatchAsync("k", 0, Limit).CountAsync(Limit).AsTask();
+        using var frontEnd = Build(services => services.AddWetwareClient([node.Addresses[0].ToString()], _ => brief));
+        await frontEnd.StartAsync(Limit);
+        var client = frontEnd.Services.GetRequiredService<WetwareClient>();
         using var reports = new SemaphoreSlim(0);
         using var stop = new CancellationTokenSource();
         client.Session.Keys.Owner!.Log = _ => reports.Release();
@@ -234,6 +238,7 @@ public sealed class HostedLifecycleTests : IDisposable
         var cancelled = client.Session.Keys.WatchAsync("other", 1, stop.Token).CountAsync(Limit).AsTask();
 
         await Task.WhenAny(waiting, cancelled, Task.WhenAll(reports.WaitAsync(Limit), reports.WaitAsync(Limit)));
+        Assert.Equal(FailureReason.Unavailable, (await Assert.ThrowsAnyAsync<WetwareException>(() => ended)).Reason);
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => cancelled);
         await using var first = await WetwareNode.StartAsync(Options("a") with { Listen = [address] }, cancellationToken: Limit);

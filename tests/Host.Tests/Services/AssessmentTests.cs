@@ -94,7 +94,7 @@ public sealed class AssessmentTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_member_with_the_last_copy_of_a_folder_or_a_blob_is_removed_only_by_force()
+    public async Task A_member_is_not_removed_with_a_folder_in_use_or_the_last_copy_of_a_blob()
     {
         await using var one = await _cluster.StartClosedAsync("one");
         await using var two = await _cluster.StartClosedAsync("two", one);
@@ -111,6 +111,7 @@ public sealed class AssessmentTests : IAsyncDisposable
         );
         await Eventually.TrueAsync(async () => (await session.DryRun.RemoveProgramAsync("store")).IsDangerous);
         Assert.Contains("program store", (await session.Members.CanStopAsync(old)).Assessment.Effects.Select(Subject));
+        await RefusedAsync(session.Members.RemoveAsync(old, s_patience), "the only copy of a private folder of program 'store'");
 
         // The program moves, and its data stays behind. Sooner or later, a blob has its only copy there too.
         await session.Programs.UpdateAsync("store", spec => spec with { Node = $"{one.Peer}" });
@@ -122,9 +123,33 @@ public sealed class AssessmentTests : IAsyncDisposable
         await RefusedAsync(session.Members.RemoveAsync(old, s_patience), "the only copy of blob");
         Assert.Equal(["program store"], (await session.Members.DrainAsync(old, s_patience)).Effects.Select(Subject));
         Assert.False((await session.Members.CanStopAsync(old)).CanStop);
-        await RefusedAsync(session.Members.RemoveAsync(old, s_patience), "the only copy of a private folder of program 'store'");
-        await session.Members.Forced.RemoveAsync(old, s_patience);
+        await session.Members.RemoveAsync(old, s_patience);
         Assert.Single(await session.Members.ListAsync());
+    }
+
+    [Fact]
+    public async Task A_dead_member_with_a_folder_is_removed_without_force()
+    {
+        await using var one = await _cluster.StartClosedAsync("one");
+        await using var two = await _cluster.StartClosedAsync("two", one);
+        await using var three = await _cluster.StartClosedAsync("three", one);
+        await one.UntilVotersAsync(3);
+        var (session, old) = (one.Session, three.Groups[0].Node);
+        await session.Programs.StartAsync(
+            new("store")
+            {
+                Arguments = ["count"],
+                FolderBytes = 1 << 20,
+                Node = $"{three.Peer}",
+            },
+            Roms.Load("service")
+        );
+        await Eventually.TrueAsync(async () => (await session.DryRun.RemoveProgramAsync("store")).IsDangerous);
+        await three.DisposeAsync();
+
+        Assert.Contains("program store", (await session.DryRun.RemoveMemberAsync(old)).Effects.Select(Subject));
+        await session.Members.RemoveAsync(old, s_patience);
+        Assert.Equal(2, (await session.Members.ListAsync()).Count);
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Host.Access;
@@ -12,7 +13,7 @@ namespace Wetware.Host.Control.Changes;
 /// <summary>
 /// Makes an operator's changes, unless their assessment (a prediction of their effects) has a critical effect and the operator has not
 /// forced them. The assessment and the change are two steps, so two changes at the same moment can have an effect that neither has alone.
-/// Safe for concurrent use.
+/// An advisory effect stops a change only on a strict node. Safe for concurrent use.
 /// </summary>
 internal sealed class ChangeGuard(
     RaftGroup first,
@@ -22,7 +23,9 @@ internal sealed class ChangeGuard(
     RevocationBook revocations,
     BlobDependents blobs,
     IReadOnlyList<IDependents> dependents,
-    TimeProvider time
+    TimeProvider time,
+    bool isStrict,
+    ILogger logger
 )
 {
     private const string InCode = "or with Members.Forced in C#";
@@ -40,7 +43,7 @@ internal sealed class ChangeGuard(
         {
             var change = await policies.CompareAsync(text, stop).ConfigureAwait(false);
             RequireHarmless(new(change.Effects), "--open");
-            if (change.After is null)
+            if (isStrict && change.After is null)
             {
                 // Removing an existing policy was refused above, so there is none to remove. Storing the removal could remove one that
                 // another operator sets at this moment.
@@ -86,11 +89,16 @@ internal sealed class ChangeGuard(
         }
     }
 
-    private static void RequireHarmless(Assessment assessment, string flag)
+    private void RequireHarmless(Assessment assessment, string flag)
     {
-        if (assessment.IsDangerous)
+        if (assessment.NeedsConfirmation(isStrict))
         {
             throw new WetwareException(FailureReason.Conflict, Refusal.Of(assessment, $"{flag}, {InCode}"));
+        }
+
+        if (assessment.IsDangerous)
+        {
+            Host.Access.Log.ChangeUnconfirmed(logger, assessment.Effects[0].Message);
         }
     }
 
@@ -104,14 +112,14 @@ internal sealed class ChangeGuard(
         try
         {
             var assessment = new Assessment(await members.AskDependentsAsync(member, LossKind.Removal, limit.Token).ConfigureAwait(false));
-            if (assessment.IsDangerous && first.Directory.Find(member) is { } known)
+            if (assessment.NeedsConfirmation(isStrict) && first.Directory.Find(member) is { } known)
             {
                 // Copy the blobs now and assess again: a node that has just joined may not have received its copies yet.
                 await blobs.DrainAsync(known.Peer, limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 assessment = new(await members.AskDependentsAsync(member, LossKind.Removal, stop).ConfigureAwait(false));
             }
 
-            return assessment.IsDangerous
+            return assessment.NeedsConfirmation(isStrict)
                 ? Verdict.Refused(Refusal.Of(assessment, $"--force, with ?force=true over HTTP, {InCode}"))
                 : null;
         }

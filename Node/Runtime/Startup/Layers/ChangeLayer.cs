@@ -50,7 +50,9 @@ internal sealed class ChangeLayer
             revocations,
             pins,
             all,
-            env.Time
+            env.Time,
+            env.Options.Strict,
+            env.Logger
         );
     }
 
