@@ -15,7 +15,7 @@ namespace Wetware.Host.Hosting;
 /// <summary>A node that starts and stops with the .NET generic host. If the node fails for good, it stops the host.</summary>
 internal sealed class HostedNode : HostedConnection
 {
-    private readonly Lazy<RuntimeOptions> _options;
+    private readonly Func<RuntimeOptions> _options;
     private readonly ILogger _logger;
     private readonly IHostApplicationLifetime _lifetime;
     private readonly NodeSupervisor _supervisor;
@@ -34,7 +34,7 @@ internal sealed class HostedNode : HostedConnection
     )
         : base(lifetime)
     {
-        _options = new(options);
+        _options = options;
         _logger = logger;
         _lifetime = lifetime;
         _supervisor = new NodeSupervisor(isHosted: true, logger);
@@ -44,9 +44,11 @@ internal sealed class HostedNode : HostedConnection
 
     public WetwareRuntime Node { get; }
 
-    protected override bool IsStrict => _options.Value.Strict;
+    protected override bool IsStrict => Options.Strict;
 
     protected override string? EndReason => _supervisor.Completion.IsCompleted ? _supervisor.Session.Reason : null;
+
+    private RuntimeOptions Options => field ??= _options();
 
     /// <summary>Adds a node, its session and its health checks to a host.</summary>
     public static IServiceCollection Add(
@@ -88,7 +90,7 @@ internal sealed class HostedNode : HostedConnection
 
     protected override async Task OpenAsync(CancellationToken cancellationToken)
     {
-        await _supervisor.StartAsync(_options.Value, cancellationToken).ConfigureAwait(false);
+        await _supervisor.StartAsync(Options, cancellationToken).ConfigureAwait(false);
         _ = StopHostAtEndAsync();
     }
 
