@@ -38,7 +38,7 @@ public sealed class RecurringTests : IDisposable
             }
         );
         var status = Assert.Single(await session.Recurring.ListAsync(Limit));
-        Assert.Equal(3, TimeZoneInfo.ConvertTimeBySystemTimeZoneId(status.Next!.Value, "Europe/Berlin").Hour);
+        Assert.Equal(3, TimeZoneInfo.ConvertTime(status.Next!.Value, TimeZoneConverter.TZConvert.GetTimeZoneInfo("Europe/Berlin")).Hour);
 
         await session.Recurring.PauseAsync("report", Limit);
         var keys = node.Running!.Layers.Replication.KeysOf("recurring");

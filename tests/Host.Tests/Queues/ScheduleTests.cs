@@ -39,8 +39,20 @@ public sealed class ScheduleTests
     [InlineData("0 0 0 ? * 7", "Etc/UTC")]
     [InlineData("@WEEKLY", "UTC")]
     [InlineData("0 9 * * 0", "asia/tokyo")]
+    [InlineData("0 9 * * 0", "Tokyo Standard Time")]
+    [InlineData("0 1 * * 0", "w. europe standard time")]
     public void Other_spellings_mean_the_same(string cron, string zone) =>
         Assert.Equal(At("2027-01-03T00:00Z"), Of(cron, zone).After(At("2027-01-01T00:00Z")));
+
+    [Theory]
+    [InlineData("europe/zurich", "W. Europe Standard Time", "Europe/Zurich")]
+    [InlineData("Asia/Calcutta", "India Standard Time", "Asia/Calcutta")]
+    [InlineData("India Standard Time", "Asia/Kolkata", "Asia/Kolkata")]
+    public void A_zone_that_the_system_knows_by_its_other_name_is_stored_under_the_IANA_name(string name, string known, string stored)
+    {
+        var zone = TimeZoneInfo.CreateCustomTimeZone(known, TimeSpan.FromHours(1), known, known);
+        Assert.Equal((zone, stored), TimeZones.Find(name, id => id == known ? zone : null));
+    }
 
     [Theory]
     [InlineData("Europe/Atlantis")]

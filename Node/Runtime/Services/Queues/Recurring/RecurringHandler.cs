@@ -81,7 +81,7 @@ internal sealed class RecurringHandler(RecurringStore store, SessionRights right
         var wanted = RecurringCodec.Read(wire.Set) with { Name = name };
         RecurringCodec.Validate(wanted);
         GrantText.RequireFree(wanted.Queue, "queue");
-        return (name, wire.Which, wanted with { TimeZone = new Schedule(wanted).Zone.Id });
+        return (name, wire.Which, wanted with { TimeZone = new Schedule(wanted).ZoneName });
     }
 
     private static byte[] Show(RecurringStatus status)

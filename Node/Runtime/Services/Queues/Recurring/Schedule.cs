@@ -27,7 +27,7 @@ internal sealed class Schedule
     {
         _definition = definition;
         _cron = definition.Cron is { } text ? CronText.Parse(text) : null;
-        Zone = FindZone(definition.TimeZone);
+        (Zone, ZoneName) = TimeZones.Find(definition.TimeZone);
         if (_cron is null && !Zone.HasSameRules(TimeZoneInfo.Utc))
         {
             throw new WetwareException(FailureReason.Invalid, "an interval has no time zone; for a time of day, use a cron expression");
@@ -35,6 +35,9 @@ internal sealed class Schedule
     }
 
     public TimeZoneInfo Zone { get; }
+
+    /// <summary>The name under which the zone is stored.</summary>
+    public string ZoneName { get; }
 
     /// <summary>The first occurrence after a time, in UTC; null if there is none.</summary>
     public DateTimeOffset? After(DateTimeOffset time)
@@ -81,23 +84,6 @@ internal sealed class Schedule
 
         return (due, end, After(cursor) <= from);
     }
-
-    /// <summary>
-    /// Finds a time zone by name. "localtime" is refused: Linux has a zone file of that name, but it differs from host to host.
-    /// </summary>
-    private static TimeZoneInfo FindZone(string name) =>
-        (
-            name.Equals("UTC", StringComparison.OrdinalIgnoreCase) ? TimeZoneInfo.Utc
-            : name.Equals("localtime", StringComparison.OrdinalIgnoreCase) ? null
-            : TimeZoneInfo.TryFindSystemTimeZoneById(name, out var zone) ? zone
-            : TimeZoneInfo
-                .GetSystemTimeZones(skipSorting: true)
-                .FirstOrDefault(one => one.Id.Equals(name, StringComparison.OrdinalIgnoreCase))
-        )
-        ?? throw new WetwareException(
-            FailureReason.Invalid,
-            $"the node knows no time zone '{name}'; use a name such as Europe/Berlin, and install tzdata on all nodes"
-        );
 
     /// <summary>
     /// Returns a time after which exactly one occurrence follows up to <c>end</c>: the latest one. It uses binary search, because an outage
