@@ -25,8 +25,11 @@ jobs:
       - uses: actions/checkout@v6
         with: { fetch-depth: 0 }
       - uses: ./.github/actions/prepare
-      # Only root can cut links, fill disks and set clocks. For other users, the runs leave these faults out.
+      # Only root can cut links, fill disks and set clocks.
       - run: sudo -E env "PATH=$PATH" bash .ci/nightly ${{ matrix.area }}
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with: { name: "report-${{ matrix.area }}", path: artifacts/nightly }
       - if: always() && matrix.area == 'mutants'
         uses: actions/upload-artifact@v7
         with: { name: mutants, path: artifacts/mutants/*/report.txt }

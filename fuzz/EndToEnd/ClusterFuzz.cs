@@ -29,8 +29,9 @@ internal static class ClusterFuzz
         };
         var drills = new Option<string[]>("--drills")
         {
-            Description = "Only these drills, in turn. An unknown name lists them.",
+            Description = "Only these drills, or without names all, in turn. An unknown name lists them.",
             HelpName = "name",
+            Arity = ArgumentArity.ZeroOrMore,
             AllowMultipleArgumentsPerToken = true,
         };
         drills.AcceptOnlyFromAmong(DefaultMix.DrillNames);
@@ -42,6 +43,7 @@ internal static class ClusterFuzz
             AllowMultipleArgumentsPerToken = true,
         };
         trials.AcceptOnlyFromAmong(TrialList.Names);
+        var rounds = new CountOption("--rounds", 0, "Instead of --runs: how often each of the chosen drills and trials runs.", min: 0);
         var remedies = new Option<bool>("--remedies") { Description = "Only the drills that follow the remedy of a condition, in turn." };
         var replay = new Option<string>("--replay") { Description = "Repeats the run of a report." };
         var level = new Option<LogLevel>("--log")
@@ -63,6 +65,7 @@ internal static class ClusterFuzz
         {
             command.Add(drills);
             command.Add(trials);
+            command.Add(rounds);
             command.Add(remedies);
             command.Add(coverage);
         }
@@ -72,11 +75,13 @@ internal static class ClusterFuzz
             {
                 var named = parsed.GetResult(trials) is { Tokens.Count: 0 } ? TrialList.Names : parsed.GetValue(trials);
                 var advised = parsed.GetValue(remedies) ? RemedyTable.Rows.Select(static row => row.Drill).Distinct() : [];
-                string[] chosen = [.. parsed.GetValue(drills) ?? [], .. advised, .. named ?? []];
+                var drilled = parsed.GetResult(drills) is { Tokens.Count: 0 } ? DefaultMix.DrillNames : parsed.GetValue(drills);
+                string[] chosen = [.. drilled ?? [], .. advised, .. named ?? []];
+                var seeds = parsed.GetValue(rounds) * (chosen.Length > 0 ? chosen.Length : DefaultMix.SeedsForAllDrills);
                 var options = ClusterScenario.Options with
                 {
                     Seed = seed.Of(parsed),
-                    Runs = parsed.GetValue(runs),
+                    Runs = seeds > 0 ? seeds : parsed.GetValue(runs),
                     ShrinksMax = parsed.GetValue(shrinks),
                     Replay = parsed.GetValue(replay) ?? Environment.GetEnvironmentVariable("WW_REPLAY"),
                     LogLevel = parsed.GetValue(level),
@@ -157,7 +162,7 @@ internal static class ClusterFuzz
             {
                 coverage?.Add(result.Output);
                 passed.Add(result.Run);
-                Print(result.Run);
+                options.OnRun?.Invoke(result.Run);
             }
             else
             {
@@ -170,7 +175,7 @@ internal static class ClusterFuzz
         return passed;
     }
 
-    private static void Print(ClusterRun run, string suffix = "") =>
+    private static void Print(ClusterRun run, string suffix) =>
         Console.WriteLine(
             $"seed {run.Seed}: schedule {run.Schedule:x16}, {run.Steps} steps, {run.Elapsed.TotalSeconds:F0} virtual seconds{suffix}"
         );

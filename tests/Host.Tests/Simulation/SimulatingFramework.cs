@@ -28,6 +28,7 @@ public sealed class SimulatingFramework : XunitTestFramework
             IXunitTestCase Redirect(IXunitTestCase test) =>
                 test.Traits.GetValueOrDefault(SimulatedAttribute.Trait)?.ToArray() is [SimulatedAttribute.On]
                 && ClusterSimulator.UnsupportedReason is null
+                && Environment.GetEnvironmentVariable("WW_SIMULATE") is not "false"
                     ? new Redirected(test, simulator)
                     : test;
         }
