@@ -17,7 +17,9 @@ public sealed class ReleasedSchemaTests
     [MemberData(nameof(Releases))]
     public void NoReleasedSchemaIsBroken(string version)
     {
-        var folder = Path.Combine(s_released, version);
+        using var released = new SchemaFolder();
+        var folder = released.Root;
+        CopySchemas(Version.Parse(version), folder);
         string[] files =
         [
             .. Directory.GetFiles(folder, "*.capnp", SearchOption.AllDirectories).Select(path => Path.GetRelativePath(folder, path)),
@@ -45,6 +47,21 @@ public sealed class ReleasedSchemaTests
         using var folder = new SchemaFolder();
         var breaks = Breaks(folder.Compile(SchemaFolder.Id + released), folder.Compile(SchemaFolder.Id + present));
         Assert.StartsWith(first ?? "none", breaks.FirstOrDefault("none"), StringComparison.Ordinal);
+    }
+
+    /// <summary>The folder of a release has only the schemas that it has changed, so this lays it over those of earlier releases.</summary>
+    private static void CopySchemas(Version release, string target)
+    {
+        var versions = Directory.GetDirectories(s_released).Select(static path => Version.Parse(Path.GetFileName(path)));
+        foreach (var folder in versions.Where(one => one <= release).Order().Select(static one => Path.Combine(s_released, one.ToString())))
+        {
+            foreach (var file in Directory.GetFiles(folder, "*.capnp", SearchOption.AllDirectories))
+            {
+                var copy = Path.Combine(target, Path.GetRelativePath(folder, file));
+                Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
+                File.Copy(file, copy, overwrite: true);
+            }
+        }
     }
 
     /// <summary><c>ww capnp diff</c> allows a new name, because the encoding has none. Programs that use the generated C# do not.</summary>
