@@ -78,6 +78,10 @@ internal static class CertificateDrills
         foreach (var node in drill.Nodes)
         {
             await Expect.UntilAsync(20, node.IsReadyAsync);
+
+            // Gossip may not have announced the leader yet.
+            var down = (await node.GetConditionsAsync()).Where(static one => one.Kind == ConditionKind.VoterDown);
+            Expect.That(down.All(one => !drill.NodeOf(one.Replica).Leads), $"that {node} does not report its leader as down");
             await RequireAsync(node, ConditionKind.CertificateExpired, $"{admin}", "'ww auth renew PEER'");
         }
 
@@ -242,9 +246,7 @@ internal static class CertificateDrills
 
             await (missesIt ? Task.CompletedTask : StopAsync(victim));
             victim.Host.Start();
-
-            // After a failed dial, a node refuses calls for that peer's anchors for up to three seconds.
-            await Task.WhenAll(Expect.UntilAsync(10, victim.IsReadyAsync), Task.Delay(3_100));
+            await Expect.UntilAsync(10, victim.IsReadyAsync);
         }
 
         Task StopAsync(DrillNode node)

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Identity;
@@ -30,6 +31,22 @@ public sealed class PeerPoolTests
     }
 
     [Fact]
+    public async Task A_failed_dial_is_remembered_until_the_peer_shows_that_it_runs()
+    {
+        await using var cluster = await ClusterSteps.MeetAsync(1);
+        using var key = PeerKey.Create();
+        await using var pool = PoolOf(key, new FakeTimeProvider());
+        var node = cluster.Nodes[0];
+        var failure = await Assert.ThrowsAsync<WetwareException>(() => pool.GetAsync(node.Peer, []));
+        Assert.Same(failure, await Assert.ThrowsAsync<WetwareException>(() => pool.GetAsync(node.Peer, [node.Addresses[0]])));
+        Assert.Null(pool.ConnectedFor(node.Peer));
+
+        pool.EndPause(node.Peer);
+        Assert.Equal(node.Peer, (await pool.GetAsync(node.Peer, [node.Addresses[0]])).Peer);
+        Assert.Equal(TimeSpan.Zero, pool.ConnectedFor(node.Peer));
+    }
+
+    [Fact]
     public async Task After_its_disposal_a_peer_is_unavailable()
     {
         using var key = PeerKey.Create();
@@ -56,12 +73,12 @@ public sealed class PeerPoolTests
         }
     }
 
-    private static PeerPool PoolOf(PeerKey key)
+    private static PeerPool PoolOf(PeerKey key, TimeProvider? time = null)
     {
         var (ns, timeout) = (WetwareOptions.Default.Namespace, TimeSpan.FromSeconds(30));
         return new PeerPool(
             new Dialer(key, ns, Dialer.NewSecurity(key, ns, isInsecure: false), timeout),
-            TimeProvider.System,
+            time ?? TimeProvider.System,
             NullLogger.Instance
         );
     }

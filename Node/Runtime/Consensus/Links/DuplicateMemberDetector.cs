@@ -69,6 +69,15 @@ internal sealed class DuplicateMemberDetector(TimeProvider time, ILogger logger)
         }
     }
 
+    /// <summary>Whether a member has sent Raft messages within <see cref="Silence"/>.</summary>
+    public bool IsHeard(NodeId member)
+    {
+        lock (_gate)
+        {
+            return _runs.TryGetValue(member, out var run) && time.GetElapsedTime(run.HeardAt) <= Silence;
+        }
+    }
+
     /// <summary>Whether the messages of a process can be used.</summary>
     /// <param name="member">The member that sent them.</param>
     /// <param name="process">The process that sent them.</param>

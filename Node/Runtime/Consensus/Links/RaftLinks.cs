@@ -86,11 +86,9 @@ internal sealed class RaftLinks(
         private volatile Route? _own;
         private volatile Route? _attached;
         private volatile Exception? _failure;
-        private readonly Retry _snapshotRetry = new(Limits.SnapshotRetryFirst, links._loop.Time)
-        {
-            DelayMax = Limits.SnapshotRetryMost,
-            HasJitter = false,
-        };
+
+        // Each group has its own backoff. With a shared one, a single lost connection would double the pause once for each group.
+        private readonly ConcurrentDictionary<GroupId, Retry> _snapshotRetries = new();
         private LogThrottle? _snapshotFailures;
 
         /// <summary>
@@ -163,7 +161,7 @@ internal sealed class RaftLinks(
                 {
                     await TransferAsync(remote, group, message).ConfigureAwait(false);
                     hasFailed = false;
-                    _snapshotRetry.Reset();
+                    _snapshotRetries.TryRemove(group, out _);
                     _snapshotFailures = null;
                 }
             }
@@ -186,7 +184,7 @@ internal sealed class RaftLinks(
             if (hasFailed)
             {
                 // The leader sends the snapshot again as soon as it learns of the failure. So the report is delayed, as a backoff.
-                var wait = _snapshotRetry.NextDelay();
+                var wait = _snapshotRetries.GetOrAdd(group, NewSnapshotRetry()).NextDelay();
                 _snapshotFailures ??= new(linesAtOnce: 1, secondsEach: 60, links._loop.Time);
                 if (!isReplaced && _snapshotFailures.TryTake(out var omitted))
                 {
@@ -198,6 +196,9 @@ internal sealed class RaftLinks(
 
             links.Report(RaftEventKind.SnapshotSent, group, node, hasFailed);
         }
+
+        private Retry NewSnapshotRetry() =>
+            new(Limits.SnapshotRetryFirst, links._loop.Time) { DelayMax = Limits.SnapshotRetryMost, HasJitter = false };
 
         private async Task TransferAsync(RemoteNode remote, GroupId group, Message message)
         {

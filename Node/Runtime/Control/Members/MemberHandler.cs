@@ -68,7 +68,7 @@ internal sealed class MemberHandler(NodeEnvironment env, ILocalMember consensus,
 
         var first = Find(GroupInfo.First);
         var down = first
-            .Directory.Members.Where(member => member.Node != first.Topology.Node && !hosts.IsUp(member.Peer))
+            .Directory.Members.Where(member => member.Node != first.Topology.Node && !IsRunning(member.Node, member.Peer))
             .Select(static member => member.Node)
             .ToArray();
         foreach (var member in down)
@@ -109,7 +109,7 @@ internal sealed class MemberHandler(NodeEnvironment env, ILocalMember consensus,
                 member with
                 {
                     Zone = hosts.ZoneOf(member.Peer),
-                    IsLive = group.Status.IsLeader ? member.IsLive : hosts.IsUp(member.Peer),
+                    IsLive = group.Status.IsLeader ? member.IsLive : IsRunning(member.Node, member.Peer),
                     IsLeader = isLed && member.IsLeader,
                     RunsTwice = doubles.Contains(member.Node),
                 }
@@ -207,6 +207,14 @@ internal sealed class MemberHandler(NodeEnvironment env, ILocalMember consensus,
             );
         }
     }
+
+    /// <summary>Whether gossip, a new connection or Raft messages show that a member runs.</summary>
+    /// <remarks>
+    /// Gossip alone is not enough: when a partition ends, the members can elect a leader before gossip announces it. An old connection is
+    /// no evidence, because a frozen process keeps its connections.
+    /// </remarks>
+    private bool IsRunning(NodeId member, PeerId peer) =>
+        hosts.IsUp(peer) || (pool.ConnectedFor(peer) is { } age && (age < s_patience || Runs.IsHeard(member)));
 
     /// <summary>The addresses of a peer; null if it does not run. Gossip needs a moment to announce a peer that has just started.</summary>
     private async Task<IReadOnlyList<Multiaddr>?> FindRunningAsync(PeerId peer, CancellationToken stop)

@@ -54,6 +54,23 @@ internal sealed class PeerPool : IAsyncDisposable
     /// <summary>Returns the open connection to a peer; null if there is none.</summary>
     public RemoteNode? Find(in PeerId peer) => _slots.TryGetValue(peer, out var slot) ? slot.Living : null;
 
+    /// <summary>For how long the connection to a peer has been open; null if there is none.</summary>
+    public TimeSpan? ConnectedFor(in PeerId peer) =>
+        _slots.TryGetValue(peer, out var slot) && slot.Living is not null ? Time.GetElapsedTime(slot.OpenedAt) : null;
+
+    /// <summary>Ends the pause after a failed attempt, because the peer has just shown that it runs.</summary>
+    /// <remarks>
+    /// Say a dial of node 3 fails, and node 3 starts and logs in a moment later. During the pause, each call for node 3 would get that old
+    /// failure, and add a backoff of its own.
+    /// </remarks>
+    public void EndPause(in PeerId peer)
+    {
+        if (_slots.TryGetValue(peer, out var slot))
+        {
+            slot.EndPause();
+        }
+    }
+
     /// <summary>Returns the open connection to a peer, or opens one.</summary>
     /// <exception cref="WetwareException">The peer cannot be reached, or the pause after the last attempt has not ended.</exception>
     public Task<RemoteNode> GetAsync(PeerId peer, IReadOnlyList<Multiaddr> addresses) =>
@@ -190,6 +207,11 @@ internal sealed class PeerPool : IAsyncDisposable
         private TimeSpan _pause = s_pauseMin;
         private long _failedAt;
 
+        // Whether the peer has shown that it runs since the last attempt began.
+        private bool _isBack;
+
+        public long OpenedAt { get; private set; }
+
         public RemoteNode? Living =>
             _current is { IsCompletedSuccessfully: true } task && !task.Result.Closed.IsCompleted ? task.Result : null;
 
@@ -202,14 +224,23 @@ internal sealed class PeerPool : IAsyncDisposable
                     return _current!;
                 }
 
-                if (_current is { IsFaulted: true } && pool.Time.GetElapsedTime(_failedAt) < _pause)
+                if (_current is { IsFaulted: true } && !_isBack && pool.Time.GetElapsedTime(_failedAt) < _pause)
                 {
                     return _current;
                 }
 
+                _isBack = false;
                 var old = _current;
                 Invariant.Check(old is null or { IsCompleted: true });
                 return _current = RenewAsync(old, peer, addresses);
+            }
+        }
+
+        public void EndPause()
+        {
+            lock (_gate)
+            {
+                _isBack = true;
             }
         }
 
@@ -250,6 +281,7 @@ internal sealed class PeerPool : IAsyncDisposable
                 var wasDirect = old is { IsCompletedSuccessfully: true } && !(await old.ConfigureAwait(false)).IsRelayed;
                 var remote = await ConnectAsync(peer, addresses.Where(IsDialled), wasDirect).ConfigureAwait(false);
                 _pause = s_pauseMin;
+                OpenedAt = pool.Time.GetTimestamp();
                 if (remote.IsRelayed && addresses.All(static address => !address.TrySplitCircuit(out _)))
                 {
                     _ = ReplaceRelayedAsync(remote, addresses);

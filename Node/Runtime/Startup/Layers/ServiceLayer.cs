@@ -78,7 +78,7 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
             Bootstrap.Answer,
             new ClusterHealth(consensus, access.Pool)
         );
-        _peerEndpoint = new(peer => new ConsensusServer(peer, route: null, consensus, _peerHandlers), membership.Gossip);
+        _peerEndpoint = new(peer => new ConsensusServer(peer, route: null, consensus, _peerHandlers), membership.Gossip, access.Pool);
         _guide = new(consensus.Group, consensus.Loop, membership.Gossip.Table, () => access.Key.Certificate, _admission.Authorities);
 
         _recurring = new(replication.KeysOf(RecurringStore.Service), Router, consensus.Loop, consensus.Group);

@@ -57,5 +57,7 @@ internal static class TimeZones
     private static TimeZoneInfo? OfSystem(string name) =>
         TimeZoneInfo.TryFindSystemTimeZoneById(name, out var zone)
             ? zone
-            : TimeZoneInfo.GetSystemTimeZones(skipSorting: true).FirstOrDefault(one => one.Id.Equals(name, StringComparison.OrdinalIgnoreCase));
+            : TimeZoneInfo
+                .GetSystemTimeZones(skipSorting: true)
+                .FirstOrDefault(one => one.Id.Equals(name, StringComparison.OrdinalIgnoreCase));
 }
