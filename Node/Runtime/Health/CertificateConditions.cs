@@ -21,7 +21,7 @@ internal sealed class CertificateConditions(CertificateCensus census, RaftGroup 
     /// </summary>
     private static readonly TimeSpan s_reconnection = TimeSpan.FromSeconds(20);
 
-    private DateTimeOffset _keptOut;
+    private long _keptOutTicks;
 
     /// <summary>
     /// Corrects the advice of other conditions while a member's certificate has expired. That member looks as if it were gone, and an
@@ -55,17 +55,17 @@ internal sealed class CertificateConditions(CertificateCensus census, RaftGroup 
     }
 
     /// <summary>
-    /// Whether an expired certificate keeps this node or a voter out of the cluster, or did so a moment ago. Not safe for concurrent use.
+    /// Whether an expired certificate keeps this node or a voter out of the cluster, or did so a moment ago.
     /// </summary>
     public bool ExplainsOutage()
     {
         var now = census.Now;
         if (Read().Any(static one => IsOfExpiredMember(one) && one.Severity >= ConditionSeverity.Error))
         {
-            _keptOut = now;
+            Volatile.Write(ref _keptOutTicks, now.UtcTicks);
         }
 
-        return (now - _keptOut).Duration() < s_reconnection;
+        return Math.Abs(now.UtcTicks - Volatile.Read(ref _keptOutTicks)) < s_reconnection.Ticks;
     }
 
     public IEnumerable<HealthCondition> Read()

@@ -52,6 +52,8 @@ internal interface ILocalMember
 
     CertificateCensus Census { get; }
 
+    CertificateConditions Certificates { get; }
+
     /// <summary>All health conditions of the node. The layers above consensus add their own conditions to it.</summary>
     NodeHealth Health { get; }
 

@@ -89,6 +89,9 @@ internal sealed class MemberHandler(NodeEnvironment env, ILocalMember consensus,
                 {
                     Replica = member,
                     Severity = isFragile ? ConditionSeverity.Warning : ConditionSeverity.Info,
+                    Remedy = consensus.Certificates.ExplainsOutage()
+                        ? "start it if it has stopped; after the renewal of expired certificates, members need a moment to reconnect"
+                        : ConditionDefaults.Of(ConditionKind.VoterDown).Remedy,
                 };
             }
         }
