@@ -53,6 +53,9 @@ internal sealed class Delivery : Envelope
     /// </summary>
     internal bool IsCompleted => _stage == Stage.Completed;
 
+    /// <summary>Why a message of its handler is not known to be stored; null if all are.</summary>
+    internal Exception? FailedSend { get; set; }
+
     public void Complete()
     {
         if (TryLeave(Stage.Completed))

@@ -1,5 +1,6 @@
 using Wetware.Core;
 using Wolverine;
+using Wolverine.Configuration;
 using Wolverine.Transports.Sending;
 
 namespace Wetware.Wolverine;
@@ -33,16 +34,27 @@ internal sealed class EndpointSender(WetwareEndpoint endpoint, bool isForDeadLet
     /// </exception>
     public async ValueTask SendAsync(Envelope envelope)
     {
-        // Serialize the body before mapping the headers, because a serializer can be asynchronous and can add headers.
-        await envelope.GetDataAsync().ConfigureAwait(false);
         try
         {
+            // Serialize the body before mapping the headers, because a serializer can be asynchronous and can add headers.
+            await envelope.GetDataAsync().ConfigureAwait(false);
             var message = isForDeadLetters ? endpoint.Mapper.WriteDeadLetter(envelope) : endpoint.Mapper.Write(envelope);
             await endpoint.PublishAsync(message).ConfigureAwait(false);
         }
-        catch (WetwareException failure)
+        catch (Exception failure)
         {
-            throw new SendRejectedException($"{Destination}: {failure.Message}", failure);
+            // A durable or buffered endpoint keeps the message, and sends it again by itself.
+            if (endpoint.Mode is not (EndpointMode.Durable or EndpointMode.BufferedInMemory))
+            {
+                endpoint.Transport.Deliveries.Fail(envelope, failure);
+            }
+
+            if (failure is WetwareException)
+            {
+                throw new SendRejectedException($"{Destination}: {failure.Message}", failure);
+            }
+
+            throw;
         }
     }
 }

@@ -39,7 +39,7 @@ internal class QueueEndpoint : WetwareEndpoint
 
     public override async ValueTask<IListener> BuildListenerAsync(IWolverineRuntime runtime, IReceiver receiver)
     {
-        var listener = new QueueListener(this, receiver, runtime.DurabilitySettings.DrainTimeout);
+        var listener = new QueueListener(this, receiver, runtime.DurabilitySettings);
         await listener.StartAsync().ConfigureAwait(false);
         return listener;
     }

@@ -9,7 +9,7 @@ using Wolverine.Transports;
 namespace Wetware.Wolverine;
 
 /// <summary>Runs a Wetware consumer on a queue, hands its messages to Wolverine, and ends their leases as Wolverine decides.</summary>
-internal sealed class QueueListener(QueueEndpoint endpoint, IReceiver receiver, TimeSpan drainTimeout)
+internal sealed class QueueListener(QueueEndpoint endpoint, IReceiver receiver, DurabilitySettings settings)
     : IListener,
         ISupportDeadLetterQueue,
         ISupportNativeScheduling,
@@ -61,7 +61,22 @@ internal sealed class QueueListener(QueueEndpoint endpoint, IReceiver receiver, 
 
     public ValueTask CompleteAsync(Envelope envelope)
     {
-        (envelope as Delivery)?.Complete();
+        if (envelope is not Delivery { Settled.IsCompleted: false } delivery)
+        {
+            return default;
+        }
+
+        if (KeepAsync(delivery) is { } kept)
+        {
+            return new(kept);
+        }
+
+        if (delivery.FailedSend is { } failure)
+        {
+            return new(MoveToErrorsAsync(delivery, failure));
+        }
+
+        delivery.Complete();
         return default;
     }
 
@@ -71,6 +86,17 @@ internal sealed class QueueListener(QueueEndpoint endpoint, IReceiver receiver, 
 
     public Task MoveToErrorsAsync(Envelope envelope, Exception exception)
     {
+        if (envelope is Delivery { IsCompleted: false } delivery && KeepAsync(delivery) is { } kept)
+        {
+            return kept;
+        }
+
+        if (exception is OperationCanceledException && settings.Cancellation.IsCancellationRequested)
+        {
+            // A buffered listener has acked the message before the stop cancelled its handler.
+            return RedeliverAsync(envelope, time: null);
+        }
+
         DeadLetterQueueConstants.StampFailureMetadata(envelope, exception);
         var (queue, letter) = (endpoint.DeadLetters!, endpoint.Mapper.WriteDeadLetter(envelope));
         return SettleOrPublishAsync(envelope, leased => queue.ReplaceAsync(leased.Lease, letter), () => queue.PublishAsync(letter));
@@ -103,6 +129,28 @@ internal sealed class QueueListener(QueueEndpoint endpoint, IReceiver receiver, 
         }
     }
 
+    /// <summary>
+    /// Leaves a message in its queue, if its handler could not finish for a reason that is not the message's fault; otherwise returns null.
+    /// </summary>
+    private Task? KeepAsync(Delivery delivery)
+    {
+        // From here on, Wolverine cancels handlers, and drops their sends without an error.
+        if (settings.Cancellation.IsCancellationRequested)
+        {
+            return delivery.SettleAsync(static leased => leased.Lease.ReleaseAsync());
+        }
+
+        var mayPass =
+            delivery.FailedSend
+            is WetwareException { Reason: not (FailureReason.TooLarge or FailureReason.Invalid) }
+                or ObjectDisposedException;
+        return delivery.FailedSend is { } failure && (mayPass || endpoint.DeadLetters is null)
+            ? delivery.SettleAsync(_ =>
+                throw new InvalidOperationException($"a message of the handler was not stored: {failure.Message}", failure)
+            )
+            : null;
+    }
+
     private async Task RunAsync()
     {
         _isInConsumer.Value = true;
@@ -114,7 +162,7 @@ internal sealed class QueueListener(QueueEndpoint endpoint, IReceiver receiver, 
                 1,
                 TransportLimits.LeasesMax
             ),
-            DrainTimeout = drainTimeout,
+            DrainTimeout = settings.DrainTimeout,
             OnError = failure => Logger.ListenerGoesOn(endpoint.Name, failure),
         };
         while (!stop.IsCancellationRequested)
@@ -180,9 +228,32 @@ internal sealed class QueueListener(QueueEndpoint endpoint, IReceiver receiver, 
         // The message is due by the cluster's clock. Clear a scheduled time that is still ahead of the local clock, or Wolverine would
         // schedule the message again, in memory.
         delivery.ScheduledTime = delivery.ScheduledTime > DateTimeOffset.UtcNow ? null : delivery.ScheduledTime;
+        var open = endpoint.Transport.Deliveries;
+        if (endpoint.Mode == EndpointMode.Inline)
+        {
+            open.EnterInline(delivery);
+        }
+        else
+        {
+            open.Add(delivery);
+        }
+
+        try
+        {
+            await HandleAsync(delivery, lost).ConfigureAwait(false);
+        }
+        finally
+        {
+            open.Remove(delivery);
+        }
+    }
+
+    private async ValueTask HandleAsync(Delivery delivery, CancellationToken lost)
+    {
         await receiver.ReceivedAsync(this, delivery).ConfigureAwait(false);
         if (!delivery.Settled.IsCompleted && endpoint.Mode == EndpointMode.Inline)
         {
+            await (KeepAsync(delivery) ?? Task.CompletedTask).ConfigureAwait(false);
             await delivery
                 .SettleAsync(static _ => throw new InvalidOperationException("Wolverine has neither completed nor deferred the message"))
                 .ConfigureAwait(false);

@@ -23,6 +23,8 @@ internal sealed class WetwareTransport() : TransportBase<WetwareEndpoint>(Scheme
 
     internal WetwareSession Session => _session ?? throw NotStarted();
 
+    internal OpenDeliveries Deliveries { get; } = new();
+
     internal ILogger Logger => _logger ?? throw NotStarted();
 
     /// <exception cref="ArgumentException">The name is not valid in the cluster, or cannot be part of a URI.</exception>

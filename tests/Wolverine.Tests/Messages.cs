@@ -45,3 +45,17 @@ public static class TickHandler
     public static void Handle(Tick[] ticks, Envelope envelope, Journal journal) =>
         Array.ForEach(ticks, tick => journal.Add(new($"{tick.Number}"), envelope));
 }
+
+/// <summary>Its handler returns a tick, or with a size a note of that many characters.</summary>
+public sealed record Cause(int Number, int Size = 0, bool Waits = false, bool IgnoresStop = false);
+
+public static class CauseHandler
+{
+    public static async Task<OutgoingMessages> HandleAsync(Cause cause, Envelope envelope, Journal journal, CancellationToken stop)
+    {
+        journal.Add(new($"{cause.Number}"), envelope);
+        await Task.Delay(cause.Waits ? Timeout.Infinite : 0, stop)
+            .ConfigureAwait(cause.IgnoresStop ? ConfigureAwaitOptions.SuppressThrowing : ConfigureAwaitOptions.None);
+        return [cause.Size == 0 ? new Tick(cause.Number) : new Note(new('a', cause.Size))];
+    }
+}

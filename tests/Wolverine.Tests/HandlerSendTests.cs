@@ -1,0 +1,77 @@
+using Wetware.Client;
+using Wetware.Protocol.Queues;
+using Wetware.Testing;
+
+namespace Wetware.Wolverine.Tests;
+
+/// <summary>A message is acked only after the sends of its handler are stored.</summary>
+[Long]
+public sealed class HandlerSendTests : IAsyncLifetime
+{
+    private const string Dead = "wolverine-dead-letter-queue";
+
+    private readonly Journal _journal = new();
+    private TestCluster _cluster = null!;
+
+    private QueueClient Queues => _cluster.Session.Queues;
+
+    public async ValueTask InitializeAsync()
+    {
+        _cluster = await TestCluster.StartAsync(nodes: 1);
+        await Queues.OpenAsync(Dead);
+    }
+
+    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_full_queue_leaves_the_cause_to_be_retried_and_an_oversized_message_makes_it_a_dead_letter(bool isParallel)
+    {
+        var effects = await Queues.OpenAsync("effects", new QueueOptions(MessagesMax: 1));
+        await using var app = await StartAsync(isParallel);
+        await app.Bus.SendAsync(new Cause(1));
+        await app.Bus.SendAsync(new Cause(2));
+        await _journal.ReachesAsync(3);
+
+        await effects.PurgeAsync();
+        await Eventually.TrueAsync(async () => (await Queues.DescribeAsync("causes")).Stats is { Ready: 0, Leased: 0, Delayed: 0 });
+        Assert.Equal((2UL, 0UL), (await AcceptedAsync("effects"), await AcceptedAsync(Dead)));
+
+        await app.Bus.SendAsync(new Cause(3, Size: 10 << 20));
+        await Eventually.TrueAsync(async () => await AcceptedAsync(Dead) == 1);
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public async Task A_stop_returns_the_message_of_a_slow_handler(bool isParallel, bool ignoresStop)
+    {
+        await using (var app = await StartAsync(isParallel))
+        {
+            await app.Bus.SendAsync(new Cause(1, Waits: true, IgnoresStop: ignoresStop));
+            await _journal.ReachesAsync(1);
+        }
+
+        await Eventually.TrueAsync(async () => (await Queues.DescribeAsync("causes")).Stats is { Leased: 0, Delayed: 0 });
+        Assert.Equal((1UL, 0UL), ((await Queues.DescribeAsync("causes")).Stats.Ready, await AcceptedAsync(Dead)));
+    }
+
+    private async Task<ulong> AcceptedAsync(string queue) => (await Queues.DescribeAsync(queue)).Stats.Accepted;
+
+    private Task<App> StartAsync(bool isParallel) => App.StartAsync(_journal, options =>
+        {
+            new WetwareBroker(_cluster.Session).Use(options);
+            options.Durability.DrainTimeout = TimeSpan.FromMilliseconds(200);
+            options.Discovery.IncludeType(typeof(CauseHandler));
+            options.PublishMessage<Cause>().ToWetwareQueue("causes");
+            options.PublishMessage<Tick>().ToWetwareQueue("effects");
+            options.PublishMessage<Note>().ToWetwareQueue("effects");
+            var listener = options.ListenToWetwareQueue("causes");
+            if (isParallel)
+            {
+                listener.ProcessInParallelWithNativeAcks();
+            }
+        });
+}
