@@ -3,20 +3,24 @@ using Wetware.Core;
 namespace Wetware.Queue.Storage;
 
 /// <summary>
-/// Stores blocks of bytes that are freed in the order in which they were stored. They lie one after another in pooled pages, so storing one
-/// needs no search, and freeing it does not touch its bytes. A page returns to the pool when a block of a later page is freed, or when the
+/// Stores blocks of bytes that are freed in the order in which they were stored. They lie one after another in pages, so storing one
+/// needs no search, and freeing it does not touch its bytes. A page is released when a block of a later page is freed, or when the
 /// queue becomes empty.
 /// </summary>
+/// <remarks>
+/// Full-sized pages are native memory. The history of keys grows for the first hundred thousand puts after a start, and in managed pages
+/// each of them would allocate its value, which the application's garbage collector then copies from generation to generation.
+/// </remarks>
 internal sealed class BlockQueue
 {
     /// <summary>The first pages are small, because a node can have thousands of these queues.</summary>
     private const int PageBytesMin = 1 << 10;
-    private const int PageBytesMax = 64 << 10;
+    private const int PageBytesMax = NativePage.Bytes;
 
-    private readonly List<byte[]> _pages = [];
+    private readonly List<Page> _pages = [];
 
-    // A full-sized page that waits for its next use, so that a steady stream needs no pool.
-    private byte[]? _spare;
+    // A full-sized page that waits for its next use, so that a steady stream needs no new one.
+    private Page? _spare;
 
     // The number of the oldest page. Numbers wrap around.
     private int _first;
@@ -45,7 +49,7 @@ internal sealed class BlockQueue
         }
 
         var block = new Block(unchecked(_first + _pages.Count - 1), _end, bytes.Length);
-        bytes.CopyTo(_pages[^1].AsSpan(_end));
+        bytes.CopyTo(_pages[^1].Span[_end..]);
         _end += bytes.Length;
         BytesUsed += bytes.Length;
         return block;
@@ -53,7 +57,7 @@ internal sealed class BlockQueue
 
     /// <summary>The stored bytes, valid until the block is freed.</summary>
     public ReadOnlySpan<byte> Read(in Block block) =>
-        block.Length == 0 ? [] : _pages[unchecked(block.Chunk - _first)].AsSpan(block.Start, block.Length);
+        block.Length == 0 ? [] : _pages[unchecked(block.Chunk - _first)].Span.Slice(block.Start, block.Length);
 
     /// <summary>Frees a block. All that were stored before it must have been freed.</summary>
     public void FreeOldest(in Block block)
@@ -80,14 +84,14 @@ internal sealed class BlockQueue
 
         _pages.RemoveRange(0, unused);
         _first = unchecked(_first + unused);
-        if (BytesUsed == 0 && _spare is not null)
+        if (BytesUsed == 0 && _spare is { } spare)
         {
-            Release(_spare);
+            Release(spare);
             _spare = null;
         }
     }
 
-    private byte[] TakePage(int bytesMin)
+    private Page TakePage(int bytesMin)
     {
         if (_spare is { } spare && bytesMin <= spare.Length)
         {
@@ -95,14 +99,27 @@ internal sealed class BlockQueue
             return spare;
         }
 
-        var page = ByteArrays.Rent(Math.Max(bytesMin, (int)Math.Clamp(BytesUsed, PageBytesMin, PageBytesMax)));
+        var bytes = Math.Max(bytesMin, (int)Math.Clamp(BytesUsed, PageBytesMin, PageBytesMax));
+        var page = bytes == PageBytesMax ? new Page(null, new()) : new Page(ByteArrays.Rent(bytes), null);
         BytesHeld += page.Length;
         return page;
     }
 
-    private void Release(byte[] page)
+    private void Release(Page page)
     {
         BytesHeld -= page.Length;
-        ByteArrays.Return(page);
+        page.Native?.Dispose();
+        if (page.Pooled is { } array)
+        {
+            ByteArrays.Return(array);
+        }
+    }
+
+    /// <summary>Either a pooled array or native memory.</summary>
+    private readonly record struct Page(byte[]? Pooled, NativePage? Native)
+    {
+        public int Length => Pooled?.Length ?? NativePage.Bytes;
+
+        public Span<byte> Span => Native is null ? Pooled.AsSpan() : Native.Span;
     }
 }
