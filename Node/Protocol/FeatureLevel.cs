@@ -129,4 +129,7 @@ internal static class FeatureLevel
 
     /// <summary>The fields of a crawl take JSONPath and regular expressions, and extraction can favour precision or recall.</summary>
     public const int CrawlQueries = ClusterLevel.Eighth;
+
+    /// <summary>A machine's idempotency records are in parts on disk, and have no fixed limit.</summary>
+    public const int RecordLog = ClusterLevel.Ninth;
 }

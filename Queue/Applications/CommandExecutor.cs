@@ -1,10 +1,11 @@
 using System.Buffers;
 using Wetware.Protocol.Machines;
+using Wetware.Queue.Applications.Records;
 
 namespace Wetware.Queue.Applications;
 
 /// <summary>Gives a single command or query to the application's state machine, and writes its result.</summary>
-internal sealed class CommandExecutor(IReplicatedMachine machine, MachineEffects effects, IdempotencyTable keys)
+internal sealed class CommandExecutor(IReplicatedMachine machine, MachineEffects effects, IdempotencyTable keys, RecordLog records)
 {
     private ArrayBufferWriter<byte> _result = new();
 
@@ -19,7 +20,7 @@ internal sealed class CommandExecutor(IReplicatedMachine machine, MachineEffects
             effects.Commands++;
             MachineRequest.WriteItem(reply, command, MachineStatus.Rejected);
         }
-        else if (tag.Key != UInt128.Zero && keys.Find(tag) is { } first)
+        else if (tag.Key != UInt128.Zero && Find(tag.Key, tag.Alias) is { Exists: true } first)
         {
             var isRepeat = first.Command == StateHash.Of(command);
             var status = first.Status + (tag.MarksReplay ? CommandTag.ReplayMark : 0);
@@ -29,7 +30,7 @@ internal sealed class CommandExecutor(IReplicatedMachine machine, MachineEffects
         {
             MachineRequest.WriteItem(reply, default, MachineStatus.VersionTooNew);
         }
-        else if (tag.Key != UInt128.Zero && keys.IsFull)
+        else if (tag.Key != UInt128.Zero && !tag.UsesRecordLog && keys.IsFull)
         {
             MachineRequest.WriteItem(reply, default, MachineStatus.KeysFull);
         }
@@ -87,7 +88,36 @@ internal sealed class CommandExecutor(IReplicatedMachine machine, MachineEffects
         MachineRequest.WriteItem(reply, result, status);
         if (tag.Key != UInt128.Zero)
         {
-            keys.Add(new(tag.Key, tag.Alias, StateHash.Of(command), effects.Clock + (1_000UL * tag.KeySeconds), status, result.ToArray()));
+            Remember(tag, command, status, result);
+        }
+    }
+
+    private IdempotencyRecord Find(UInt128 key, UInt128 alias)
+    {
+        var record = Find(key);
+        return record.Exists || alias == UInt128.Zero ? record : Find(alias);
+    }
+
+    private IdempotencyRecord Find(UInt128 hash) => keys.Find(hash) is { Exists: true } record ? record : records.Find(hash, effects.Clock);
+
+    private void Remember(in CommandTag tag, ReadOnlySpan<byte> command, MachineStatus status, ReadOnlySpan<byte> result)
+    {
+        var record = new IdempotencyRecord
+        {
+            Key = tag.Key,
+            Alias = tag.Alias,
+            Command = StateHash.Of(command),
+            Expiry = effects.Clock + (1_000UL * tag.KeySeconds),
+            Status = status,
+            Reply = result,
+        };
+        if (tag.UsesRecordLog)
+        {
+            records.Add(record);
+        }
+        else
+        {
+            keys.Add(record);
         }
     }
 

@@ -61,7 +61,7 @@ internal static class CommandValidation
             }
 
             tag = level >= FeatureLevel.IdempotencyAliases ? tag : tag with { Alias = UInt128.Zero };
-            tag = tag with { RejectsBadEffects = level >= FeatureLevel.RejectedEffects };
+            tag = tag with { RejectsBadEffects = level >= FeatureLevel.RejectedEffects, UsesRecordLog = level >= FeatureLevel.RecordLog };
             (tag with { Needed = needed, KeySeconds = keySeconds, IsValidated = validator is not null }).Write(entry, command);
         }
     }

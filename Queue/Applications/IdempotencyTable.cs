@@ -1,9 +1,13 @@
 using Wetware.Core;
 using Wetware.Protocol.Machines;
+using Wetware.Queue.Applications.Records;
 
 namespace Wetware.Queue.Applications;
 
-/// <summary>The results of a state machine's commands, by their idempotency keys. A key is removed only when it expires.</summary>
+/// <summary>
+/// The idempotency records of commands from below cluster level 9, which stay in memory until they expire. Later ones are in the
+/// <see cref="RecordLog"/>.
+/// </summary>
 internal sealed class IdempotencyTable
 {
     /// <summary>Bytes that a key costs besides its reply.</summary>
@@ -20,19 +24,22 @@ internal sealed class IdempotencyTable
 
     public bool IsFull => Bytes >= MachineLimits.IdempotencyBytesMax;
 
-    public Result? Find(in CommandTag tag) => _byKey.GetValueOrDefault(tag.Key) ?? _byKey.GetValueOrDefault(tag.Alias);
+    /// <summary>Returns the record that has a hash as its key or alias, if any.</summary>
+    public IdempotencyRecord Find(UInt128 hash) =>
+        _byKey.TryGetValue(hash, out var result)
+            ? new()
+            {
+                Key = result.Key,
+                Alias = result.Alias,
+                Command = result.Command,
+                Expiry = result.Expiry,
+                Status = result.Status,
+                Reply = result.Reply,
+            }
+            : default;
 
-    public void Add(Result result)
-    {
-        _byKey.Add(result.Key, result);
-        if (result.HasAlias)
-        {
-            _byKey[result.Alias] = result;
-        }
-
-        _byExpiry.Enqueue(result, result.Expiry);
-        Bytes += Cost(result);
-    }
+    public void Add(scoped in IdempotencyRecord record) =>
+        Insert(new(record.Key, record.Alias, record.Command, record.Expiry, record.Status, record.Reply.ToArray()));
 
     public void Expire(ulong clock)
     {
@@ -85,7 +92,7 @@ internal sealed class IdempotencyTable
             var status = input.ReadByte();
             var alias = status >= AliasMark ? ReadHash(input) : UInt128.Zero;
             var reply = input.ReadBytes(Math.Min(input.ReadInt32(), MachineLimits.ReplyBytesMax));
-            Add(new(key, alias, command, expiry, (MachineStatus)(status & ~AliasMark), reply));
+            Insert(new(key, alias, command, expiry, (MachineStatus)(status & ~AliasMark), reply));
         }
     }
 
@@ -99,13 +106,25 @@ internal sealed class IdempotencyTable
 
     private static long Cost(Result result) => KeyBytes + result.Reply.Length;
 
+    private void Insert(Result result)
+    {
+        _byKey.Add(result.Key, result);
+        if (result.HasAlias)
+        {
+            _byKey[result.Alias] = result;
+        }
+
+        _byExpiry.Enqueue(result, result.Expiry);
+        Bytes += Cost(result);
+    }
+
     /// <param name="Key">The hash of the idempotency key.</param>
     /// <param name="Alias">A second hash of that key (<see cref="CommandTag.Alias"/>); 0 for none.</param>
     /// <param name="Command">The hash of the command that first used the key.</param>
     /// <param name="Expiry">When the result is forgotten, in Unix milliseconds.</param>
     /// <param name="Status">The status of the command.</param>
     /// <param name="Reply">The command's reply, or the reason for its rejection.</param>
-    internal sealed record Result(UInt128 Key, UInt128 Alias, ulong Command, ulong Expiry, MachineStatus Status, byte[] Reply)
+    private sealed record Result(UInt128 Key, UInt128 Alias, ulong Command, ulong Expiry, MachineStatus Status, byte[] Reply)
     {
         public bool HasAlias => Alias != UInt128.Zero;
     }

@@ -7,6 +7,7 @@ using Wetware.Protocol;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Machines;
 using Wetware.Protocol.Queues;
+using Wetware.Queue.Applications.Records;
 using Wetware.Queue.Sessions;
 
 namespace Wetware.Queue.Applications;
@@ -43,6 +44,9 @@ public sealed class MachineCore
     /// <summary>From cluster level 8 on, a snapshot starts with this byte. It stands for <see cref="RefusalPolicy.EndCall"/>.</summary>
     private const byte SkipPrefix = 4;
 
+    /// <summary>A self-contained snapshot with <see cref="Records"/> starts with this byte and their <see cref="RecordStream"/>.</summary>
+    private const byte RecordsPrefix = 5;
+
     /// <summary>
     /// Once a reply has this many bytes, the remaining commands of its request are not applied. So the reply stays small enough for its
     /// command session to store it for retries.
@@ -64,11 +68,15 @@ public sealed class MachineCore
     /// <summary>Makes a replica with the initial state.</summary>
     /// <param name="registration">The state machine as this build of the application has registered it.</param>
     public MachineCore(MachineRegistration registration)
+        : this(registration, new RecordLog()) { }
+
+    internal MachineCore(MachineRegistration registration, RecordLog records)
     {
         ArgumentNullException.ThrowIfNull(registration);
+        Records = records;
         _registration = registration;
         _machine = registration.Create();
-        _executor = new(_machine, _effects, _keys);
+        _executor = new(_machine, _effects, _keys, records);
     }
 
     /// <summary>What happens if OnTimer or OnVersion asks for an invalid effect, such as a timer without a name.</summary>
@@ -102,10 +110,16 @@ public sealed class MachineCore
     /// The approximate bytes of memory for the machine's timers, published messages and stored replies. The application's state is not
     /// included.
     /// </summary>
-    public long BytesHeld => _effects.BytesHeld + _sessions.Bytes + _keys.Bytes;
+    public long BytesHeld => _effects.BytesHeld + _sessions.Bytes + _keys.Bytes + Records.BytesHeld;
 
     /// <summary>When the next timer is due, in Unix milliseconds; 0 if there is none. The first entry from then on fires it.</summary>
     public ulong NextDue => _effects.NextDue;
+
+    /// <summary>The idempotency records. A node's snapshot has them beside the saved state, so that it can refer to their files.</summary>
+    internal RecordLog Records { get; }
+
+    /// <summary>The bytes that count towards <see cref="MachineLimits.IdempotencyBytesMax"/>.</summary>
+    internal long TableBytes => _keys.Bytes;
 
     internal int TimerCount => _effects.TimerCount;
 
@@ -185,6 +199,7 @@ public sealed class MachineCore
 
         _sessions.Expire(Clock);
         _keys.Expire(Clock);
+        Records.Expire(Clock);
         if (_onRefusal == RefusalPolicy.StopMachine && EnablesRejectedEffects(entry))
         {
             EnableRejectedEffects();
@@ -229,7 +244,18 @@ public sealed class MachineCore
     {
         var snapshot = Capture();
         isCopy = snapshot.IsCopy;
-        return snapshot.Write;
+        var chunks = Records.Capture();
+        return stream =>
+        {
+            if (chunks.Length > 0)
+            {
+                using var output = new BinaryWriter(stream, Encoding.UTF8, leaveOpen: true);
+                output.Write(RecordsPrefix);
+                RecordStream.Write(output, chunks);
+            }
+
+            snapshot.Write(stream);
+        };
     }
 
     /// <summary>Computes a hash of the replicated state; null if the application's class computes no digest of its own state.</summary>
@@ -251,9 +277,10 @@ public sealed class MachineCore
         _effects.CheckInvariants();
         _sessions.CheckInvariants();
         _keys.CheckInvariants();
+        Records.CheckInvariants();
     }
 
-    /// <summary>Captures the state for a snapshot. Exceptions of the state machine pass through.</summary>
+    /// <summary>Captures the state without <see cref="Records"/>. Exceptions of the state machine pass through.</summary>
     internal MachineSnapshot Capture()
     {
         _effects.CheckTotals();
@@ -384,6 +411,12 @@ public sealed class MachineCore
     {
         using var input = new BinaryReader(snapshot, Encoding.UTF8, leaveOpen: true);
         var format = input.ReadByte();
+        if (format == RecordsPrefix)
+        {
+            Records.Load(RecordStream.Read(input));
+            format = input.ReadByte();
+        }
+
         if (format == SkipPrefix)
         {
             EnableRejectedEffects();

@@ -41,6 +41,10 @@ internal static class ConditionDefaults
             ConditionKind.DiskStalled => (ConditionSeverity.Critical, "repair the disk; see docs/operate/disks.md"),
             ConditionKind.QuorumCannotStore => (ConditionSeverity.Error, "repair the disks of these members; see docs/operate/disks.md"),
             ConditionKind.MemoryFull => (ConditionSeverity.Critical, "remove data, or add memory; see docs/operate/memory.md"),
+            ConditionKind.LimitNear => (
+                ConditionSeverity.Warning,
+                "shorten lifetimes, remove data, or spread it over more groups; see docs/reference/limits.md"
+            ),
             ConditionKind.SnapshotFailed => (ConditionSeverity.Warning, "read the node's log, and check its disk"),
             ConditionKind.StateDamaged => (ConditionSeverity.Warning, "see docs/operate/disks.md"),
             ConditionKind.DigestMismatch => (ConditionSeverity.Error, "see docs/operate/recovery.md"),

@@ -6,8 +6,8 @@ namespace Wetware.Protocol.Machines;
 /// <summary>
 /// The metadata of a state machine's command in <see cref="MachineRequestKind.ExecuteTagged"/> and
 /// <see cref="MachineRequestKind.Admitted"/>. Each encoded command starts with a byte of flags: whether the fields of this tag precede the
-/// command (in little-endian order), <see cref="IsValidated"/>, <see cref="MarksReplay"/>, <see cref="RejectsBadEffects"/>, and whether the
-/// fields end with an <see cref="Alias"/>.
+/// command (in little-endian order), <see cref="IsValidated"/>, <see cref="MarksReplay"/>, <see cref="RejectsBadEffects"/>,
+/// <see cref="UsesRecordLog"/>, and whether the fields end with an <see cref="Alias"/>.
 /// </summary>
 /// <param name="Version">The version of the machine for which the client has written the command.</param>
 /// <param name="Needed">
@@ -31,6 +31,7 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
     private const int MarksReplayFlag = 4;
     private const int AliasFlag = 8;
     private const int RejectsBadEffectsFlag = 16;
+    private const int RecordLogFlag = 32;
     private const int AliasBytes = 16;
 
     /// <summary>The default tag: version 1, and no idempotency key.</summary>
@@ -56,6 +57,9 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
     /// machine. Set from cluster level 8 on.
     /// </summary>
     public bool RejectsBadEffects { get; init; }
+
+    /// <summary>Whether the record of its idempotency key goes to disk instead of memory. Set from cluster level 9 on.</summary>
+    public bool UsesRecordLog { get; init; }
 
     public bool HasFields => Version != 1 || Needed != 1 || Key != UInt128.Zero;
 
@@ -91,6 +95,7 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
             )
             {
                 MarksReplay = (flags & MarksReplayFlag) != 0,
+                UsesRecordLog = (flags & RecordLogFlag) != 0,
                 Alias = hasAlias ? BinaryPrimitives.ReadUInt128LittleEndian(command[FieldBytes..]) : UInt128.Zero,
             };
             command = command[fieldBytes..];
@@ -130,7 +135,7 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
         var fieldBytes = (HasFields ? FieldBytes : 0) + (hasAlias ? AliasBytes : 0);
         var item = output.GetSpan(MachineRequest.ItemBytes + fieldBytes + command.Length);
         item[0] = (byte)((fieldBytes > 0 ? HasFieldsFlag : 0) | (IsValidated ? ValidatedFlag : 0) | (MarksReplay ? MarksReplayFlag : 0));
-        item[0] |= (byte)(RejectsBadEffects ? RejectsBadEffectsFlag : 0);
+        item[0] |= (byte)((RejectsBadEffects ? RejectsBadEffectsFlag : 0) | (UsesRecordLog && Key != UInt128.Zero ? RecordLogFlag : 0));
         BinaryPrimitives.WriteInt32LittleEndian(item[1..], fieldBytes + command.Length);
         var body = item[MachineRequest.ItemBytes..];
         if (fieldBytes > 0)

@@ -29,8 +29,8 @@ public static class MachineLimits
     public const int IdempotencyKeyCharsMax = IdempotencyRules.KeyCharsMax;
 
     /// <summary>
-    /// The maximum total bytes of idempotency keys with their replies. At this limit, commands with a new key are refused until some
-    /// expire.
+    /// The maximum total bytes of idempotency keys with their replies below cluster level 9. At this limit, commands with a new key are
+    /// refused until some expire.
     /// </summary>
     public const long IdempotencyBytesMax = 256L << 20;
 

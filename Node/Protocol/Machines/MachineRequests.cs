@@ -11,6 +11,12 @@ internal static class MachineRequests
     /// <summary>Advances the clock. <c>level</c> is the cluster level that the proposer knows.</summary>
     public static MachineRequest Tick(int level) => new(MachineRequestKind.Tick, Account: LevelFrom(FeatureLevel.RejectedEffects, level));
 
+    /// <summary>A tick that deletes expired idempotency records, so that a full disk accepts it.</summary>
+    public static MachineRequest Expiry(int level) => Tick(level) with { Number = 1 };
+
+    /// <summary>Whether a request is from <see cref="Expiry"/>.</summary>
+    public static bool IsExpiry(this in MachineRequest request) => request is { Kind: MachineRequestKind.Tick, Number: 1 };
+
     /// <summary>Opens a command session. The node that passes the request on names the account.</summary>
     public static MachineRequest OpenSession(ulong secret, uint account = 0) =>
         new(MachineRequestKind.OpenSession, Number: secret, Account: account);

@@ -23,6 +23,7 @@ internal static class RemedyTable
         (ConditionKind.DiskStalled, "HangingDisk", "repair the disk"),
         (ConditionKind.QuorumCannotStore, "FullMajority", "repair the disks of these members"),
         (ConditionKind.MemoryFull, "FullMemory", "add memory"),
+        (ConditionKind.LimitNear, "FullMemory", "add memory"),
         (ConditionKind.SnapshotFailed, "FailedSnapshot", "check its disk"),
         (ConditionKind.StateDamaged, "HoleWithoutCopy", "docs/operate/disks.md"),
         (ConditionKind.DigestMismatch, "WrongDigest", "docs/operate/recovery.md"),

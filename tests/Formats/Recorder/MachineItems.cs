@@ -13,6 +13,7 @@ internal sealed class MachineItems : IReplicatedMachine, ICommandValidator
 
     /// <summary>The first byte of a command that publishes with options, to the queue whose name follows.</summary>
     private const byte WithOptions = 1;
+    private const byte WithLargeReply = 2;
 
     private string _text = "";
 
@@ -46,6 +47,9 @@ internal sealed class MachineItems : IReplicatedMachine, ICommandValidator
         for (var i = 0; i < 5; i++)
         {
             await session.Machines.Get(Name).ExecuteAsync(new byte[MachineLimits.CommandBytesMax], limit);
+
+            // These idempotency records fill a part.
+            await session.Machines.Get(Name).ExecuteAsync([WithLargeReply], idempotencyKey: $"large/{i}", limit);
         }
 
         using var backup = await session.OpenBackupAsync(cancellationToken: limit);
@@ -79,6 +83,12 @@ internal sealed class MachineItems : IReplicatedMachine, ICommandValidator
     {
         if (command is [0, ..])
         {
+            return;
+        }
+
+        if (command is [WithLargeReply])
+        {
+            reply.Write(new byte[MachineLimits.ReplyBytesMax]);
             return;
         }
 

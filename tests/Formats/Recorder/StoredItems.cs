@@ -196,6 +196,15 @@ internal static class StoredItems
             for (var sections = 2; sections > 0; at += sizeof(int) + BitConverter.ToInt32(head))
             {
                 snapshot.Read(at, head.AsSpan(0, sizeof(int)));
+                if (BitConverter.ToInt32(head) is < 0 and var negated)
+                {
+                    // Idempotency records precede the second section: the lengths of their chunks, and the chunks.
+                    var lengths = new byte[-negated * sizeof(int)];
+                    snapshot.Read(at + sizeof(int), lengths);
+                    at += sizeof(int) + lengths.Length + lengths.Chunk(sizeof(int)).Sum(static one => (long)BitConverter.ToInt32(one));
+                    snapshot.Read(at, head.AsSpan(0, sizeof(int)));
+                }
+
                 sections -= BitConverter.ToInt32(head) == 0 ? 1 : 0;
             }
 

@@ -66,8 +66,31 @@ internal sealed class StateMemory(MemoryBudget budget)
         : $"the node takes no more data: keys and the index of messages need a quarter of its memory ({_clientsBytesMax >> 20} MiB); "
             + "delete some, or give all nodes more memory";
 
-    /// <summary>The health condition for an alarm; null if there is none.</summary>
-    public HealthCondition? Condition => IsShort ? new(ConditionKind.MemoryFull, default, Refusal) : null;
+    /// <summary>The health condition for an alarm, or the warning that precedes it; null if there is neither.</summary>
+    public HealthCondition? Condition => IsShort ? new(ConditionKind.MemoryFull, default, Refusal) : Warning;
+
+    private HealthCondition? Warning
+    {
+        get
+        {
+            var index = new LimitUse(
+                "MiB of memory for keys and the index of messages",
+                Volatile.Read(ref _bytes) >> 20,
+                _clientsBytesMax >> 20
+            );
+            var held = new LimitUse(
+                "MiB of memory for groups, caches and machines",
+                Volatile.Read(ref _heldBytes) >> 20,
+                _heldBytesMax >> 20
+            );
+            return index.Or(held).Warn(default) is { } near
+                ? near with
+                {
+                    Remedy = "shorten lifetimes, remove data, or add memory; see docs/operate/memory.md",
+                }
+                : null;
+        }
+    }
 
     private long BytesWithCrawls => Volatile.Read(ref _bytes) + Volatile.Read(ref _packedBytes);
 

@@ -44,6 +44,7 @@ internal sealed class DamageRepair : IAsyncDisposable
     private readonly RaftLoop _loop;
     private readonly WriteAheadLog _log;
     private readonly Backups _backups;
+    private readonly GroupStates _states;
     private readonly GroupRouter _router;
     private readonly ILogger _logger;
     private readonly PayloadFetcher _fetcher;
@@ -68,6 +69,7 @@ internal sealed class DamageRepair : IAsyncDisposable
         _loop = consensus.Loop;
         _log = consensus.StoredLog;
         _backups = consensus.Backups;
+        _states = states;
         _router = router;
         _fetcher = fetcher;
         _logger = logger;
@@ -189,6 +191,21 @@ internal sealed class DamageRepair : IAsyncDisposable
 
         // The groups whose states still refer to a damaged file. A new snapshot of such a group would refer to it too.
         var held = new HashSet<GroupId>();
+        foreach (var group in _states.WithDamagedRecords)
+        {
+            // A start computes a machine's newest records again from the log, and gets the others with another member's snapshot.
+            var stored = files.FirstOrDefault(file => file.Groups.Contains(group.Id));
+            if ((rebuilt ?? (group.Topology.Voters.Length > 1 ? stored : null)) is { } repairable)
+            {
+                return Restart(repairable);
+            }
+
+            if (stored is not null)
+            {
+                held.Add(group.Id);
+            }
+        }
+
         foreach (var replica in _router.ListQueues())
         {
             var before = left.Count;

@@ -8,6 +8,7 @@ using Wetware.Host.Consensus.Snapshots;
 using Wetware.Host.Consensus.Storage;
 using Wetware.Host.Consensus.Transport;
 using Wetware.Host.Control.State;
+using Wetware.Host.Services.Machines.Runner;
 using Wetware.Host.Services.Queues.Local;
 using Wetware.Protocol.Members;
 using Wetware.Raft;
@@ -212,6 +213,13 @@ internal sealed class SuspectSnapshot(
             using var state = new StoredState(log.Snapshots.Open(group.Id, _own), logger);
             using var loaded = new GroupState(PayloadFiles.Beside(log, cacheBytes: 0, logger));
             _ = MemberDirectory.Cut(state, out var rest);
+
+            // A machine cannot run without its idempotency records. If no member can replace them, the group's queues still should.
+            if (FindOthers(new()).Count > 0)
+            {
+                StoredMachine.Cut(rest, out _)?.Records.Verify(rest);
+            }
+
             loaded.Load(rest)();
             loaded.Queues.Current.Repair.SearchAll();
             return loaded.Queues.Current.Repair is { LacksBlock: false, Count: < FetchedPayloadsMax };

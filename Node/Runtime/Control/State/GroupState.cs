@@ -6,6 +6,7 @@ using Wetware.Host.Platform.Loops;
 using Wetware.Host.Replication;
 using Wetware.Host.Services.Machines.Runner;
 using Wetware.Host.Services.Queues.Local;
+using Wetware.Protocol.Machines;
 using Wetware.Queue;
 using Wetware.Queue.Applications;
 using Wetware.Queue.Storage;
@@ -31,7 +32,7 @@ internal sealed class GroupState(PayloadOptions payloads, StateMemory? memory = 
 
     public ReplicatedQueues Queues { get; } = new(payloads, memory, heap);
 
-    public MachineSlot Application { get; } = new(catalog);
+    public MachineSlot Application { get; } = new(catalog, payloads);
 
     public ulong Clock => Math.Max(Queues.Clock, Application.Clock);
 
@@ -51,7 +52,7 @@ internal sealed class GroupState(PayloadOptions payloads, StateMemory? memory = 
 
     public ClockState Dates => Queues.Dates;
 
-    public long SharedBytes => Queues.SharedBytes;
+    public long SharedBytes => Queues.SharedBytes + (Application.State?.SharedBytes ?? 0);
 
     public long BytesHeld => Queues.BytesHeld;
 
@@ -81,8 +82,15 @@ internal sealed class GroupState(PayloadOptions payloads, StateMemory? memory = 
     public ColdRead[] Prefetch(in CommittedCommand command) =>
         RequestTargets.Of(command.Bytes.Span) == RequestTarget.Application ? [] : Queues.Prefetch(command);
 
-    public SpaceEffect EffectOf(ReadOnlyMemory<byte> command) =>
-        RequestTargets.Of(command.Span) == RequestTarget.Application ? SpaceEffect.Fills : Queues.EffectOf(command);
+    public SpaceEffect EffectOf(ReadOnlyMemory<byte> command)
+    {
+        if (RequestTargets.Of(command.Span) != RequestTarget.Application)
+        {
+            return Queues.EffectOf(command);
+        }
+
+        return MachineRequest.Read(command.Span).IsExpiry() ? SpaceEffect.Clears : SpaceEffect.Fills;
+    }
 
     /// <summary>
     /// Answers a query for queues and keys. Queries for the application's machine do not come here: they run on its own thread.

@@ -84,6 +84,12 @@ internal sealed class GroupStates : IReplicaHost, IDisposable
     /// <summary>The states of all groups. Safe for concurrent use.</summary>
     public IEnumerable<GroupState> All => _placed.Values.Select(static one => one.State).Prepend(First);
 
+    /// <summary>The groups whose machine cannot read all of its idempotency records. Safe for concurrent use.</summary>
+    public IEnumerable<RaftGroup> WithDamagedRecords =>
+        _placed
+            .Values.Where(static one => one.State.Application.State is MachineRunner { HasDamagedRecords: true })
+            .Select(static one => one.Group);
+
     /// <summary>
     /// Calls <c>changed</c> with each replica of a placement group and its state, and again with a null state when the replica is removed.
     /// Must be called on the Raft loop.

@@ -91,7 +91,7 @@ internal sealed class MachineChecks : IDisposable
             }
         }
 
-        if (wakes)
+        if (wakes || runner.HasExpiredRecords)
         {
             _comparing.Wake();
         }

@@ -8,9 +8,9 @@ using Wetware.Protocol.Machines;
 namespace Wetware.Host.Services.Machines;
 
 /// <summary>
-/// Proposes the entries that an application's state machine needs without a client: for its timers and its published messages. The leader
-/// does that at once. Followers do it after a grace period, because the state machine on the leader may have stopped. Safe for concurrent
-/// use.
+/// Proposes the entries that an application's state machine needs without a client: for its timers, its expired idempotency records and its
+/// published messages. The leader does that at once. Followers do it after a grace period, because the state machine on the leader may have
+/// stopped. Safe for concurrent use.
 /// </summary>
 internal sealed class MachineUpkeep : IDisposable
 {
@@ -60,7 +60,8 @@ internal sealed class MachineUpkeep : IDisposable
     /// <inheritdoc cref="MachineSlot.Watch"/>
     public void Observe(IMachineState state, in MachineProgress now)
     {
-        if (IsDown(state) || now.NextDue != _seen.NextDue || (now.NextDue != 0 && now.NextDue <= now.Clock) || Group.IsAsleep)
+        var due = DueOf(now);
+        if (IsDown(state) || due != _seen.NextDue || (due != 0 && due <= now.Clock) || Group.IsAsleep)
         {
             _timing.Wake();
         }
@@ -70,7 +71,7 @@ internal sealed class MachineUpkeep : IDisposable
             _publishing.Wake();
         }
 
-        _seen = (now.NextDue, now.Applied.Value);
+        _seen = (due, now.Applied.Value);
     }
 
     /// <summary>
@@ -84,7 +85,7 @@ internal sealed class MachineUpkeep : IDisposable
             return true;
         }
 
-        var tick = await TickAsync(stop).ConfigureAwait(false);
+        var tick = await ProposeAsync(MachineRequests.Tick(Group.Status.Level), stop).ConfigureAwait(false);
         var now = await runner.CallAsync(static core => new MachineProgress(core)).WaitAsync(stop).ConfigureAwait(false);
         return tick.Kind == OutcomeKind.Committed && now.Clock >= time && (now.NextDue == 0 || now.NextDue > time);
     }
@@ -97,6 +98,13 @@ internal sealed class MachineUpkeep : IDisposable
     }
 
     private static bool IsDown(IMachineState? state) => state is { Fault: not null } or MachineRunner { Liveness: MachineLiveness.Hung };
+
+    /// <summary>
+    /// When the machine next needs an entry; 0 for never. Records expire only with entries. If they have filled the memory or the disk, no
+    /// command is accepted, so they would stay for ever without a tick.
+    /// </summary>
+    private static ulong DueOf(in MachineProgress progress) =>
+        progress.RecordsExpire is { } expiry && (progress.NextDue == 0 || expiry < progress.NextDue) ? expiry : progress.NextDue;
 
     /// <summary>
     /// Proposes a tick for due timers, and sets the alarm for the next one. Its call on the Raft loop also resumes an idle group
@@ -117,12 +125,15 @@ internal sealed class MachineUpkeep : IDisposable
         }
 
         var clock = await _loop.CallAsync(Group.Id, () => Group.ReadClock(_loop.Now)).ConfigureAwait(false);
-        var due = !isDown && state is MachineRunner runner ? runner.Latest.NextDue : 0;
+        var progress = !isDown && state is MachineRunner runner ? runner.Latest : default;
+        var due = DueOf(progress);
         var left = due == 0 ? long.MaxValue : (long)due - (long)clock + (isLeader ? 0 : GraceMilliseconds);
         if (left <= 0)
         {
             // An entry that is lost is proposed again in a later round.
-            await TickAsync(stop).ConfigureAwait(false);
+            var level = Group.Status.Level;
+            var tick = progress.RecordsExpire <= clock ? MachineRequests.Expiry(level) : MachineRequests.Tick(level);
+            await ProposeAsync(tick, stop).ConfigureAwait(false);
         }
 
         if (isDown || left < long.MaxValue)
@@ -162,6 +173,6 @@ internal sealed class MachineUpkeep : IDisposable
         return true;
     }
 
-    private Task<Outcome> TickAsync(CancellationToken stop) =>
-        _replica.ProposeAsync(MachineRequests.Tick(Group.Status.Level).Encode(), default, stop).AsTask();
+    private Task<Outcome> ProposeAsync(MachineRequest tick, CancellationToken stop) =>
+        _replica.ProposeAsync(tick.Encode(), default, stop).AsTask();
 }

@@ -17,6 +17,9 @@ internal interface IMachineState : IDisposable
     /// <summary>The approximate size of the machine's part of its group's snapshot. Safe for concurrent use.</summary>
     long Bytes { get; }
 
+    /// <summary>The part of <see cref="Bytes"/> that snapshots refer to, and do not write again. Safe for concurrent use.</summary>
+    long SharedBytes => 0;
+
     /// <summary>
     /// The approximate memory that the node holds for the machine, without the application's own state. Safe for concurrent use.
     /// </summary>

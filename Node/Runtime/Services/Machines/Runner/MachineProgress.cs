@@ -15,6 +15,9 @@ internal readonly record struct MachineProgress
         NextDue = core.NextDue;
         Unpublished = core.Unpublished.Count;
         BytesHeld = core.BytesHeld;
+        RecordBytes = core.Records.Bytes;
+        RecordsExpire = core.Records.NextExpiry;
+        TableBytes = core.TableBytes;
         Divergence = core.Divergence;
         Unreadable = core.Unreadable;
         Checksum = core.Checksum;
@@ -38,6 +41,15 @@ internal readonly record struct MachineProgress
     public int Unpublished { get; }
 
     public long BytesHeld { get; }
+
+    /// <summary>The size of the idempotency records.</summary>
+    public long RecordBytes { get; }
+
+    /// <summary>From when on an entry deletes a file of those records; null if there is none.</summary>
+    public ulong? RecordsExpire { get; }
+
+    /// <inheritdoc cref="MachineCore.TableBytes"/>
+    public long TableBytes { get; }
 
     public Divergence? Divergence { get; }
 

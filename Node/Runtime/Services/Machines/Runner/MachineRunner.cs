@@ -3,9 +3,11 @@ using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Host.Consensus.StateMachines;
+using Wetware.Host.Platform;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Machines;
 using Wetware.Queue.Applications;
+using Wetware.Queue.Applications.Records;
 
 namespace Wetware.Host.Services.Machines.Runner;
 
@@ -23,6 +25,7 @@ internal sealed class MachineRunner : IMachineState
     private readonly ILogger _logger;
     private readonly KeyValuePair<string, object?> _tag;
     private readonly MachineMailbox _mailbox;
+    private readonly RecordFiles _files;
     private readonly Thread _thread;
     private readonly CancellationTokenSource _ended = new();
 
@@ -41,11 +44,13 @@ internal sealed class MachineRunner : IMachineState
     private LogIndex _taken;
     private long _bytes;
     private long _savedBytes;
+    private long _savedRecordBytes;
 
     /// <param name="registration">The machine.</param>
     /// <param name="stored">
     /// The snapshot from which the runner starts, and which the runner disposes of; null for the initial state.
     /// </param>
+    /// <param name="files">Stores the idempotency records. The runner disposes of it.</param>
     /// <param name="changed">
     /// Called once the machine is loaded, after each batch of work, when its liveness worsens, and when a fault begins.
     /// </param>
@@ -54,6 +59,7 @@ internal sealed class MachineRunner : IMachineState
     public MachineRunner(
         MachineRegistration registration,
         StoredMachine? stored,
+        RecordFiles files,
         Action<MachineRunner> changed,
         TimeProvider clock,
         ILogger logger
@@ -65,6 +71,8 @@ internal sealed class MachineRunner : IMachineState
         _tag = new(Metrics.NameTag, registration.Name);
         _bytes = stored?.PartBytes ?? 0;
         _savedBytes = stored?.SavedBytes ?? 0;
+        _savedRecordBytes = stored?.Records.Bytes ?? 0;
+        _files = files;
         Saver = new(registration, () => changed(this), logger, _ended.Token);
         var guard = new Guard(Fail);
         _mailbox = new(() => _watched is { } core ? (core.Commands + core.Applied.Value, Saver.Written) : null, Worsened, clock, guard);
@@ -150,18 +158,29 @@ internal sealed class MachineRunner : IMachineState
         }
     }
 
-    public long Bytes => Volatile.Read(ref _bytes);
+    public long Bytes => Volatile.Read(ref _bytes) + RecordBytes;
+
+    public long SharedBytes => Math.Min(_files.PartBytes, RecordBytes);
+
+    /// <inheritdoc cref="RecordFiles.IsDamaged"/>
+    public bool HasDamagedRecords => _files.IsDamaged;
 
     /// <summary>The bytes of log entries that the last snapshot carries in addition to the saved state.</summary>
-    public long CarriedBytes => Bytes - Volatile.Read(ref _savedBytes);
+    public long CarriedBytes => Volatile.Read(ref _bytes) - Volatile.Read(ref _savedBytes);
 
     /// <summary>
     /// Whether the next snapshot should save the state, so that a start no longer replays commands from before cluster level 4 (the version
-    /// that adds checksums of results). True only once the machine has reached that level, and has met no unreadable command.
+    /// that adds checksums of results). True only once the machine has reached that level, and has met no unreadable command. It
+    /// should also be saved if it <see cref="HasExpiredRecords"/>.
     /// </summary>
-    public bool NeedsSave => _hasOldCommands && Latest is { HasChecksums: true, Unreadable: null };
+    public bool NeedsSave => (_hasOldCommands || HasExpiredRecords) && Latest is { HasChecksums: true, Unreadable: null };
 
-    public long BytesHeld => Fault is null ? Latest.BytesHeld + _mailbox.Bytes : 0;
+    public long BytesHeld => Fault is null ? Latest.BytesHeld + _mailbox.Bytes + _files.BytesHeld : 0;
+
+    /// <summary>Whether the saved idempotency records have a file, and most of them have expired. Only another save frees that file.</summary>
+    public bool HasExpiredRecords => Volatile.Read(ref _savedRecordBytes) > Math.Max(2 * RecordBytes, RecordChunk.BytesMax);
+
+    private long RecordBytes => IsLoaded ? Latest.RecordBytes : Volatile.Read(ref _savedRecordBytes);
 
     public void Start() => _thread.UnsafeStart();
 
@@ -179,7 +198,7 @@ internal sealed class MachineRunner : IMachineState
     /// </summary>
     public async Task TrySnapshotAsync()
     {
-        var job = BeginSave();
+        using var job = BeginSave();
         Task trial = Task.Factory.StartNew(
             () => job.Save(null),
             CancellationToken.None,
@@ -220,11 +239,17 @@ internal sealed class MachineRunner : IMachineState
 
     private SaveJob BeginSave() => Post(_lastSave = new(Saver, CountSaved), bytes: 0);
 
-    private void CountSaved(long bytes)
+    private void CountSaved(long bytes, long recordBytes)
     {
+        Volatile.Write(ref _savedRecordBytes, recordBytes);
         Volatile.Write(ref _savedBytes, bytes);
         _hasOldCommands = !Latest.HasChecksums;
         CountStored(bytes);
+        if (HasExpiredRecords)
+        {
+            // They have expired while the snapshot was written, and no further entry may come.
+            _changed(this);
+        }
     }
 
     private void Run(StoredMachine? stored)
@@ -234,7 +259,7 @@ internal sealed class MachineRunner : IMachineState
         {
             using (stored?.Bytes)
             {
-                core = new(Registration);
+                core = new(Registration, new RecordLog(_files, NodeEnvironment.NewSeed()));
                 Build = MachineInstance.BuildOf(core.Machine);
                 Validator = core.Machine as ICommandValidator;
                 Load(core, stored);
@@ -244,6 +269,7 @@ internal sealed class MachineRunner : IMachineState
             while (_mailbox.Take() is { } batch)
             {
                 Work(core, batch);
+                _files.EndWrites();
                 Publish(core);
                 _changed(this);
             }
@@ -258,6 +284,8 @@ internal sealed class MachineRunner : IMachineState
         // wait for that write before the disposal.
         _lastSave?.Written.Wait(Limits.DisposalTimeout, CancellationToken.None);
         BecomeEnded();
+        core?.Records.Clear();
+        _files.Dispose();
         if (MachineInstance.Dispose(core?.Machine) is { } thrown)
         {
             Log.DisposalFailed(_logger, Registration.Name, thrown);
@@ -281,6 +309,7 @@ internal sealed class MachineRunner : IMachineState
             }
         }
 
+        core.Records.Load(Array.ConvertAll(stored?.OpenRecords() ?? [], _files.Adopt));
         _sharing.Observe();
         BecomeReplaying(core);
         foreach (var (index, time, entry) in stored?.ReadEntries().TakeWhile(_ => Fault is null) ?? [])

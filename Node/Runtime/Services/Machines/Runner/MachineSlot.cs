@@ -2,6 +2,7 @@ using System.Buffers;
 using Wetware.Core;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Protocol.Machines;
+using Wetware.Queue;
 
 namespace Wetware.Host.Services.Machines.Runner;
 
@@ -15,7 +16,8 @@ namespace Wetware.Host.Services.Machines.Runner;
 /// into a running one, and a removal empties the slot.
 /// </remarks>
 /// <param name="catalog">The machines that the node has registered; null if none can run here, as in group 1 or in an offline tool.</param>
-internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
+/// <param name="payloads">Opens the files for a running machine's idempotency records.</param>
+internal sealed class MachineSlot(MachineCatalog? catalog, PayloadOptions payloads) : IDisposable
 {
     private volatile IMachineState? _state;
     private volatile Action<IMachineState>? _observed;
@@ -162,7 +164,7 @@ internal sealed class MachineSlot(MachineCatalog? catalog) : IDisposable
     }
 
     private MachineRunner NewRunner(MachineRegistration registration, StoredMachine? stored) =>
-        new(registration, stored, Report, catalog!.Time, catalog.Logger);
+        new(registration, stored, new(payloads.Open?.Invoke()), Report, catalog!.Time, catalog.Logger);
 
     private void Run(MachineRunner runner)
     {

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Wetware.Core;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Queue.Applications;
 
@@ -10,11 +11,15 @@ namespace Wetware.Host.Services.Machines.Runner;
 /// machine has captured a copy.
 /// </summary>
 /// <param name="saver">Writes and verifies the snapshot.</param>
-/// <param name="saved">Called with the size of the snapshot in bytes.</param>
-internal sealed class SaveJob(MachineSaver saver, Action<long> saved) : IMachineJob, IStateCapture
+/// <param name="saved">Called with the bytes of the saved state, and with those of its idempotency records.</param>
+internal sealed class SaveJob(MachineSaver saver, Action<long, long> saved) : IMachineJob, IStateCapture
 {
     private readonly TaskCompletionSource<Func<IBufferWriter<byte>?, long>> _reached = new();
     private readonly TaskCompletionSource _written = new();
+    private readonly Lock _gate = new();
+
+    // The captured chunks of idempotency records, which this job keeps from being deleted; null after its disposal.
+    private IStoredBytes[]? _records = [];
 
     /// <summary>Completes when the thread that writes the snapshot no longer uses the machine.</summary>
     public Task Written => _written.Task;
@@ -45,7 +50,15 @@ internal sealed class SaveJob(MachineSaver saver, Action<long> saved) : IMachine
             return;
         }
 
-        if (_reached.TrySetResult(output => saver.Save(core.Machine, snapshot, output, Dispose)) && !snapshot.IsCopy)
+        lock (_gate)
+        {
+            if (_records is not null)
+            {
+                _records = Array.ConvertAll(core.Records.Capture(), static chunk => (chunk as RecordFile)?.Share() ?? chunk);
+            }
+        }
+
+        if (_reached.TrySetResult(output => saver.Save(core.Machine, snapshot, output, ReleaseMachine)) && !snapshot.IsCopy)
         {
             Written.Wait();
         }
@@ -55,7 +68,10 @@ internal sealed class SaveJob(MachineSaver saver, Action<long> saved) : IMachine
 
     public void WriteTo(IBufferWriter<byte> output)
     {
-        saved(Save(output));
+        var bytes = Save(output);
+        var records = _records ?? throw new IOException("the snapshot has been abandoned");
+        StoredRecords.Write(output, records);
+        saved(bytes, records.Sum(static chunk => chunk.Length));
         StoredMachine.WriteEntries(output, []);
     }
 
@@ -70,9 +86,19 @@ internal sealed class SaveJob(MachineSaver saver, Action<long> saved) : IMachine
         }
         finally
         {
-            Dispose();
+            ReleaseMachine();
         }
     }
 
-    public void Dispose() => _written.TrySetResult();
+    public void Dispose()
+    {
+        ReleaseMachine();
+        lock (_gate)
+        {
+            Array.ForEach(_records ?? [], static chunk => chunk.Dispose());
+            _records = null;
+        }
+    }
+
+    private void ReleaseMachine() => _written.TrySetResult();
 }

@@ -12,15 +12,24 @@ namespace Wetware.Host.Services.Machines.Runner;
 /// The part of a group's snapshot that belongs to a state machine of the application. It precedes the group's queue state. Its layout is:
 /// "WWM1", the clock, the length-prefixed name, and two sections. With "WWM2", the former name follows the name in the same way. The first
 /// section is what the machine has saved, and is empty before its first snapshot. The second has the entries after that; see
-/// <see cref="MachineHistory"/>.
+/// <see cref="MachineHistory"/>. The idempotency records of the saved state lie between the two.
 /// </summary>
 /// <param name="Names">The names of the machine.</param>
 /// <param name="Clock">The latest timestamp of its entries, in Unix milliseconds.</param>
 /// <param name="Bytes">The whole snapshot of the group. Whoever receives this record must dispose of it.</param>
 /// <param name="SavedAt">The start of the first section.</param>
-/// <param name="EntriesAt">The start of the second one.</param>
-/// <param name="PartBytes">The size of the whole part.</param>
-internal sealed record StoredMachine(MachineNames Names, ulong Clock, SharedStoredBytes Bytes, long SavedAt, long EntriesAt, long PartBytes)
+/// <param name="SavedEnd">Its end.</param>
+/// <param name="Records">The idempotency records, at whose end the second section starts.</param>
+/// <param name="PartBytes">The size of the whole part, without the chunks of the records.</param>
+internal sealed record StoredMachine(
+    MachineNames Names,
+    ulong Clock,
+    SharedStoredBytes Bytes,
+    long SavedAt,
+    long SavedEnd,
+    StoredRecords Records,
+    long PartBytes
+)
 {
     private const int HeadBytes = 13;
     private const int EntryHeadBytes = 20;
@@ -28,7 +37,7 @@ internal sealed record StoredMachine(MachineNames Names, ulong Clock, SharedStor
     /// <summary>
     /// The size of the section with the machine's saved state, without its end marker; 0 if the machine has not saved its state yet.
     /// </summary>
-    public long SavedBytes => EntriesAt - SavedAt - sizeof(int);
+    public long SavedBytes => SavedEnd - SavedAt - sizeof(int);
 
     private static ReadOnlySpan<byte> Magic => "WWM1"u8;
 
@@ -58,13 +67,14 @@ internal sealed record StoredMachine(MachineNames Names, ulong Clock, SharedStor
             snapshot.Read(0, head);
             var savedAt = HeadBytes - 1;
             var names = new MachineNames(ReadName(head, ref savedAt), head.StartsWith(Magic) ? null : ReadName(head, ref savedAt));
-            var entriesAt = ChunkReader.Skip(snapshot, savedAt);
-            var end = ChunkReader.Skip(snapshot, entriesAt);
-            Invariant.Check(savedAt < entriesAt && entriesAt < end && end <= snapshot.Length);
+            var savedEnd = ChunkReader.Skip(snapshot, savedAt);
+            var records = StoredRecords.Read(snapshot, savedEnd);
+            var end = ChunkReader.Skip(snapshot, records.End);
+            Invariant.Check(savedAt < savedEnd && records.End < end && end <= snapshot.Length);
             var shared = new SharedStoredBytes(snapshot);
             rest = new StoredTail(shared.Share(), end);
             var clock = BinaryPrimitives.ReadUInt64LittleEndian(head[Magic.Length..]);
-            return new(names, clock, shared, savedAt, entriesAt, end);
+            return new(names, clock, shared, savedAt, savedEnd, records, end - records.Bytes);
         }
         catch (IOException failure)
         {
@@ -83,7 +93,7 @@ internal sealed record StoredMachine(MachineNames Names, ulong Clock, SharedStor
         }
     }
 
-    /// <summary>Writes both sections without running the machine's code, and returns their size.</summary>
+    /// <summary>Writes both sections and the records without running the machine's code, and returns the size of the sections.</summary>
     /// <param name="output">Receives them.</param>
     /// <param name="stored">The last snapshot; null if there is none.</param>
     /// <param name="later">The entries after it.</param>
@@ -93,6 +103,16 @@ internal sealed record StoredMachine(MachineNames Names, ulong Clock, SharedStor
         using var saved = stored?.OpenSaved();
         saved?.CopyTo(section);
         section.End();
+        var chunks = stored?.OpenRecords() ?? [];
+        try
+        {
+            StoredRecords.Write(output, chunks);
+        }
+        finally
+        {
+            Array.ForEach(chunks, static chunk => chunk.Dispose());
+        }
+
         return section.Length + WriteEntries(output, (stored?.ReadEntries() ?? []).Concat(later));
     }
 
@@ -121,16 +141,20 @@ internal sealed record StoredMachine(MachineNames Names, ulong Clock, SharedStor
         {
             using var saved = OpenSaved();
             core.Restore(saved);
+            core.Records.Load(OpenRecords());
         }
     }
 
     /// <summary>Opens what the machine has saved.</summary>
     public ChunkReader OpenSaved() => new(Bytes, SavedAt);
 
+    /// <summary>Opens the chunks of the idempotency records. The caller disposes of each.</summary>
+    public IStoredBytes[] OpenRecords() => Records.Open(Bytes);
+
     /// <exception cref="IOException">The entries are truncated or damaged.</exception>
     public IEnumerable<(LogIndex Index, ulong Time, byte[] Entry)> ReadEntries()
     {
-        using var section = new ChunkReader(Bytes, EntriesAt);
+        using var section = new ChunkReader(Bytes, Records.End);
         for (var head = new byte[EntryHeadBytes]; section.Read(head) == head.Length; )
         {
             var entry = new byte[Math.Min(BinaryPrimitives.ReadUInt32LittleEndian(head.AsSpan(16)), Consensus.Limits.CommandBytesMax)];
