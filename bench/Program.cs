@@ -3,9 +3,11 @@ using Wetware.Tooling;
 // One line per area: its command, and the arguments of its smoke runs.
 Area[] areas =
 [
+    new(Wetware.Bench.Service.ServiceBench.Command(), "ww channel --smoke") { HasOwnNetwork = true },
     new(Wetware.Bench.Capnp.AddressBookBench.Command(), "--smoke"),
     new(Wetware.Bench.Raft.RaftBench.Command(), "--smoke"),
     new(Wetware.Bench.StateMachines.MachineBench.Command(), "--smoke"),
+    new(Wetware.Bench.StateMachines.RecordBench.Command(), "--keys 60000"),
     new(Wetware.Bench.Membership.MembershipBench.Command(), "--smoke"),
     new(Wetware.Bench.Start.StartBench.Command(), "--smoke"),
     new(Wetware.Bench.Footprint.FootprintBench.Command(), "--smoke"),

@@ -13,7 +13,9 @@ internal sealed record BrokerKind(string Name, bool IsInstalled, Features Featur
     [
         Redis("redis", Durability.Primary),
         Redis("valkey", Durability.Majority),
-        new("rabbitmq", RabbitBroker.Program is not null, Features.Leases, RabbitBroker.StartAsync),
+        new("rabbitmq", RabbitBroker.Program is not null, Features.Leases, static (folder, bytes, stop) =>
+            RabbitBroker.StartAsync(folder, bytes, stop)
+        ),
         new("etcd", Servers.IsInstalled("etcd"), Features.Keys | Features.Failover, static (folder, _, stop) =>
             EtcdBroker.StartAsync(folder, stop)
         ),

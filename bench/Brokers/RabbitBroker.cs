@@ -18,7 +18,7 @@ internal sealed class RabbitBroker : IBroker
     private readonly List<string> _folders = [];
     private readonly int[] _ports = Servers.FreePorts((2 * Nodes) + 1);
 
-    private RabbitBroker(TemporaryFolder folder, int messageBytes)
+    private RabbitBroker(TemporaryFolder folder, int messageBytes, Dictionary<string, string>[]? environments)
     {
         var home = folder.Take();
         Directory.CreateDirectory(home);
@@ -46,7 +46,7 @@ internal sealed class RabbitBroker : IBroker
         {
             var data = folder.Take();
             _folders.Add(data);
-            var environment = new Dictionary<string, string>(StringComparer.Ordinal)
+            var environment = new Dictionary<string, string>(environments?[i] ?? [], StringComparer.Ordinal)
             {
                 ["HOME"] = home,
                 ["ERL_EPMD_ADDRESS"] = "127.0.0.1",
@@ -82,9 +82,14 @@ internal sealed class RabbitBroker : IBroker
     /// <summary>The address of the server on which the queue was declared, and which therefore leads it.</summary>
     public string LeaderAddress => $"amqp://127.0.0.1:{_ports[0]}";
 
-    public static async Task<IBroker> StartAsync(TemporaryFolder folder, int messageBytes, CancellationToken cancellationToken)
+    public static async Task<IBroker> StartAsync(
+        TemporaryFolder folder,
+        int messageBytes,
+        CancellationToken cancellationToken,
+        Dictionary<string, string>[]? environments = null
+    )
     {
-        var broker = new RabbitBroker(folder, messageBytes);
+        var broker = new RabbitBroker(folder, messageBytes, environments);
         try
         {
             // A queue gets replicas only on servers that have joined when it is declared. So wait until every server sees an exchange that

@@ -19,6 +19,8 @@ internal sealed class RedisBroker(Durability wanted) : IBroker
 
     public Servers Servers => _servers;
 
+    public string PrimaryAddress => $"127.0.0.1:{_ports[0]}";
+
     /// <summary>Valkey's packages also install <c>redis-server</c> as a link to Valkey. That link does not count as Redis.</summary>
     public static bool IsInstalled(string program) =>
         Servers.Find(program) is { } path && (program == Valkey || File.ResolveLinkTarget(path, returnFinalTarget: true)?.Name != Valkey);
@@ -27,11 +29,12 @@ internal sealed class RedisBroker(Durability wanted) : IBroker
         TemporaryFolder folder,
         string program,
         Durability wanted,
-        CancellationToken cancellationToken
+        CancellationToken cancellationToken,
+        Dictionary<string, string>[]? environments = null
     )
     {
         var broker = new RedisBroker(wanted);
-        foreach (var port in broker._ports)
+        foreach (var (i, port) in broker._ports.Index())
         {
             var options = $"--bind 127.0.0.1 --port {port} --logfile log --appendonly yes --appendfsync always";
             // Rewriting the append-only file frees nothing while the stream grows, so it is rewritten only at a purge.
@@ -39,7 +42,8 @@ internal sealed class RedisBroker(Durability wanted) : IBroker
             options += port == broker._ports[0] ? " --repl-diskless-sync-delay 0" : $" --replicaof 127.0.0.1 {broker._ports[0]}";
             broker._servers.Start(
                 program,
-                ["--dir", Directory.CreateDirectory(folder.Take()).FullName, "--save", "", .. options.Split(' ')]
+                ["--dir", Directory.CreateDirectory(folder.Take()).FullName, "--save", "", .. options.Split(' ')],
+                environments?[i]
             );
         }
 

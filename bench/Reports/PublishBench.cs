@@ -11,6 +11,7 @@ internal static class PublishBench
     /// <summary>The command lines of the published benchmarks, the most important first. Together they take about three hours.</summary>
     private static readonly string[] s_lines =
     [
+        "service --rounds 2 --seconds 8",
         "soak",
         """broker --load ", 1 in" --load ", 64 in" --load "8 x 128" --load batches --load "90 % reads, 4" --load end --rounds 2"""
             + " --checkpoint artifacts/broker.json",
@@ -23,6 +24,7 @@ internal static class PublishBench
         "cold ww",
         "rpc compare 2",
         "machine --rounds 2",
+        "records",
         "http --rounds 2",
         "crawl --pages 5000 --runs 3",
         "locks",

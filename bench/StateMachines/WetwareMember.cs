@@ -55,7 +55,7 @@ internal sealed class WetwareMember(WetwareNode node) : IMember
 
     public ValueTask DisposeAsync() => node.DisposeAsync();
 
-    private sealed class Counter : IReplicatedMachine
+    internal sealed class Counter : IReplicatedMachine
     {
         private long _count;
 
