@@ -155,6 +155,15 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
             Output?.Commit(keepsEarlier ? Partial : "");
         }
 
+        if (Output is { IsAtomic: true } && !keepsEarlier)
+        {
+            File.Delete(IndexPages.PathOf(Output.Target));
+            if (isComplete && plan.Request.Extract.Names.Count > 0)
+            {
+                Audit.Indexes.Write(Output.Target);
+            }
+        }
+
         var notes = new List<string>();
         if (canRetry)
         {

@@ -27,6 +27,9 @@ internal sealed class EarlierRows
 
     public RowTotals Totals { get; }
 
+    /// <summary>The pages that have led to the rows; null unless a complete run has recorded them.</summary>
+    public IndexPages? Indexes { get; private init; }
+
     /// <summary>
     /// The number of URLs with rows. It is 0 if the user extracts a field named "url", which replaces the column with the page's URL.
     /// </summary>
@@ -38,7 +41,7 @@ internal sealed class EarlierRows
     /// <param name="fields">The names of the fields that the present crawl extracts. Other fields in the file are ignored.</param>
     public static EarlierRows? Read(string path, ResultFormat format, IReadOnlyList<string> fields)
     {
-        var (rows, lines) = (new EarlierRows(fields), File.ReadLines(path));
+        var (rows, lines) = (new EarlierRows(fields) { Indexes = IndexPages.Read(path) }, File.ReadLines(path));
         try
         {
             foreach (var record in format == ResultFormat.Csv ? CsvRecords(lines) : JsonRecords(lines))

@@ -15,6 +15,9 @@ internal enum MissingKind
     /// <summary>The URL has a row, but all its fields are empty.</summary>
     Empty,
 
+    /// <summary>The URL had an outage or looks like a wall, but nothing shows that this has cost a row.</summary>
+    Warning,
+
     /// <summary>The request has failed for a reason that is usually temporary.</summary>
     Outage,
 

@@ -8,12 +8,17 @@ namespace Wetware.Cli.Crawling;
 
 /// <summary>
 /// Classifies why a URL is missing from the output or is incomplete in it, from its result alone. Invariant: only the harmless reasons are
-/// listed here. Any other reason, including one that a later release adds, counts the URL as lost, which makes the output incomplete.
+/// listed here. Any other reason, including one that a later release adds, makes the URL a suspect for <see cref="LossEvidence"/>.
 /// </summary>
 internal sealed class MissingRows(CrawlRequest request)
 {
     private readonly CrawlScope _scope = new(request, []);
     private readonly bool _hasFields = request.Extract.Names.Count > 0;
+
+    /// <summary>A result does not say that its URL is a sitemap, so the file extension decides.</summary>
+    public static bool IsSitemap(string url) =>
+        url.Split('?')[0] is var path
+        && (path.EndsWith(".xml", StringComparison.Ordinal) || path.EndsWith(".xml.gz", StringComparison.Ordinal));
 
     /// <summary>Returns the URL's entry for the list of missing URLs; null if it needs none.</summary>
     public MissingUrl? Judge(PageItem item) =>
@@ -74,18 +79,9 @@ internal sealed class MissingRows(CrawlRequest request)
             || (IsNamed(item.Url) && !Extracts(item.FinalUrl))
         );
 
-    /// <summary>
-    /// Whether a temporary redirect leads from a sitemap to something else. A result does not say that its URL is a sitemap, so the file
-    /// extension decides.
-    /// </summary>
-    private static bool IsDivertedSitemap(PageItem item)
-    {
-        return item is { IsRedirectTemporary: true, IsGuess: false } && IsSitemap(item.Url) && !IsSitemap(item.FinalUrl);
-
-        static bool IsSitemap(string url) =>
-            url.Split('?')[0] is var path
-            && (path.EndsWith(".xml", StringComparison.Ordinal) || path.EndsWith(".xml.gz", StringComparison.Ordinal));
-    }
+    /// <summary>Whether a temporary redirect leads from a sitemap to something else.</summary>
+    private static bool IsDivertedSitemap(PageItem item) =>
+        item is { IsRedirectTemporary: true, IsGuess: false } && IsSitemap(item.Url) && !IsSitemap(item.FinalUrl);
 
     /// <summary>
     /// Checks a page for content that was cut off or skipped. What exceeds a limit that the user has set counts as excluded on purpose.

@@ -6,7 +6,32 @@ namespace Wetware.Cli.Crawling;
 internal sealed record MissingUrl(string Url, int Status, MissingKind Kind, string Reason, string Referrer)
 {
     public MissingUrl(PageItem item, MissingKind kind, string reason)
-        : this(item.Url, item.Status, kind, reason, item.Referrer) { }
+        : this(item.Url, item.Status, kind, reason, item.Referrer)
+    {
+        FinalUrl = item.FinalUrl;
+        IsStart = item is { Depth: 0, IsGuess: false };
+        IsDiverted = item.IsRedirectTemporary && item.FinalUrl != item.Url;
+        ContentType = item.Outcome == PageOutcome.Page ? item.ContentType : null;
+        Links = LinksOf(item);
+        Title = item.Title;
+    }
+
+    public string FinalUrl { get; } = Url;
+
+    public bool IsStart { get; }
+
+    /// <summary>Whether the URL is temporarily redirected.</summary>
+    public bool IsDiverted { get; }
+
+    /// <summary>The type of its page; null if it gave none.</summary>
+    public string? ContentType { get; }
+
+    public long Links { get; }
+
+    public string Title { get; } = "";
 
     public bool IsLost => Kind >= MissingKind.Outage;
+
+    /// <summary>The number of a page's links into its site, whether the crawl follows them or not.</summary>
+    public static long LinksOf(PageItem item) => (long)item.Links + item.Skipped.Filtered + item.Skipped.TooDeep + item.Skipped.NoFollow;
 }

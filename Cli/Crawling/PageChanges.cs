@@ -127,7 +127,7 @@ internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool
     /// Returns the deferred entries for the list of missing URLs, now that all results are known. Say that page 2 of a list answers "One
     /// moment" with status 200. It never had a row, so it looks harmless. But it has no links, and the run has not reached the ten products
     /// that the earlier file has from it. So page 2 counts as lost. The same holds if page 2 links only to the home page, or is redirected,
-    /// while page 1 has many links.
+    /// while page 1 has many links. A size chart has no links either, but it has not led to rows in the earlier run.
     /// </summary>
     public IEnumerable<MissingUrl> Finish(bool hasFewerRows)
     {
@@ -140,10 +140,17 @@ internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool
             select one.Page;
         var deadEnds =
             from one in _deadEnds
-            let isWall = one.Links == 0 || (!_referrers.Contains(Row.DigestOf(one.Lost.Url)) && SiblingLinks(one.Lost) > 2 * one.Links)
-            select hasUnreached && isWall ? one.Lost : one.Otherwise;
-        var diverted = _diverted.Select(one => hasUnreached && SiblingLinks(one.Lost) > 0 ? one.Lost : one.Otherwise);
+            let isWall = one.Links == 0
+                || (
+                    earlier.Indexes?.KeepsTitle(one.Lost) != true
+                    && !_referrers.Contains(Row.DigestOf(one.Lost.Url))
+                    && SiblingLinks(one.Lost) > 2 * one.Links
+                )
+            select MayHideRows(one.Lost) && isWall ? one.Lost : one.Otherwise;
+        var diverted = _diverted.Select(one => MayHideRows(one.Lost) && SiblingLinks(one.Lost) > 0 ? one.Lost : one.Otherwise);
         return deadEnds.Concat(diverted).OfType<MissingUrl>().Concat(shared).Concat(Merged());
+
+        bool MayHideRows(MissingUrl page) => hasUnreached && earlier.Indexes?.Contains(page.Url) != false;
 
         uint SiblingLinks(MissingUrl page) => _listLinks.GetValueOrDefault(UrlShape.Of(page.Url));
     }

@@ -1,3 +1,4 @@
+using Wetware.Cli.ConsoleIO;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Crawling;
@@ -14,12 +15,16 @@ internal sealed class RowAudit
     private readonly EarlierRows? _earlier;
     private readonly PageChanges? _changes;
     private readonly BodyChanges? _bodyChanges;
-    private readonly Walls? _walls;
+    private readonly Walls _walls;
+    private readonly RowSources _sources;
+    private readonly LossEvidence _evidence;
     private readonly ulong _archivedBefore;
     private readonly WaitingRooms _rooms = new();
     private readonly RowTotals _totals;
     private readonly int[] _required;
-    private readonly SortedDictionary<MissingKind, ulong> _lost = [];
+    private readonly List<MissingUrl> _suspects = [];
+    private readonly List<MissingUrl> _lost = [];
+    private readonly List<MissingUrl> _excused = [];
     private readonly List<(ulong Count, string Reason)> _unlisted = [];
 
     /// <summary>
@@ -29,6 +34,7 @@ internal sealed class RowAudit
     private ulong _expected;
 
     private ulong _archived;
+    private string? _smallDrop;
 
     public RowAudit(CrawlOutput.Plan plan, EarlierRows? earlier, EarlierBodies? bodies)
     {
@@ -37,16 +43,19 @@ internal sealed class RowAudit
         _totals = new(Row.NamesOf(_fields));
         _required = [.. Row.NamesOf(_fields).Index().Where(one => _rules.Required.Contains(one.Item)).Select(static one => one.Index)];
 
-        // With --accept-drop, pages are not compared one by one with the earlier output. Only the totals are checked against the accepted
-        // drop.
-        _changes = earlier is null || _rules.Drop is not null ? null : new(earlier, _missing, plan.Request.Extract.Each.Length == 0);
+        _changes = earlier is null ? null : new(earlier, _missing, plan.Request.Extract.Each.Length == 0);
         _bodyChanges = bodies is null || _rules.Drop is not null ? null : new(bodies);
-        _walls = _rules.Drop is { IsPercent: true, Amount: 100 } ? null : new(plan.Request, _missing);
+        _walls = new(plan.Request, _missing);
+        _sources = new(plan.Request, _missing);
+        _evidence = new(plan, _missing, _sources, earlier, bodies);
         _archivedBefore = bodies?.Count ?? 0;
     }
 
     /// <summary>The number of lost URLs that are in the list of missing URLs.</summary>
-    public ulong Lost => _lost.Values.Aggregate(0UL, static (sum, one) => sum + one);
+    public ulong Lost => (ulong)_lost.Count;
+
+    /// <summary>The pages that have led to rows. Needs <see cref="Finish"/> first.</summary>
+    public IndexPages Indexes => _sources.Indexes;
 
     /// <summary>The checks that the rows as a whole have failed.</summary>
     public List<string> Faults { get; } = [];
@@ -54,15 +63,34 @@ internal sealed class RowAudit
     public bool IsPassed => Faults.Count == 0 && IsLossAccepted;
 
     /// <summary>The URLs that do not count as lost, but look suspicious, so that a retry should fetch them again.</summary>
-    public IEnumerable<string> Doubted => (_changes?.Doubted ?? []).Concat(_walls?.Doubted ?? []);
+    public IEnumerable<string> Doubted => (_changes?.Doubted ?? []).Concat(_walls.Doubted);
 
     /// <summary>The messages for the user about losses and failed checks, with the options that would accept them.</summary>
     public IEnumerable<string> Notes =>
         _lost
-            .Select(one => $"lost {Urls(one.Value)}{Explain(one.Key)}")
+            .GroupBy(static one => one.Kind)
+            .OrderBy(static same => same.Key)
+            .Select(same => $"lost {Urls((ulong)same.Count())}{Explain(same.Key)}, such as {same.First().Url} ({Advise(same.Key)})")
             .Concat(_unlisted.Select(static one => $"{one.Count} {one.Reason}"))
             .Select(loss => $"{(IsLossAccepted ? "accepted" : "incomplete")}: {loss}")
-            .Concat(Faults.Select(static fault => $"incomplete: {fault}"));
+            .Concat(Faults.Select(static fault => $"incomplete: {fault}"))
+            .Concat(Warnings.Select(static warning => $"warning: {warning}"));
+
+    private IEnumerable<string> Warnings
+    {
+        get
+        {
+            if (_excused is [var first, ..])
+            {
+                yield return $"{Urls((ulong)_excused.Count)} failed or changed without a sign of lost rows, such as {first.Url}: {Printable.Of(first.Reason)}";
+            }
+
+            if (_smallDrop is not null)
+            {
+                yield return $"against the earlier file, {_smallDrop}";
+            }
+        }
+    }
 
     private ulong Unlisted => _unlisted.Aggregate(0UL, static (sum, one) => sum + one.Count);
 
@@ -85,16 +113,19 @@ internal sealed class RowAudit
         entry = isLoginLost && entry is not null ? entry with { Kind = MissingKind.Login } : entry;
         _expected += rows.Count > 0 || entry is { IsLost: true } ? 1u : 0;
         _changes?.Reach(item);
+        _sources.Take(item, sum);
         var isHeld = _fields.Count > 0 && sum.Values == 0 && entry is not null && _rooms.Holds(item, entry);
         isHeld |= _changes?.Holds(item, sum, entry) == true;
-        isHeld |= _walls?.Holds(item, sum, entry) == true;
+        isHeld |= _walls.Holds(item, sum, entry is { Kind: MissingKind.Changed } ? null : entry);
         _archived += item is { Outcome: PageOutcome.Page or PageOutcome.Unchanged, NoArchive: false } ? 1u : 0;
-        if (entry is not { IsLost: true })
+        if (entry is { IsLost: true })
         {
-            isHeld |= _bodyChanges?.Holds(item, entry) == true;
+            _suspects.Add(entry);
+            return null;
         }
 
-        return isHeld ? null : Count(entry);
+        isHeld |= _bodyChanges?.Holds(item, entry) == true;
+        return isHeld ? null : entry;
     }
 
     /// <summary>Counts URLs that are lost without a result of their own, such as links over the limit of pages.</summary>
@@ -114,35 +145,25 @@ internal sealed class RowAudit
             Faults.Add($"the run has {_totals.Rows} {(_totals.Rows == 1 ? "row" : "rows")}, and --min-rows is {_rules.RowsMin}");
         }
 
-        if (_fields.Count > 0 && _totals is { Rows: > 0, HasValues: false } && _walls is not null)
+        if (_fields.Count > 0 && _totals is { Rows: > 0, HasValues: false } && !_rules.AcceptsAnyDrop)
         {
-            Faults.Add("no row has any value (check --extract; --accept-drop 100% accepts that)");
+            Faults.Add("no row has any value (check --extract)");
         }
 
-        if (_earlier is not null && _totals.FallFrom(_earlier.Totals, _rules.Drop) is { } fall)
-        {
-            Faults.Add($"against the earlier file, {fall} (--accept-drop 100% accepts the change)");
-        }
-
-        if (RowTotals.IsSharpFall(_archivedBefore, _archived, _archivedBefore, _rules.Drop))
-        {
-            Faults.Add(
-                $"against the earlier file, the pages fell from {_archivedBefore} to {_archived} (--accept-drop 100% accepts the change)"
-            );
-        }
-
-        // Several checks can defer the same URL. It counts as lost if any of them says so.
+        CheckDrop();
+        _sources.Finish();
         List<MissingUrl> all =
         [
+            .. _suspects,
             .. _rooms.Finish(),
             .. _changes?.Finish(_totals.Rows < _earlier!.Totals.Rows) ?? [],
             .. _bodyChanges?.Finish() ?? [],
-            .. _walls?.Finish() ?? [],
+            .. _walls.Finish(),
         ];
-        var held = all.GroupBy(static one => one.Url, StringComparer.Ordinal)
-            .Select(static same => same.FirstOrDefault(static one => one.IsLost) ?? same.First())
-            .ToList();
-        held.ForEach(entry => Count(entry));
+        var held = all.GroupBy(static one => one.Url, StringComparer.Ordinal).Select(same => Merge([.. same])).ToList();
+        var lost = _evidence.FindLost(held.FindAll(static one => one.IsLost), _fields.Count > 0 && _totals.LacksField);
+        held = held.ConvertAll(one => !one.IsLost || _rules.IsStrict || lost.Contains(one.Url) ? one : Excuse(one));
+        _lost.AddRange(held.Where(static one => one.IsLost));
         _expected = Math.Max(_expected, Lost);
         return held;
     }
@@ -150,13 +171,75 @@ internal sealed class RowAudit
     private static string Explain(MissingKind kind) =>
         kind switch
         {
-            MissingKind.Outage => " to outages (--host-wait, --accept-status, --accept-loss)",
-            MissingKind.Login => ", because the site did not accept the login; sign in again (--accept-status, if they are forbidden)",
-            MissingKind.Invalid => " whose rows lack a field of --require (--accept-loss)",
-            MissingKind.Changed => " that gave less than for the earlier file (--accept-drop 100% accepts the change)",
-            MissingKind.Wall => " whose answers look like a wall (if they are real pages: --exclude, --accept-loss, --accept-drop 100%)",
-            _ => " to other failures, which the site has not called final (--exclude, --accept-loss; --accept-status for a status)",
+            MissingKind.Outage => " to outages",
+            MissingKind.Login => ", because the site did not accept the login",
+            MissingKind.Invalid => " whose rows lack a field of --require",
+            MissingKind.Changed => " that gave less than for the earlier file",
+            MissingKind.Wall => " whose answers look like a wall",
+            _ => " to other failures, which the site has not called final",
         };
+
+    private string Advise(MissingKind kind) =>
+        kind switch
+        {
+            MissingKind.Outage => "--host-wait waits longer",
+            MissingKind.Login => "sign in again",
+            _ => "--exclude leaves out a URL that you do not need",
+        } + (IsLossAccepted ? "" : $"; --accept-loss {Lost + Unlisted} accepts this run");
+
+    /// <summary>Chooses one of the entries that several checks have made for a URL. It is a suspect if any of them says so.</summary>
+    private MissingUrl Merge(List<MissingUrl> same)
+    {
+        var suspects = same.FindAll(static one => one.IsLost);
+        if (suspects.Count == 0)
+        {
+            return same[0];
+        }
+
+        if (_rules.Drop is null)
+        {
+            return suspects[0];
+        }
+
+        // With --accept-drop, a page may give less than it did, and with 100%, less than its siblings. But no option for the size of the
+        // output lets a wall replace a good row: a page that does both stays a suspect.
+        var replacesRow = _fields.Count > 0 && suspects.Exists(static one => one.Kind == MissingKind.Changed);
+        return suspects.Find(one =>
+            one.Kind != MissingKind.Changed && (one.Kind != MissingKind.Wall || !_rules.AcceptsAnyDrop || replacesRow)
+        ) ?? Excuse(suspects[0]);
+    }
+
+    private MissingUrl Excuse(MissingUrl suspect)
+    {
+        _excused.Add(suspect);
+        return suspect with { Kind = suspect.Kind == MissingKind.Failed ? MissingKind.Answered : MissingKind.Warning };
+    }
+
+    private void CheckDrop()
+    {
+        var byDefault = _rules.IsStrict ? DropLimit.Usual : DropLimit.Collapse;
+        if (FindDrop(_rules.Drop is { } accepted ? new(accepted) : byDefault) is { } fall)
+        {
+            // Advise the smallest share that passes. For a fall to nothing, that is a count, because 100% turns other checks off.
+            var percent = Enumerable.Range(1, 99).FirstOrDefault(share => FindDrop(new(new(share, IsPercent: true))) is null);
+            var least = percent > 0 ? $"{percent}%" : $"{Math.Max(_earlier?.Totals.Rows ?? 0, _archivedBefore)}";
+            Faults.Add($"against the earlier file, {fall} (--accept-drop {least} accepts this run)");
+        }
+        else if (_rules.Drop is null)
+        {
+            _smallDrop = FindDrop(DropLimit.Usual);
+        }
+    }
+
+    private string? FindDrop(DropLimit limit)
+    {
+        if (limit.IsExceeded(_archivedBefore, _archived, _archivedBefore))
+        {
+            return $"the pages fell from {_archivedBefore} to {_archived}";
+        }
+
+        return _earlier is null ? null : _totals.FallFrom(_earlier.Totals, limit);
+    }
 
     private (MissingUrl? Entry, PageRows Sum) Judge(PageItem item, List<Row> rows)
     {
@@ -173,15 +256,5 @@ internal sealed class RowAudit
             : isEmpty && item.ExtractError.Length > 0 ? new(item, MissingKind.Failed, item.ExtractError)
             : _changes?.Judge(item, sum) ?? (isEmpty ? new(item, MissingKind.Empty, "its row has no value") : entry);
         return (entry, sum);
-    }
-
-    private MissingUrl? Count(MissingUrl? entry)
-    {
-        if (entry is { IsLost: true })
-        {
-            _lost[entry.Kind] = _lost.GetValueOrDefault(entry.Kind) + 1;
-        }
-
-        return entry;
     }
 }

@@ -25,16 +25,19 @@ internal sealed class RowRuleFlags
     };
     private readonly Option<string?> _drop = new("--accept-drop")
     {
-        Description = "Replace the earlier file although its rows or values fall by this much; 100% for any change. [default: 20%]",
+        Description = "Replace the earlier file although its rows or values fall by this much. [default: 50%]",
         HelpName = "count|share",
     };
+    private readonly Option<bool> _strict = SharedOptions.Strict(
+        "Count each URL that fails or looks like a wall as lost, and fail if the rows fall by over 20%."
+    );
 
-    public Option[] Options => [_require, _rows, _loss, _drop];
+    public Option[] Options => [_require, _rows, _loss, _drop, _strict];
 
     /// <exception cref="WetwareOptionsException">An option is invalid, or has no output to judge.</exception>
     public RowRules Read(ParseResult parsed, bool hasOutput, bool hasRows, CrawlRequest request)
     {
-        foreach (var option in Options.Where(option => parsed.GetResult(option) is { Implicit: false }))
+        foreach (var option in Options.Where(option => option != _strict && parsed.GetResult(option) is { Implicit: false }))
         {
             if (!hasOutput || (!hasRows && option == _require))
             {
@@ -51,6 +54,7 @@ internal sealed class RowRuleFlags
             )
             : new()
             {
+                IsStrict = parsed.GetValue(_strict),
                 Required = required,
                 RowsMin = parsed.GetValue(_rows),
                 Loss = parsed.GetValue(_loss) is { } loss ? Allowance.Parse(_loss.Name, loss) : default,

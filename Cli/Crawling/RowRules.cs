@@ -15,4 +15,9 @@ internal sealed record RowRules
     /// How far the number of rows or values may drop, compared with the earlier file (<c>--accept-drop</c>); null for the default rules.
     /// </summary>
     public Allowance? Drop { get; init; }
+
+    /// <summary>Whether each warning makes the output incomplete (<c>--strict</c>).</summary>
+    public bool IsStrict { get; init; }
+
+    public bool AcceptsAnyDrop => Drop is { IsPercent: true, Amount: 100 };
 }

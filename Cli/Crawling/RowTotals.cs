@@ -4,12 +4,6 @@ namespace Wetware.Cli.Crawling;
 internal sealed class RowTotals(IReadOnlyList<string> names)
 {
     /// <summary>
-    /// By default, a drop of up to this many rows is tolerated whatever its percentage, because small files vary more. A drop to zero gets
-    /// no such tolerance.
-    /// </summary>
-    private const ulong NoiseRowsMax = 2;
-
-    /// <summary>
     /// A drop in the total length of a field's values counts only if they had at least this many characters in the earlier file.
     /// </summary>
     private const ulong CharactersMin = 2000;
@@ -17,7 +11,6 @@ internal sealed class RowTotals(IReadOnlyList<string> names)
     /// <summary>The maximum number of distinct values that are counted for each field.</summary>
     private const int VarietyMax = 1000;
 
-    private static readonly Allowance s_usual = new(20, IsPercent: true);
     private readonly ulong[] _values = new ulong[names.Count];
     private readonly ulong[] _characters = new ulong[names.Count];
     private readonly HashSet<long> _distinct = [];
@@ -26,6 +19,8 @@ internal sealed class RowTotals(IReadOnlyList<string> names)
     public ulong Rows { get; private set; }
 
     public bool HasValues => Array.Exists(_values, static one => one > 0);
+
+    public bool LacksField => _values.Contains(0UL);
 
     public void Add(Row row)
     {
@@ -44,8 +39,8 @@ internal sealed class RowTotals(IReadOnlyList<string> names)
 
     /// <summary>Describes a count that has dropped by more than is accepted, compared with the earlier file; null if none has.</summary>
     /// <param name="earlier">The earlier file, with the same fields.</param>
-    /// <param name="accepted">The fall that the user accepts; null for the default.</param>
-    public string? FallFrom(RowTotals earlier, Allowance? accepted)
+    /// <param name="limit">The fall that passes.</param>
+    public string? FallFrom(RowTotals earlier, DropLimit limit)
     {
         if (IsSharp(earlier.Rows, Rows))
         {
@@ -71,7 +66,7 @@ internal sealed class RowTotals(IReadOnlyList<string> names)
         foreach (var (i, name) in names.Index())
         {
             var (before, now) = ((ulong)earlier._variety[i].Count, (ulong)_variety[i].Count);
-            if (now > 0 && 10 * now <= before && IsSharpFall(before, now, before, accepted))
+            if (now > 0 && 10 * now <= before && limit.IsExceeded(before, now, before))
             {
                 return $"the distinct values of '{name}' fell from {(before < VarietyMax ? "" : "at least ")}{before} to {now}";
             }
@@ -89,15 +84,6 @@ internal sealed class RowTotals(IReadOnlyList<string> names)
 
         return null;
 
-        bool IsSharp(ulong before, ulong now) => IsSharpFall(before, now, earlier.Rows, accepted);
+        bool IsSharp(ulong before, ulong now) => limit.IsExceeded(before, now, earlier.Rows);
     }
-
-    /// <summary>
-    /// Whether a count has dropped by more than is accepted. By default, the drop must also exceed 5% of the rows, so a rare field can
-    /// vanish: losing 30 discounts among 1,000 rows says nothing about the other rows.
-    /// </summary>
-    public static bool IsSharpFall(ulong before, ulong now, ulong rows, Allowance? accepted) =>
-        now < before
-        && !(accepted ?? s_usual).Covers(before - now, before)
-        && (accepted is not null || before - now > Math.Max(now == 0 ? 0 : NoiseRowsMax, rows / 20));
 }

@@ -38,7 +38,17 @@ internal sealed class ArticleBody
     private readonly ArticleBlocks _page;
     private readonly List<TextBlock> _blocks;
 
-    private ArticleBody(PageTree tree, ArticleBlocks page) => (_tree, _page, _blocks) = (tree, page, page.All);
+    /// <summary>The number of the article's paragraphs with each kind of markup.</summary>
+    private readonly Dictionary<string, int> _proseShapes;
+
+    private ArticleBody(PageTree tree, ArticleBlocks page)
+    {
+        (_tree, _page, _blocks) = (tree, page, page.All);
+        _proseShapes = _blocks
+            .Where(static one => one is { IsFound: true, IsProse: true })
+            .CountBy(one => ShapeOf(one) ?? one.Element.LocalName, StringComparer.Ordinal)
+            .ToDictionary(StringComparer.Ordinal);
+    }
 
     private IEnumerable<TextBlock> Kept => _blocks.Where(static one => one.IsKept);
 
@@ -86,17 +96,36 @@ internal sealed class ArticleBody
         var block = _blocks[at];
         return block.Length > LabelCharactersMax
             ? (!block.IsDoubted || block is { IsFound: true, IsForeign: false, IsProse: true }) && !IsLink(at)
-            : !block.IsDoubted && !IsLink(at) && (block.IsUnit || !ArticleMarkup.IsLabel(block.Text));
+            : !block.IsDoubted && !IsLink(at) && (block.IsUnit || !IsLabel(block));
+    }
+
+    private bool IsLabel(TextBlock block) => ArticleMarkup.IsLabel(block.Text) && StandsOut(block);
+
+    /// <summary>
+    /// Whether a block's markup sets it apart from the running text. Only then can its words drop it: "Sign up before May" is a call to
+    /// action as a link or in a box, and may be news in a paragraph like all others.
+    /// </summary>
+    private bool StandsOut(TextBlock block)
+    {
+        if (4 * block.Linked > block.Length || 2 * block.Aside > block.Length || block.IsDoubted || ArticleMarkup.HasAppealLink(block))
+        {
+            return true;
+        }
+
+        var isPlain = block.Element.ClassList.Length == 0 && (block.Element.LocalName == "p" || block.IsEntry || block.HeadingLevel > 0);
+        var isInText = Ancestors(block.Owner).Skip(1).TakeWhile(i => !_page.IsMajor(i)).All(i => _tree[i].Element.ClassList.Length == 0);
+        return !(isPlain && isInText) && _proseShapes.GetValueOrDefault(ShapeOf(block) ?? block.Element.LocalName) < 2;
     }
 
     /// <summary>
-    /// Whether a block is only a link to somewhere else. A bare URL counts as content, and so does an entry of a list that also has text.
+    /// Whether a block is only a link to somewhere else. A bare URL and a data table count as content, and so does an
+    /// entry of a list that also has text.
     /// </summary>
     private bool IsLink(int at)
     {
         var block = _blocks[at];
         var hasLabel = block.Text.Contains(':', StringComparison.Ordinal) && !block.EndsSentence;
-        if (block.Linked < (hasLabel ? 0.6 : 0.8) * block.Length || block.HasUrl)
+        if (block.Linked < (hasLabel ? 0.6 : 0.8) * block.Length || block.HasUrl || block.IsUnit)
         {
             return false;
         }
@@ -254,7 +283,7 @@ internal sealed class ArticleBody
         var room = Kept.Sum(static one => one.Length) / 4;
         foreach (var block in Kept.Reverse())
         {
-            var isAppeal = block.Length <= LabelCharactersMax && ArticleMarkup.IsAppeal(block);
+            var isAppeal = block.Length <= LabelCharactersMax && ArticleMarkup.IsAppeal(block) && StandsOut(block);
             var isText =
                 IsPlainParagraph(block)
                 || block.IsProse
@@ -323,7 +352,7 @@ internal sealed class ArticleBody
                 is { Length: >= LeadCharactersMin, IsForeign: false }
                     and ({ EndsSentence: true } or { IsProse: true } or { HeadingLevel: > 0 })
             && 4 * one.Linked < one.Length
-            && !ArticleMarkup.IsLabel(one.Text)
+            && !IsLabel(one)
             && !Kept.Any(other => other.Text == one.Text)
         );
         lead?.IsKept = true;

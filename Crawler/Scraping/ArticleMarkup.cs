@@ -51,14 +51,14 @@ internal static partial class ArticleMarkup
             + @"les(en sie|etipp)( \w+)?|lies auch|auch (interessant|lesen)|mehr (zum thema|dazu)|siehe auch|(à )?(lire|voir) (aussi|également)|à lire|"
             + @"(lee|lea|ver) (también|más)|te puede interesar|leia (também|mais)|leggi anche|lees (ook|meer)|(czytaj|zobacz) (też|także|również|więcej)|"
             + @"(\w{0,8}(photos?|fotos?|bild(er)?|image|picture|illustration|grafik))( credits?| source| by)?|credits?|tags?|filed under|posted in|themen|kategorien?|schlag(worte|wörter))\s?[:|>»]"
-            + @"|^\W{0,4}(advertisement|anzeige|werbung|publicidad|publicité|reklama|sponsored|(story|article) continues.{0,30})\W{0,4}$|^(©|copyright\b)|all rights reserved",
+            + @"|^\W{0,4}(advertisement|anzeige|werbung|publicidad|publicité|reklama|sponsored|(story|article) continues.{0,30})\W{0,4}$|^(©|copyright\s?([©:(\d]|by\b))|all rights reserved",
         Options,
         Timeout.Infinite
     )]
     private static partial Regex Label { get; }
 
     [GeneratedRegex(
-        @"newsletter|subscri|abonn|sign up|follow (us|me|@|\w+ (\w+ )?on)|folg(e|en sie|t) uns|click here|klicken sie|"
+        @"newsletter|subscri(?!bers|bed)|abonn(?!ent|és)|sign up|follow (us|me|@|\w+ (\w+ )?on)|folg(e|en sie|t) uns|click here|klicken sie|"
             + @"in the comments|kommentar|affiliate|akismet|javascript|contributed (to this|report)|(reporting|editing) by",
         Options,
         Timeout.Infinite
@@ -98,6 +98,13 @@ internal static partial class ArticleMarkup
     public static bool IsMedia(IElement element, string names) => element.LocalName == "figure" || MediaName.IsMatch(names);
 
     public static bool IsLabel(string text) => Label.IsMatch(text);
+
+    /// <summary>Whether the words of a call to action are themselves a link.</summary>
+    public static bool HasAppealLink(TextBlock block) =>
+        block.Linked > 0
+        && block.Element.Children.Any(static one =>
+            one.LocalName == "a" && (Appeal.IsMatch(one.TextContent) || Channel.IsMatch(one.TextContent))
+        );
 
     /// <summary>
     /// Whether a text at the end of an article is a call to action: it promotes the site or asks something of the reader.

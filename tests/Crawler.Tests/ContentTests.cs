@@ -247,6 +247,26 @@ public class ContentTests
             StringComparison.Ordinal
         );
 
+    [Theory]
+    [InlineData("<p>Copyright law does not cover the ferry's timetables, the court ruled.</p>", true)]
+    [InlineData("<p>The ferry lost 4,000 <a href=/s>subscribers</a> last year, and expects to lose more.</p>", true)]
+    [InlineData("<p>The <a href=/c>council</a> wrote in its newsletter that the ferry will run again in May.</p>", true)]
+    [InlineData("<p>Credit: that is what the ferry needs most.</p>", true)]
+    [InlineData("<ul><li>Pupils sign up for the ferry at their school.</ul>", true)]
+    [InlineData(
+        "<table><tr><th>Report<tr><td><a href=/1>Survey of the ferry, part 1</a><tr><td><a href=/2>Survey, part 2</a></table>",
+        true
+    )]
+    [InlineData("<p>Do you like the ferry? Then <a href=/n>subscribe to our newsletter</a> today.</p>", false)]
+    [InlineData("<p><small>Copyright 2026 by the ferry's own press office.</small></p>", false)]
+    [InlineData("<p class=box>Sign up for more stories about the ferry, every Monday.</p>", false)]
+    public void A_word_drops_text_only_with_a_sign_in_the_markup(string html, bool isKept) =>
+        Assert.Equal(
+            isKept,
+            Read($"<meta property=og:type content=article><article>{s_prose}{html}</article>", PageParts.Text)
+                .Contains("ferry", StringComparison.Ordinal)
+        );
+
     [Fact]
     public void A_product_keeps_its_price() =>
         Assert.StartsWith(

@@ -56,6 +56,7 @@ public sealed class RowAuditTests : IDisposable
         var first = Product(0) with { Url = Site + "/a", FinalUrl = Site + "/wait", Items = [], IsRedirectTemporary = true, Links = links };
         var second = first with { Url = Site + "/b", Outcome = PageOutcome.Refused, Error = "redirected to a known URL", Links = 0 };
         Assert.Equal(lost, Audit([second, first], new()).Lost);
+        Assert.True(Audit([second, first, Product(1)], new()).IsPassed);
     }
 
     [Fact]
@@ -100,7 +101,7 @@ public sealed class RowAuditTests : IDisposable
     [InlineData("gone", "the rows fell from 40 to 30")]
     [InlineData("no price", "the rows with 'price' fell from 40 to 30")]
     [InlineData("same", "the distinct rows fell from 40 to 31")]
-    public void A_sharp_fall_fails_a_run_until_it_is_accepted(string change, string reason)
+    public void A_fall_is_a_warning_and_fails_a_strict_run_until_it_is_accepted(string change, string reason)
     {
         var shop = Shop(i =>
             i >= 10 ? Product(i)
@@ -110,7 +111,13 @@ public sealed class RowAuditTests : IDisposable
         );
         foreach (var format in (ResultFormat[])[ResultFormat.Csv, ResultFormat.Jsonl])
         {
-            Assert.Contains(reason, Assert.Single(Audit(shop, new(), Earlier(format)).Faults), StringComparison.Ordinal);
+            Assert.Equal([$"warning: against the earlier file, {reason}"], Audit(shop, new(), Earlier(format)).Notes);
+            Assert.Contains(
+                reason,
+                Assert.Single(Audit(shop, new() { IsStrict = true }, Earlier(format)).Faults),
+                StringComparison.Ordinal
+            );
+            Assert.False(Audit(shop, new() { Drop = new(10, IsPercent: true) }, Earlier(format)).IsPassed);
             Assert.True(Audit(shop, new() { Drop = new(25, IsPercent: true) }, Earlier(format)).IsPassed);
         }
     }
@@ -129,12 +136,55 @@ public sealed class RowAuditTests : IDisposable
         Assert.Equal(1UL, Audit(Shop(i => i == 7 ? Product(i, name, null) : Product(i)), new(), Earlier(ResultFormat.Csv)).Lost);
 
     [Theory]
-    [InlineData(40, 0)]
-    [InlineData(38, 1)]
-    public void A_page_without_links_is_lost_if_earlier_rows_are_not_reached(int reached, ulong lost)
+    [InlineData("/list", 40, 0)]
+    [InlineData("/list", 38, 1)]
+    [InlineData("/sizes", 38, 0)]
+    public void A_page_without_links_is_lost_if_it_has_led_to_rows_and_some_are_not_reached(string path, int reached, ulong lost)
     {
-        var list = Product(0) with { Url = Site + "/list", FinalUrl = Site + "/list", Items = [] };
-        Assert.Equal(lost, Audit([list, .. Shop(static i => Product(i))[..reached]], new(), Earlier(ResultFormat.Jsonl)).Lost);
+        var list = Alias(Product(0), "/list") with { Items = [] };
+        Audit([list, Product(39) with { Referrer = list.Url }], new()).Indexes.Write(_folder.File("old"));
+        Assert.Equal(lost, Audit([Alias(list, path), .. Shop(static i => Product(i))[..reached]], new(), Earlier(ResultFormat.Jsonl)).Lost);
+    }
+
+    [Theory]
+    [InlineData("/p/new", "/c/mugs", 403, 1)]
+    [InlineData("/c/teas", "/", 403, 1)]
+    [InlineData("/c/mugs?page=2", "/c/mugs", 403, 1)]
+    [InlineData("/sitemap-2.xml", "/", 403, 1)]
+    [InlineData("/offers", "/", 503, 1)]
+    [InlineData("/staff", "/", 403, 0)]
+    [InlineData("/cart", "/", 500, 0)]
+    [InlineData("/c/mugs?buy=2", "/c/mugs", 405, 0)]
+    [InlineData("/p/1/review", "/p/1", 401, 0)]
+    public void A_failure_is_a_loss_if_it_can_cost_rows_or_the_run_is_strict(string path, string referrer, int status, ulong lost)
+    {
+        var list = Alias(Product(0), "/c/mugs") with { Items = [], Links = 40 };
+        PageItem[] all = [list, Alias(Failure(0, status), path) with { Referrer = Site + referrer }, .. ListedOn(list)];
+        Assert.Equal(lost, Audit(all, new()).Lost);
+        Assert.Contains(path, Assert.Single(Audit(all, new()).Notes), StringComparison.Ordinal);
+        Assert.Equal(1UL, Audit(all, new() { IsStrict = true }).Lost);
+    }
+
+    [Fact]
+    public void A_streak_of_failures_beside_a_list_is_lost()
+    {
+        var list = Alias(Product(0), "/mugs") with { Items = [], Links = 40 };
+        var banned = "abcde".Select(static name => Alias(Failure(0, 403), $"/{name}"));
+        Assert.Equal(5UL, Audit([list, .. ListedOn(list), .. banned], new()).Lost);
+    }
+
+    [Fact]
+    public void A_collapse_fails_with_the_narrowest_advice() =>
+        Assert.Equal(
+            ["against the earlier file, the rows fell from 40 to 10 (--accept-drop 75% accepts this run)"],
+            Audit(Shop(static i => Product(i))[..10], new(), Earlier(ResultFormat.Csv)).Faults
+        );
+
+    [Fact]
+    public void No_accepted_drop_lets_walls_replace_rows()
+    {
+        var shop = Shop(static i => i < 30 ? Product(i, "Access denied", null) : Product(i) with { Links = 20 });
+        Assert.Equal(30UL, Audit(shop, new() { Drop = new(100, IsPercent: true) }, Earlier(ResultFormat.Csv)).Lost);
     }
 
     [Theory]
@@ -182,13 +232,13 @@ public sealed class RowAuditTests : IDisposable
             FinalUrl = "http://queue.example/",
             IsRedirectTemporary = isTemporary,
         };
-        Assert.Equal(lost, Audit([away, list, .. Shop(static i => Product(i) with { Links = 20 })], new()).Lost);
+        Assert.Equal(lost, Audit([away, list, .. ListedOn(list)], new()).Lost);
     }
 
     [Fact]
     public void A_first_run_loses_a_list_without_links_and_a_start_page_that_gives_nothing()
     {
-        var (list, shop) = (Product(0) with { Items = [] }, Shop(static i => Product(i) with { Links = 20 }));
+        var (list, shop) = (Product(0) with { Items = [] }, ListedOn(Alias(Product(0), "/list/1")));
         Assert.Equal(1UL, Audit([Alias(list, "/list/1") with { Links = 9 }, Alias(list, "/list/2"), .. shop], new()).Lost);
         Assert.Equal(1UL, Audit([Alias(list, "/") with { Depth = 0 }], new()).Lost);
         Assert.True(Audit([Alias(list, "/") with { Links = 9 }, Alias(list, "/about"), .. shop], new()).IsPassed);
@@ -253,7 +303,7 @@ public sealed class RowAuditTests : IDisposable
             now.Add(new([$"{i}", "Log in"]));
         }
 
-        Assert.Equal("the distinct values of 'price' fell from 20 to 1", now.FallFrom(before, null));
+        Assert.Equal("the distinct values of 'price' fell from 20 to 1", now.FallFrom(before, DropLimit.Collapse));
     }
 
     [Theory]
@@ -296,6 +346,8 @@ public sealed class RowAuditTests : IDisposable
     }
 
     private static PageItem[] Shop(Func<int, PageItem> page) => [.. Enumerable.Range(0, 40).Select(page)];
+
+    private static PageItem[] ListedOn(PageItem list) => Shop(i => Product(i) with { Links = 20, Referrer = list.Url });
 
     private static PageItem Alias(PageItem page, string path) => page with { Url = Site + path, FinalUrl = Site + path };
 

@@ -1,0 +1,105 @@
+using Wetware.Protocol.Crawls;
+
+namespace Wetware.Cli.Crawling;
+
+/// <summary>Finds the pages of a run that give rows, and those through which the crawl has found them. It holds digests, and no URL.</summary>
+internal sealed class RowSources(CrawlRequest request, MissingRows missing)
+{
+    private readonly bool _hasFields = request.Extract.Names.Count > 0;
+    private readonly bool _hasOneRowEach = request.Extract.Each.Length == 0;
+    private readonly Dictionary<long, Page> _pages = [];
+    private readonly Dictionary<long, long> _indexes = [];
+    private readonly HashSet<long> _shapes = [];
+    private readonly HashSet<long> _folders = [];
+    private int _valuesMax;
+
+    /// <summary>The number of pages that give rows.</summary>
+    public long Count { get; private set; }
+
+    /// <summary>The fewest links on a page that gives rows: an estimate of the site's navigation.</summary>
+    public long LinksMin { get; private set; } = long.MaxValue;
+
+    public IndexPages Indexes => new(_indexes);
+
+    public void Take(PageItem item, PageRows rows)
+    {
+        if (item.Outcome is not (PageOutcome.Page or PageOutcome.Unchanged))
+        {
+            return;
+        }
+
+        var page = new Page(Row.DigestOf(item.Url), Row.DigestOf(item.FinalUrl), Row.DigestOf(item.Referrer), Row.DigestOf(item.Title))
+        {
+            Shape = Row.DigestOf(UrlShape.Narrow(item.FinalUrl)),
+            Folder = item.Depth > 0 ? Row.DigestOf(UrlShape.Folder(item.FinalUrl)) : 0,
+            Values = rows.Values,
+            Rows = rows.Digest,
+            Links = MissingUrl.LinksOf(item),
+            IsNamed = missing.IsNamed(item.FinalUrl),
+        };
+        _pages[page.Url] = page;
+        _pages[page.FinalUrl] = page;
+        _valuesMax = Math.Max(_valuesMax, rows.Values);
+    }
+
+    /// <summary>Follows the referrers from each page with rows to a start URL. Call it after the last result, and before any question.</summary>
+    public void Finish()
+    {
+        foreach (var (_, page) in _pages.Where(one => one.Key == one.Value.Url && GivesRows(one.Value)))
+        {
+            Count++;
+            LinksMin = Math.Min(LinksMin, page.Links);
+            Learn(page);
+
+            // A page with several rows is a list itself.
+            var index = _hasOneRowEach || page.Values <= request.Extract.Names.Count ? _pages.GetValueOrDefault(page.Referrer) : page;
+            while (index is not null && _indexes.TryAdd(index.Url, index.Title))
+            {
+                _indexes[index.FinalUrl] = index.Title;
+                Learn(index);
+                index = _pages.GetValueOrDefault(index.Referrer);
+            }
+        }
+    }
+
+    public bool GivesRows(string url) => _pages.TryGetValue(Row.DigestOf(url), out var page) && GivesRows(page);
+
+    /// <summary>The digest of a URL's rows; 0 if it has none.</summary>
+    public long RowsOf(string url) => _pages.GetValueOrDefault(Row.DigestOf(url))?.Rows ?? 0;
+
+    /// <summary>Whether a URL has the shape of one that gives rows or leads to them.</summary>
+    public bool Resembles(string url) => _shapes.Contains(ShapeOf(Row.DigestOf(UrlShape.Narrow(url)), missing.IsNamed(url)));
+
+    /// <summary>Whether such a URL, other than a start URL, is in a folder of <see cref="UrlShape.Folder"/>.</summary>
+    public bool HasFolder(string folder) => _folders.Contains(Row.DigestOf(folder));
+
+    /// <summary>URLs on different sides of <c>--extract-on</c> do not resemble each other.</summary>
+    private static long ShapeOf(long narrow, bool isNamed) => isNamed ? ~narrow : narrow;
+
+    /// <summary>
+    /// A row counts if it has over half as many values as the fullest one. With the fields name=h1 and price, the contact page has a name
+    /// too, but is not what the user is after.
+    /// </summary>
+    private bool GivesRows(Page page) => !_hasFields || 2 * page.Values > (_hasOneRowEach ? _valuesMax : 0);
+
+    private void Learn(Page page)
+    {
+        _shapes.Add(ShapeOf(page.Shape, page.IsNamed));
+        _folders.Add(page.Folder);
+    }
+
+    private sealed record Page(long Url, long FinalUrl, long Referrer, long Title)
+    {
+        public long Shape { get; init; }
+
+        public long Folder { get; init; }
+
+        public long Rows { get; init; }
+
+        public long Links { get; init; }
+
+        public int Values { get; init; }
+
+        public bool IsNamed { get; init; }
+    }
+}
