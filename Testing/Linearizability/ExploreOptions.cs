@@ -57,9 +57,20 @@ public sealed record ExploreOptions
 
     /// <summary>
     /// How far virtual time may jump ahead to a timer while some thread is ready to run. Such a jump simulates a stall, and lets a distant
-    /// timer or timeout race with that thread. No limit by default. With zero, only timers that are due within 100 ms race.
+    /// timer or timeout race with that thread. No limit by default. With zero, only timers that are due within 100 ms race. It also limits the
+    /// time that passes between calls. A failure that needs a jump to a timer and no race is only listed, unless this option is set.
     /// </summary>
-    public TimeSpan TimeJumpMax { get; init; } = TimeSpan.MaxValue;
+    public TimeSpan TimeJumpMax
+    {
+        get => ExplicitTimeJumpMax ?? TimeSpan.MaxValue;
+        init => ExplicitTimeJumpMax = value;
+    }
+
+    /// <summary>
+    /// Whether gaps that could hide a bug fail the test, instead of being listed; see <see cref="GapKinds"/>. Recommended for new tests. A
+    /// later release can add checks to it.
+    /// </summary>
+    public bool Strict { get; init; }
 
     /// <summary>
     /// The kinds of unchecked behaviour (gaps) that do not fail the test, and are only listed in <see cref="FuzzSummary.Unchecked"/>.
@@ -71,6 +82,8 @@ public sealed record ExploreOptions
 
     /// <inheritdoc cref="FuzzOptions.Check"/>
     public CheckOptions Check { get; init; } = CheckOptions.Default;
+
+    internal TimeSpan? ExplicitTimeJumpMax { get; private init; }
 
     /// <summary>Checks the options, and returns the seed.</summary>
     [SuppressMessage("Usage", "MA0015", Justification = "The exception names the option.")]

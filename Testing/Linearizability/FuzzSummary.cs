@@ -10,10 +10,21 @@ public sealed record FuzzSummary(ulong Seed, long Runs, long OverlappingRuns, Ca
     /// <summary>What a test under controlled schedules has not checked, such as a timer that never fired.</summary>
     public IReadOnlyList<Gap> Unchecked { get; init; } = ValueList<Gap>.None;
 
+    /// <summary>
+    /// The lines of your code that no run under controlled schedules has reached, with one entry for each method. Only classes that some
+    /// run has entered are covered.
+    /// </summary>
+    public IReadOnlyList<string> Unreached { get; init; } = ValueList<string>.None;
+
+    /// <summary>The lines of your code that were reached, but never while another thread was in the middle of its work.</summary>
+    public IReadOnlyList<string> NeverOverlapped { get; init; } = ValueList<string>.None;
+
     /// <inheritdoc/>
     public override string ToString() =>
         $"seed {Seed}: {Runs} runs, {OverlappingRuns} of them with overlap; calls: {Calls}"
-        + string.Concat(Unchecked.Select(static gap => $"\nunchecked: {gap}"));
+        + string.Concat(Unchecked.Select(static gap => $"\nunchecked: {gap}"))
+        + string.Concat(Unreached.Select(static lines => $"\nnever reached: {lines}"))
+        + string.Concat(NeverOverlapped.Select(static lines => $"\nnever overlapped: {lines}"));
 
     internal FuzzSummary Plus(CallCounts run) => new(Seed, Runs + 1, OverlappingRuns + Math.Sign(run.Overlapping), Calls.Plus(run));
 

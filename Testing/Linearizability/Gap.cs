@@ -18,6 +18,7 @@ public sealed record Gap(GapKinds Kind, string Name)
             GapKinds.SingleThread => $"{Name} had no second thread",
             GapKinds.CaughtAssertion => $"a failed assertion ({Name}) was caught",
             GapKinds.HostWithoutFault => $"no fault hit {Name}",
+            GapKinds.TimeAssumption => $"runs in which only the passing of much time caused {Name} were not judged",
             GapKinds.UnobservedWork => Name,
             _ => $"{Kind}: {Name}",
         };

@@ -11,7 +11,7 @@ public enum GapKinds
     None = 0,
 
     /// <summary>
-    /// A timer or timeout was set, but never fired in any run. This fails the test if many runs set the timer and it would start work: it
+    /// A timer or timeout was set, but never fired in any run. This fails a strict test if many runs set the timer and it would start work: it
     /// has a callback, or your code continues after it.
     /// </summary>
     Timer = 1 << 0,
@@ -23,41 +23,42 @@ public enum GapKinds
     EarlyTimeout = 1 << 1,
 
     /// <summary>
-    /// An assembly was not rewritten, so each call into it ran without a thread switch. This fails the test if the assembly was loaded from
+    /// An assembly was not rewritten, so each call into it ran without a thread switch. This fails a strict test if the assembly was loaded from
     /// memory, not from a file.
     /// </summary>
     Assembly = 1 << 2,
 
     /// <summary>
     /// Several threads used an object whose code is not rewritten, or the same elements of an array or a span. It fails the test if they
-    /// do so at once and one of them writes, unless the object is a generated proxy.
+    /// do so at once and one of them writes, unless the object is a generated proxy. An object outside the base library fails only a
+    /// strict test.
     /// </summary>
     SharedObject = 1 << 3,
 
     /// <summary>
-    /// A call of the file system or of native code ran without a thread switch. This fails the test if two threads use one native library
-    /// at once, or one thread writes a file that another uses. In the cluster simulator, any call of a native library fails the test.
+    /// A call of the file system or of native code ran without a thread switch. This fails the test if one thread writes a file that
+    /// another uses. It fails a strict test if two threads use one native library at once, or if a simulated cluster calls one.
     /// </summary>
     ExternalCall = 1 << 4,
 
     /// <summary>
-    /// Static fields were not reset between runs. This fails the test if a run changes static state of your own code that cannot be
+    /// Static fields were not reset between runs. This fails a strict test if a run changes static state of your own code that cannot be
     /// restored, such as by cancelling a token source. If the options accept this kind, no static fields are reset at all. The cluster
     /// simulator never resets the static fields of packages.
     /// </summary>
     StaticFields = 1 << 5,
 
     /// <summary>
-    /// No run of a scenario (a test without a model) had two threads at work at once. This fails the test if no run had a second thread at
+    /// No run of a scenario (a test without a model) had two threads at work at once. This fails a strict test if no run had a second thread at
     /// all.
     /// </summary>
     SingleThread = 1 << 6,
 
-    /// <summary>An assertion failed, and its exception was caught or lost. It fails the test.</summary>
+    /// <summary>An assertion failed, and its exception was caught or lost. It fails the test, unless a loop polls it until it passes.</summary>
     CaughtAssertion = 1 << 7,
 
     /// <summary>
-    /// A run of the cluster simulator injected faults, and none of them hit the simulated host that the gap names. This fails the test if
+    /// A run of the cluster simulator injected faults, and none of them hit the simulated host that the gap names. This fails a strict test if
     /// the host is not exempt from faults, and in every run its program ends before the faults.
     /// </summary>
     HostWithoutFault = 1 << 8,
@@ -67,4 +68,10 @@ public enum GapKinds
     /// if a task's exception indicates a bug, such as a null reference.
     /// </summary>
     UnobservedWork = 1 << 9,
+
+    /// <summary>
+    /// Some runs failed only because much time had passed, without a race: a session expired, or the timeout of a lock. This fails a strict
+    /// test. If the time has passed by jumps to timers, it also fails a test that sets <see cref="ExploreOptions.TimeJumpMax"/>.
+    /// </summary>
+    TimeAssumption = 1 << 10,
 }

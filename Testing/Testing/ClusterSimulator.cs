@@ -1,3 +1,4 @@
+using Wetware.Linearizability;
 using Wetware.Testing.Deterministic.Patching;
 using Wetware.Testing.Deterministic.Runs;
 
@@ -28,6 +29,17 @@ public static class ClusterSimulator
         options ??= ClusterSimulatorOptions.Default;
         options.Validate();
         using var campaign = new ClusterCampaign(scenario, options, [], cancellationToken) { IsOfUser = true };
-        return await campaign.RunAsync().ConfigureAwait(false);
+        var runs = await campaign.RunAsync().ConfigureAwait(false);
+
+        // That the faults of one run miss a host is chance.
+        foreach (var (gap, count) in runs.SelectMany(static run => run.Unchecked).CountBy(static gap => gap))
+        {
+            if (!options.Accepts.HasFlag(gap.Kind) && (gap.Kind != GapKinds.HostWithoutFault || count == runs.Count))
+            {
+                TestOutput.WriteLine($"unchecked in {count} of {runs.Count} runs: {gap}");
+            }
+        }
+
+        return runs;
     }
 }

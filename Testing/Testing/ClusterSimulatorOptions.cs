@@ -60,6 +60,12 @@ public sealed record ClusterSimulatorOptions
     /// </summary>
     public GapKinds Accepts { get; init; }
 
+    /// <summary>
+    /// Whether gaps that could hide a bug fail the test, instead of being listed, and faults also hit hosts that do not use Wetware.
+    /// Recommended for new tests. A later release can add checks to it.
+    /// </summary>
+    public bool Strict { get; init; }
+
     /// <summary>Called in this process after each run that has passed.</summary>
     [JsonIgnore]
     public Action<ClusterRun>? OnRun { get; init; }

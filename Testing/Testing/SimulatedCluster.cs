@@ -93,7 +93,7 @@ public sealed class SimulatedCluster
             throw new ArgumentException($"'{name}' is taken, or is no DNS name", nameof(name));
         }
 
-        var host = new SimulatedHost(_kernel, name, _options.LogLevel, main);
+        var host = new SimulatedHost(_kernel, name, _options.LogLevel, main) { WantsFaults = _options.Strict };
         _hosts.Add(host);
         host.Start();
         return host;

@@ -47,10 +47,18 @@ public sealed class SimulatedHost
     public bool IsRunning => Computer.Process is { HasEnded: false };
 
     /// <summary>
-    /// Whether <see cref="SimulatedCluster.InjectFaultsAsync"/> exempts this host from faults, which is useful for a mock service. False by
-    /// default.
+    /// Whether <see cref="SimulatedCluster.InjectFaultsAsync"/> exempts this host from faults. If it is not set, faults hit the host only
+    /// if it uses Wetware, if the cluster has no nodes, or if the test is strict. Set it to false to let them hit a mock too.
     /// </summary>
-    public bool IsSpared { get; set; }
+    public bool IsSpared
+    {
+        get;
+        set
+        {
+            field = value;
+            WantsFaults = !value;
+        }
+    }
 
     /// <summary>The free space of its disk. Set it to fill the disk, or to make room.</summary>
     public long FreeDiskBytes
@@ -74,6 +82,9 @@ public sealed class SimulatedHost
     }
 
     internal Computer Computer { get; }
+
+    /// <summary>Whether faults hit it even if it does not use Wetware.</summary>
+    internal bool WantsFaults { get; set; }
 
     /// <summary>Whether the host was started as a node of the cluster. This stays true after a deployment has retired it.</summary>
     internal bool IsNode { get; set; }

@@ -164,7 +164,7 @@ public sealed class DataRaceTests
         Passes(static () => Task.Run(static () => Assert.NotEmpty(Huge.Items)));
         Assert.Contains(
             "Accepts = GapKinds.StaticFields",
-            Fails(static () => Task.Run(static () => Huge.Cache ??= new())),
+            Fails(static () => Task.Run(static () => Huge.Cache ??= new()), Strict),
             StringComparison.Ordinal
         );
     }
@@ -175,14 +175,14 @@ public sealed class DataRaceTests
         Passes(static () => Task.Run(static () => Assert.False(Signals.Stop.IsCancellationRequested)));
         Assert.Matches(
             @"Signals \(with a CancellationTokenSource\).*Accepts = GapKinds\.StaticFields",
-            Fails(static () => Task.Run(Signals.Stop.Cancel))
+            Fails(static () => Task.Run(Signals.Stop.Cancel), Strict)
         );
         Assert.Contains(
             "Signals (with a TaskCompletionSource)",
-            Fails(static () => Task.Run(static () => Signals.Ready.TrySetResult(1))),
+            Fails(static () => Task.Run(static () => Signals.Ready.TrySetResult(1)), Strict),
             StringComparison.Ordinal
         );
-        Passes(static () => Task.Run(Signals.Stop.Cancel), Small with { Accepts = GapKinds.StaticFields });
+        Passes(static () => Task.Run(Signals.Stop.Cancel), Strict with { Accepts = GapKinds.StaticFields });
     }
 
     [Fact]

@@ -11,10 +11,12 @@ namespace Wetware.Linearizability.Tests;
 public sealed class GapTests
 {
     [Fact]
-    public void A_scenario_without_a_second_thread_fails_unless_that_is_accepted()
+    public void A_scenario_without_a_second_thread_is_listed_and_fails_a_strict_test()
     {
-        Assert.Contains("Accepts = GapKinds.SingleThread", Fails(static () => Task.CompletedTask), StringComparison.Ordinal);
-        var summary = Passes(static () => Task.CompletedTask, Small with { Accepts = GapKinds.SingleThread });
+        Assert.Contains("Accepts = GapKinds.SingleThread", Fails(static () => Task.CompletedTask, Strict), StringComparison.Ordinal);
+        Passes(static () => Task.CompletedTask, Strict with { Accepts = GapKinds.SingleThread });
+        var summary = Passes(static () => Task.CompletedTask);
+        Assert.Contains("had no second thread", TestContext.Current.TestOutputHelper!.Output, StringComparison.Ordinal);
         Assert.Equal([new(GapKinds.SingleThread, "the scenario")], summary.Unchecked.Where(gap => gap.Kind != GapKinds.Assembly));
     }
 
@@ -41,7 +43,7 @@ public sealed class GapTests
         Assert.Contains("Accepts = GapKinds.SharedObject", Fails(ReverseAsync), StringComparison.Ordinal);
         Assert.Matches(@"unchecked: several threads passed one Byte\[\] \(GapTests\.cs:\d+\)", summary);
         Assert.Matches(@"unchecked: File\.Exists at GapTests\.cs:\d+ leaves the process", summary);
-        Assert.Matches(@"unchecked: the assembly xunit\S* was not rewritten", summary);
+        Assert.DoesNotContain("xunit", summary, StringComparison.Ordinal);
         Assert.Matches(@"unchecked: the assembly that is generated at GapTests\.cs:\d+", summary);
 
         static Task ReverseAsync()
@@ -71,9 +73,13 @@ public sealed class GapTests
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "it calls the C library");
         var path = Path.GetTempFileName();
-        Assert.Contains("Accepts = GapKinds.ExternalCall", Fails(() => UseAsync(isLocked: false)), StringComparison.Ordinal);
+        Assert.Contains(
+            "Accepts = GapKinds.ExternalCall",
+            Fails(() => UseAsync(isLocked: false), what == "file" ? Small : Strict),
+            StringComparison.Ordinal
+        );
         Assert.Contains(Passes(() => UseAsync(isLocked: true)).Unchecked, gap => gap.Kind == GapKinds.ExternalCall);
-        Passes(() => UseAsync(isLocked: false), Small with { Accepts = GapKinds.ExternalCall });
+        Passes(() => UseAsync(isLocked: false), what == "file" ? Small with { Accepts = GapKinds.ExternalCall } : Small);
         File.Delete(path);
 
         Task UseAsync(bool isLocked)

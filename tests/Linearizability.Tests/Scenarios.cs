@@ -12,6 +12,8 @@ internal static class Scenarios
             ReportFolder = null,
         };
 
+    public static ExploreOptions Strict { get; } = Small with { Strict = true };
+
     public static FuzzSummary Passes(Func<Task> scenario, ExploreOptions? options = null) =>
         Explorer.ExploreScenario(scenario, options ?? Small, TestContext.Current.CancellationToken);
 

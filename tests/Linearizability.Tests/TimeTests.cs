@@ -32,7 +32,7 @@ public sealed class TimeTests
     [Long]
     public void A_timer_behind_a_faster_one_fires_or_fails_the_test()
     {
-        var options = Small with { Programs = 25 };
+        var options = Strict with { Programs = 25 };
         Assert.DoesNotContain(Passes(() => TickAsync(60), options).Unchecked, gap => gap.Kind == GapKinds.Timer);
         Assert.Contains("Accepts = GapKinds.Timer", Fails(() => TickAsync(3_600), options), StringComparison.Ordinal);
         Passes(() => TickAsync(3_600), options with { Accepts = GapKinds.Timer });
@@ -51,7 +51,7 @@ public sealed class TimeTests
     [InlineData("continuation")]
     public void Code_behind_a_pause_that_never_ends_fails_the_test(string kind)
     {
-        var options = Small with { Programs = 25 };
+        var options = Strict with { Programs = 25 };
         Assert.Matches(@"TimeTests\.cs:\d+ never fired.*Accepts = GapKinds\.Timer", Fails(() => PauseAsync(kind), options));
         Assert.Contains(Passes(() => PauseAsync(kind), options with { Accepts = GapKinds.Timer }).Unchecked, gap =>
             gap.Kind == GapKinds.Timer
@@ -62,7 +62,7 @@ public sealed class TimeTests
     [InlineData("timeout")]
     [InlineData("overtaken")]
     public void A_delay_that_is_a_timeout_or_loses_to_one_is_only_listed(string kind) =>
-        Assert.Contains(Passes(() => PauseAsync(kind), Small with { Programs = 25 }).Unchecked, gap => gap.Kind == GapKinds.Timer);
+        Assert.Contains(Passes(() => PauseAsync(kind), Strict with { Programs = 25 }).Unchecked, gap => gap.Kind == GapKinds.Timer);
 
     [Fact]
     public void The_timeout_of_an_http_client_that_never_expires_is_named() =>

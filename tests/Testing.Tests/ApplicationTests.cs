@@ -51,19 +51,21 @@ public class ApplicationTests
         });
 
     [Fact]
-    public async Task Faults_hit_each_host_that_is_not_spared_and_a_run_lists_them()
+    public async Task Faults_hit_a_host_without_Wetware_only_on_request_and_a_run_lists_them()
     {
         var runs = await RunAsync(static async cluster =>
         {
             await cluster.StartNodesAsync(1);
             var worker = cluster.StartHost("worker", static (_, stop) => Task.Delay(Timeout.Infinite, stop));
+            worker.IsSpared = false;
+            cluster.StartHost("payments", static (_, stop) => Task.Delay(Timeout.Infinite, stop));
             var job = cluster.StartHost("job", static (_, _) => Task.CompletedTask);
             cluster.StartHost("mock", static (_, stop) => Task.Delay(Timeout.Infinite, stop)).IsSpared = true;
             await cluster.InjectFaultsAsync(TimeSpan.FromSeconds(30), SimulatedFaults.Kill);
             Assert.Equal((true, false), (worker.IsRunning, job.IsRunning));
         });
         Assert.Equal(["node1", "worker"], runs[0].Faults.Select(static fault => fault.Host).Distinct().Order());
-        Assert.Equal([new(GapKinds.HostWithoutFault, "job"), s_package], runs[0].Unchecked);
+        Assert.Equal([new(GapKinds.HostWithoutFault, "payments"), new(GapKinds.HostWithoutFault, "job"), s_package], runs[0].Unchecked);
     }
 
     [Fact]
@@ -107,9 +109,10 @@ public class ApplicationTests
     }
 
     [Fact]
-    public async Task A_host_that_always_ends_before_the_faults_fails_unless_it_is_spared_or_that_is_accepted()
+    public async Task A_host_that_always_ends_before_the_faults_fails_a_strict_test_unless_it_is_spared_or_that_is_accepted()
     {
-        var options = Once with { Runs = 10 };
+        var options = Once with { Runs = 10, Strict = true };
+        await RunAsync(WorkAsync, options with { Strict = false });
         Assert.Matches("^no fault hit job in 10 runs.*Accepts = GapKinds.HostWithoutFault", (await FailsAsync(WorkAsync, options)).Message);
         await RunAsync(WorkAsync, options with { Argument = "spared" });
         await RunAsync(WorkAsync, options with { Accepts = GapKinds.HostWithoutFault });
@@ -214,6 +217,25 @@ public class ApplicationTests
     }
 
     [Fact]
+    public Task An_assertion_may_be_polled_until_it_passes() =>
+        RunAsync(static async _ =>
+        {
+            var work = Task.Delay(500);
+            for (var left = 100; ; left--)
+            {
+                try
+                {
+                    Assert.True(work.IsCompleted);
+                    return;
+                }
+                catch when (left > 0)
+                {
+                    await Task.Delay(100);
+                }
+            }
+        });
+
+    [Fact]
     public async Task A_dropped_task_and_a_failed_request_are_listed_and_a_bug_in_such_a_task_fails()
     {
         var runs = await RunAsync(static async cluster =>
@@ -238,10 +260,14 @@ public class ApplicationTests
     }
 
     [Fact]
-    public async Task A_native_library_fails_the_run_unless_it_is_accepted()
+    public async Task A_native_library_fails_only_a_strict_run()
     {
-        Assert.Contains("Accepts = GapKinds.ExternalCall", (await FailsAsync(CallAsync)).Message, StringComparison.Ordinal);
-        var runs = await RunAsync(CallAsync, Once with { Accepts = GapKinds.ExternalCall });
+        Assert.Contains(
+            "Accepts = GapKinds.ExternalCall",
+            (await FailsAsync(CallAsync, Once with { Strict = true })).Message,
+            StringComparison.Ordinal
+        );
+        var runs = await RunAsync(CallAsync);
         Assert.Equal([new(GapKinds.ExternalCall, "the native library libc"), s_package], runs[0].Unchecked);
 
         static Task CallAsync(SimulatedCluster _) => Task.FromResult(ShopController.ProcessId());

@@ -33,8 +33,6 @@ internal sealed class ControlledRun<TInput, TOutput>(
     /// <summary>The calls in the order of their invocation. A call in progress has the return time <see cref="long.MaxValue"/>.</summary>
     public List<Operation<TInput, TOutput>> History { get; } = [];
 
-    public FailedAssertions Assertions { get; } = new();
-
     /// <summary>
     /// The first exception of an unawaited task whose type indicates a bug, such as a null reference; null if there is none. See
     /// <see cref="DiscardedTasks.FirstBug"/>.

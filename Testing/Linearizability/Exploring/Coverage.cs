@@ -19,6 +19,7 @@ internal sealed class Coverage(Sandbox sandbox, RaceDetector races, CodeGenerato
 
     private readonly string _test = Site.FunctionName(test.DeclaringType?.FullName ?? "", test.Name);
     private readonly Dictionary<SiteId, bool> _isInTest = [];
+    private readonly Dictionary<SiteId, bool> _startsCall = [];
     private readonly Dictionary<SiteId, bool> _hasFired = [];
     private readonly Dictionary<SiteId, int> _timerRuns = [];
     private readonly HashSet<SiteId> _timersOfRun = [];
@@ -35,6 +36,13 @@ internal sealed class Coverage(Sandbox sandbox, RaceDetector races, CodeGenerato
     private readonly Dictionary<SiteId, string?> _ownPlaces = [];
     private readonly HashSet<Gap> _others = [];
     private DiscardedTasks? _discarded;
+
+    /// <summary>The name of the class that has the test's function.</summary>
+    public string TestClass { get; } = Site.MethodName(test.DeclaringType?.FullName ?? "", test.Name).Split('.')[0];
+
+    public LineCoverage Lines => field ??= new(sandbox, TestClass);
+
+    public FailedAssertions Assertions { get; private set; } = new();
 
     public IReadOnlyList<Gap> Gaps =>
         new ValueList<Gap>(
@@ -60,6 +68,8 @@ internal sealed class Coverage(Sandbox sandbox, RaceDetector races, CodeGenerato
             .Select(one => PlaceOf(one.Key))
             .FirstOrDefault();
 
+    public void BeginRun() => Assertions = new();
+
     /// <summary>
     /// Ends a run; call it before the run's threads are unwound. Returns the exception of an unawaited task if it indicates a bug, or else
     /// null.
@@ -81,7 +91,15 @@ internal sealed class Coverage(Sandbox sandbox, RaceDetector races, CodeGenerato
             ? known
             : _isInTest[site] = sandbox.Find(site) is { } found && (found.Function == _test || found.IsAsserted);
 
+    public bool StartsCall(SiteId site) =>
+        _startsCall.TryGetValue(site, out var known)
+            ? known
+            : _startsCall[site] =
+                sandbox.Find(site) is { Action: "Task.Run" or "TaskFactory.StartNew" or "Thread.Start" } found && found.Class == TestClass;
+
     public bool IsUsers(SiteId site) => OwnPlaceOf(site) is not null;
+
+    public void OnStatement(ControlledThread thread, SiteId site) => Lines.OnStatement(thread, site);
 
     public void OnFirstUseOfThread() => sandbox.Statics?.RestoreThread();
 
@@ -130,7 +148,7 @@ internal sealed class Coverage(Sandbox sandbox, RaceDetector races, CodeGenerato
     private string? OwnPlaceOf(SiteId site) =>
         _ownPlaces.TryGetValue(site, out var known) ? known : _ownPlaces[site] = sandbox.IsUsers(site) ? PlaceOf(site) : null;
 
-    private bool IsOwnPause(SiteId site) =>
+    public bool IsOwnPause(SiteId site) =>
         _isOwnPause.TryGetValue(site, out var known)
             ? known
             : _isOwnPause[site] = sandbox.Find(site) is { IsPause: true } && sandbox.IsUsers(site);

@@ -53,11 +53,14 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
     private readonly RaceDetector _races;
     private readonly CodeGenerators _generators;
     private readonly Coverage _coverage;
+    private readonly TimeAssumptions _time;
     private readonly Twins _twins = new();
     private readonly Subject _subject;
     private Prng _random;
     private FuzzSummary _summary;
-    private FailedAssertions? _assertions;
+
+    /// <summary>The kind of the failure that is being shrunk. Other failures are other bugs, and are ignored from then on.</summary>
+    private FailureKind? _shrunk;
     private bool _isScenario;
     private bool _hasHung;
     private bool _wasConcurrent;
@@ -72,14 +75,16 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
         _sandbox = new(subject.Entry.Method.Module.Assembly, s_libraries);
         _sandbox.Statics = options.Accepts.HasFlag(GapKinds.StaticFields) ? null : new(_sandbox.IsUsers, _sandbox.Contains);
         _generators = new(_sandbox.IsPackage);
-        _races = new(_sandbox.Contains, options.Accepts);
+        _races = new(_sandbox.Contains, options.Accepts, options.Strict);
         _coverage = new(_sandbox, _races, _generators, subject.Entry.Method);
         _scheduler = new(options.UncontrolledTimeout)
         {
             JumpMax = options.TimeJumpMax,
+            AllowsIdleTime = options.TimeJumpMax > TimeSpan.Zero,
             Observer = _coverage,
             Detector = _races,
         };
+        _time = new(options, _scheduler, _sandbox, _coverage.TestClass);
         var copies = (Delegate[])new ObjectCopier(_sandbox.Inward, _twins).Copy(new Delegate[] { subject.Create, subject.Execute })!;
         _subject = new(subject.Entry, (Func<object?>)copies[0], (Func<object?, object?, object?>)copies[1]);
         AppDomain.CurrentDomain.FirstChanceException += OnThrown;
@@ -100,6 +105,7 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
             if (Search(program, _options.Schedules, limitsSteps: !_isScenario) is { } first)
             {
                 var runs = _summary.Runs;
+                _shrunk = first.Kind;
                 var least = new Shrinker<TState, TInput, TOutput>(
                     this,
                     first,
@@ -154,10 +160,21 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
             Require(GapKinds.StaticFields, signal, "so only the first run saw it before it was set or cancelled");
         }
 
-        return _summary with
+        var summary = _summary with
         {
             Unchecked = _coverage.Gaps,
+            Unreached = _coverage.Lines.Unreached,
+            NeverOverlapped = _coverage.Lines.NeverOverlapped,
         };
+        if (
+            summary.Unchecked.Any(gap => !_options.Accepts.HasFlag(gap.Kind))
+            || summary.Unreached.Count + summary.NeverOverlapped.Count > 0
+        )
+        {
+            TestOutput.WriteLine(summary.ToString());
+        }
+
+        return summary;
     }
 
     /// <summary>
@@ -194,21 +211,40 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
 
     public Failure<TInput>? Try(ConcurrentProgram<PlannedCall<TInput>> program, IStrategy strategy, ulong seed)
     {
+        var failure = Execute(program, strategy, seed);
+        if (failure is null || (_shrunk is { } kind && failure.Kind != kind))
+        {
+            return null;
+        }
+
+        if (!_time.Excuses(failure.Kind, seed, other => Execute(program, other, seed)?.Kind))
+        {
+            return failure;
+        }
+
+        // A loop that catches up on each skipped moment would make all further idle times as slow as this one.
+        _scheduler.AllowsIdleTime &= failure.Kind.Type != typeof(Hang) || _shrunk is not null;
+        _coverage.Add(GapKinds.TimeAssumption, failure.Kind.ToString());
+        return null;
+    }
+
+    private Failure<TInput>? Execute(ConcurrentProgram<PlannedCall<TInput>> program, IStrategy strategy, ulong seed)
+    {
         _cancellation.ThrowIfCancellationRequested();
         _scheduler.Reset(strategy, new(s_start, seed));
         var run = new ControlledRun<TInput, TOutput>(_scheduler, _sandbox, new(_twins), _subject, _options);
         _generators.BeginRun(_scheduler.Steps);
         _sandbox.Statics?.Restore(_generators.Keeps);
         _races.Reset();
-        _assertions = run.Assertions;
+        _coverage.BeginRun();
         run.Start(program);
         var hang = Drive(run);
         _wasConcurrent |= _scheduler.WasConcurrent;
         var history = run.History.ToArray();
         var counts = CallCounts.Of(history);
         _summary = _summary.Plus(_isScenario && _scheduler.HasOverlap ? counts with { Overlapping = 1 } : counts);
-        var jumped = _scheduler.Jumped;
-        var caught = FindCaught(run);
+        var jumped = _scheduler.Skipped.Total;
+        var caught = FindCaught();
         if (
             caught is null
             && jumped > TimeSpan.Zero
@@ -234,7 +270,19 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
             : _isScenario ? "the scenario"
             : $"'{ValueText.Of(history[at].Input)}'";
         var trace = new TraceWriter<TInput, TOutput>(_sandbox, [.. _scheduler.Trace], history);
-        return new(program, [.. _scheduler.Switches], seed, () => Describe().With(trace.Write()) with { Advice = AdviceOn(jumped) });
+        var kind = thrown?.GetBaseException() is { } cause
+            ? FailureKind.Of(cause, trace.OriginOf(cause), _coverage.TestClass)
+            : new(wrong is null ? typeof(Hang) : typeof(CheckResult));
+
+        // An exception that no call has received ends a real process.
+        var isUnhandled =
+            thrown is not null && thrown == _scheduler.Failure && run.Thrower is null && !FailedAssertions.IsAssertion(kind.Type);
+        return new(program, [.. _scheduler.Switches], seed, kind with { IsCrash = kind.IsCrash || isUnhandled }, () =>
+            Describe().With(trace.Write()) with
+            {
+                Advice = AdviceOn(jumped),
+            }
+        );
 
         Finding Describe() =>
             thrown switch
@@ -268,7 +316,7 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
     private void Require(GapKinds kind, string name, string reason)
     {
         _coverage.Add(kind, name);
-        if (!_options.Accepts.HasFlag(kind))
+        if (_options.Strict && !_options.Accepts.HasFlag(kind))
         {
             throw new LinearizabilityException($"{new Gap(kind, name)}, {reason}; {Gap.Remedy(kind)}") { Seed = _summary.Seed };
         }
@@ -283,7 +331,7 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
             && _scheduler.Failure is null
         )
         {
-            _assertions?.Note(thrown.Exception);
+            _coverage.Assertions.Note(thrown.Exception);
             if (thread.AtomicDepth == 0)
             {
                 _scheduler.Note(thread, StepKind.Throw, reference: thrown.Exception);
@@ -292,19 +340,21 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
     }
 
     /// <summary>A failed assertion that has not ended the run, and that the test neither expects nor accepts.</summary>
-    private Exception? FindCaught(ControlledRun<TInput, TOutput> run)
+    private Exception? FindCaught()
     {
-        if (
-            run.Assertions.FirstUnexpected is not { } failed
-            || failed == _scheduler.Failure
-            || failed == _scheduler.Failure?.GetBaseException()
-        )
+        if (_coverage.Assertions.FindUnexpected(isStrict: true) is not { } any || any == _scheduler.Failure)
         {
             return null;
         }
 
-        _coverage.Add(GapKinds.CaughtAssertion, failed.GetType().Name);
-        return _options.Accepts.HasFlag(GapKinds.CaughtAssertion) ? null : failed;
+        // A loop that gives up throws its last attempt's failure, which is the one to report.
+        if (any.GetType() == _scheduler.Failure?.GetBaseException().GetType())
+        {
+            return null;
+        }
+
+        _coverage.Add(GapKinds.CaughtAssertion, any.GetType().Name);
+        return _options.Accepts.HasFlag(GapKinds.CaughtAssertion) ? null : _coverage.Assertions.FindUnexpected(_options.Strict);
     }
 
     /// <summary>Lets the threads run to the end, and unwinds those that remain. Returns a hang that the model does not allow.</summary>

@@ -7,10 +7,12 @@ namespace Wetware.Linearizability.Exploring;
 /// <param name="Program">Its calls.</param>
 /// <param name="Switches">Its schedule, as a list of thread switches.</param>
 /// <param name="Seed">The seed of its random numbers.</param>
+/// <param name="Kind">What has gone wrong.</param>
 /// <param name="Describe">Writes the report, which only the smallest failure needs.</param>
 internal sealed record Failure<TInput>(
     ConcurrentProgram<PlannedCall<TInput>> Program,
     Switch[] Switches,
     ulong Seed,
+    FailureKind Kind,
     Func<Finding> Describe
 );

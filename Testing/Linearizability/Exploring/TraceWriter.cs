@@ -153,7 +153,7 @@ internal sealed class TraceWriter<TInput, TOutput>(Sandbox sandbox, Step[] steps
         step.Thread.IsPooled && step.Origin is { } origin ? $"{step.Thread.Name} of {origin.Name}" : step.Thread.Name;
 
     /// <summary>The innermost line of the user's code that an exception has passed; null for none.</summary>
-    private Site? OriginOf(Exception thrown) =>
+    public Site? OriginOf(Exception thrown) =>
         new StackTrace(thrown, fNeedFileInfo: true)
             .GetFrames()
             .Where(frame => frame.GetMethod() is { } method && sandbox.IsUsers(method.Module.Assembly))

@@ -17,6 +17,20 @@ internal static class Probes
         }
     }
 
+    /// <summary>Called before each statement of the user's code. Threads do not switch here.</summary>
+    public static void Statement(int site)
+    {
+        if (ControlledThread.Current is { Scheduler.IsAborting: false } thread)
+        {
+            thread.Scheduler.Observer?.OnStatement(thread, new(site));
+        }
+    }
+
+    public static void AttemptFailed(object? caught, object? earlier) =>
+        ControlledThread.Current?.Scheduler.Observer?.Assertions.OnAttemptFailed(caught, earlier);
+
+    public static void AttemptPassed(object? last) => ControlledThread.Current?.Scheduler.Observer?.Assertions.OnAttemptPassed(last);
+
     public static void Loop()
     {
         if (ControlledThread.Current is { } thread)
@@ -111,7 +125,7 @@ internal static class Probes
     {
         if (!string.IsNullOrEmpty(path) && !path.Contains('\0', StringComparison.Ordinal) && ControlledThread.Current is { } thread)
         {
-            RaceDetector.Of(thread)?.PrepareOutside(thread, $"the file {Path.GetFullPath(path)}", use);
+            RaceDetector.Of(thread)?.PrepareFile(thread, Path.GetFullPath(path), use);
         }
     }
 

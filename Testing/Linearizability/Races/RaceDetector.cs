@@ -13,7 +13,8 @@ namespace Wetware.Linearizability.Races;
 /// </summary>
 /// <param name="isRewritten">Whether an assembly is rewritten, so that its own accesses are already instrumented.</param>
 /// <param name="accepted">The kinds of conflicts that are only listed, and do not fail the test.</param>
-internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds accepted)
+/// <param name="isStrict">Whether a conflict also fails the test if its target may be thread-safe, as a native library may.</param>
+internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds accepted, bool isStrict)
 {
     /// <summary>
     /// The number of entries of a vector clock. Further threads share entries, which can hide a suspected race, but never reports a false
@@ -38,6 +39,7 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds acc
     /// accesses.
     /// </summary>
     private readonly HashSet<string> _outside = [];
+    private readonly HashSet<string> _files = [];
 
     /// <summary>
     /// The accesses that stopped threads are about to make, followed by those collected for the running thread's next call.
@@ -74,6 +76,7 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds acc
         _released.Clear();
         _pending.Clear();
         _outside.Clear();
+        _files.Clear();
     }
 
     public void Acquire(ControlledThread thread, object gate) => thread.Clock = thread.Clock.Join(_released.GetValueOrDefault(gate));
@@ -95,6 +98,14 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds acc
     /// <summary>Notes elements that the thread's next call uses.</summary>
     public void Prepare(ControlledThread thread, Extent extent, Use use) =>
         _pending.Add(new(thread, (object?)extent.Array ?? extent, use) { Extent = extent, Gap = GapKinds.SharedObject });
+
+    /// <summary>Notes a file that the thread's next call uses.</summary>
+    public void PrepareFile(ControlledThread thread, string path, Use use)
+    {
+        var name = $"the file {path}";
+        _files.Add(name);
+        PrepareOutside(thread, name, use);
+    }
 
     /// <summary>Notes a file or a native library that the thread's next call uses.</summary>
     public void PrepareOutside(ControlledThread thread, string name, Use use)
@@ -124,7 +135,10 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds acc
                     continue;
                 }
 
-                if (!accepted.HasFlag(access.Gap == GapKinds.None ? GapKinds.SharedObject : access.Gap))
+                if (
+                    (isStrict || IsKnownUnsafe(access))
+                    && !accepted.HasFlag(access.Gap == GapKinds.None ? GapKinds.SharedObject : access.Gap)
+                )
                 {
                     thread.Scheduler.Fail(new DataRaceException(other, access));
                 }
@@ -150,6 +164,9 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds acc
             }
         }
     }
+
+    private bool IsKnownUnsafe(Access access) =>
+        access.Gap == GapKinds.None || access.Extent is not null || (access.Target is string name && _files.Contains(name));
 
     private static bool IsUnordered(Access earlier, Access later) =>
         earlier.Thread is not null && earlier.Thread != later.Thread && later.Thread.Clock[earlier.Thread.Slot] < earlier.Time;

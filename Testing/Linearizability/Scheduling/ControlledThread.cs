@@ -82,6 +82,9 @@ internal sealed class ControlledThread(Scheduler scheduler, int id, string name,
     /// <summary>Whether a timer has started or woken it, and it has not run since.</summary>
     public bool IsDue { get; set; }
 
+    /// <summary>Whether it has taken no step since it began a call, or a statement of the test's own class.</summary>
+    public bool IsBetweenCalls { get; set; }
+
     /// <summary>Where it was when its run was aborted.</summary>
     public StackTrace? Stack { get; set; }
 

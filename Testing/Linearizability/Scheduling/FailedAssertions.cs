@@ -6,7 +6,7 @@ namespace Wetware.Linearizability.Scheduling;
 /// <summary>
 /// The assertions that have failed in one run, even if their exceptions were caught. A failure counts as expected if it is thrown, or
 /// rethrown by an await, inside a method such as <c>Assert.Throws</c> or while a method is on the stack that has a <c>catch</c> for such an
-/// assertion exception.
+/// assertion exception. It also counts as expected if a loop polls it until it passes.
 /// </summary>
 internal sealed class FailedAssertions
 {
@@ -14,7 +14,43 @@ internal sealed class FailedAssertions
     private readonly List<Exception> _ofThrows = [];
     private readonly HashSet<Exception> _expected = new(ReferenceEqualityComparer.Instance);
 
-    public Exception? FirstUnexpected => _failed.Find(failure => !_expected.Contains(failure));
+    /// <summary>The failures that were probably polled, but by a loop that cannot be seen: in a retry library, or around a helper.</summary>
+    private readonly HashSet<Exception> _retried = new(ReferenceEqualityComparer.Instance);
+
+    /// <summary>For each failed attempt that no success has followed yet, the second argument of <see cref="OnAttemptFailed"/>.</summary>
+    private readonly Dictionary<Exception, object?> _attempts = new(ReferenceEqualityComparer.Instance);
+
+    /// <param name="isStrict">Whether to include the failures that were only probably polled.</param>
+    public Exception? FindUnexpected(bool isStrict) =>
+        _failed.Find(one => !_expected.Contains(one) && (isStrict || !_retried.Contains(one)));
+
+    /// <param name="caught">What a polling loop, or a helper that makes one attempt, has caught.</param>
+    /// <param name="earlier">What the same execution of the loop has caught before, if anything. For a helper, its name.</param>
+    public void OnAttemptFailed(object? caught, object? earlier)
+    {
+        if (_failed.Count > 0 && caught is Exception failure && caught != earlier)
+        {
+            _attempts[failure] = earlier;
+        }
+    }
+
+    /// <param name="last">What the loop has caught last, if anything. For a helper, its name.</param>
+    public void OnAttemptPassed(object? last)
+    {
+        if (last is string helper && _attempts.Count > 0)
+        {
+            _retried.UnionWith(
+                _attempts
+                    .Where(one => helper.Equals(one.Value as string, StringComparison.Ordinal))
+                    .SelectMany(static one => Causes(one.Key))
+            );
+        }
+
+        while (last is Exception failure && _attempts.Remove(failure, out last))
+        {
+            _expected.UnionWith(Causes(failure));
+        }
+    }
 
     /// <summary>
     /// Records an exception if it is a failed assertion. Call it from the first-chance notification, before the stack is unwound.
@@ -50,6 +86,10 @@ internal sealed class FailedAssertions
         {
             _expected.Add(thrown);
         }
+        else if (stack.Exists(static method => SpaceOf(method) == "Polly"))
+        {
+            _retried.Add(thrown);
+        }
     }
 
     public static bool IsAssertion(Type type) =>
@@ -65,6 +105,14 @@ internal sealed class FailedAssertions
     public static bool IsFramework(string? space) =>
         space?.Split('.')[0] is "Xunit" or "NUnit" or "Shouldly" or "FluentAssertions" or "AwesomeAssertions" or "TUnit"
         || space == "Microsoft.VisualStudio.TestTools.UnitTesting";
+
+    private static IEnumerable<Exception> Causes(Exception? failure) =>
+        failure switch
+        {
+            null => [],
+            AggregateException all => all.InnerExceptions.SelectMany(Causes),
+            _ => Causes(failure.InnerException).Prepend(failure),
+        };
 
     private static string? SpaceOf(MethodBase method) => method.DeclaringType!.Namespace?.Split('.')[0];
 

@@ -3,8 +3,20 @@ namespace Wetware.Linearizability.Scheduling;
 /// <summary>What a <see cref="Scheduler"/> asks and tells the test that it runs. A site is a place in the rewritten code.</summary>
 internal interface IRunObserver
 {
+    /// <summary>The failed assertions of the current run.</summary>
+    FailedAssertions Assertions { get; }
+
+    /// <summary>The thread begins a statement of the user's code.</summary>
+    void OnStatement(ControlledThread thread, SiteId site);
+
+    /// <summary>Whether the site is a sleep or a delay after which the user's code continues.</summary>
+    bool IsOwnPause(SiteId site);
+
     /// <summary>Whether the site is in the test's own function or in an assertion, and not in the code under test.</summary>
     bool IsInTest(SiteId site);
+
+    /// <summary>Whether the test's class starts a task or a thread at the site, as with <c>Task.Run(cache.Get)</c>.</summary>
+    bool StartsCall(SiteId site);
 
     /// <summary>Whether the site is in the user's own code, and not in a package or the base library.</summary>
     bool IsUsers(SiteId site);

@@ -12,6 +12,9 @@ internal interface IStrategy
     /// </summary>
     bool Jumps(ControlledThread previous, List<ControlledThread> candidates) => false;
 
+    /// <summary>How much time passes before a thread's next call, so that what the code has stored can expire.</summary>
+    TimeSpan IdleTime(ControlledThread thread) => TimeSpan.Zero;
+
     /// <summary>The index in <c>candidates</c> of the thread that runs next. The first candidate has waited longest.</summary>
     int Choose(ControlledThread previous, List<ControlledThread> candidates);
 }

@@ -29,6 +29,8 @@ internal sealed class PostponingStrategy(Switch[] switches, int activity, int st
         return _held is not null || _replay.Preempts(thread);
     }
 
+    public TimeSpan IdleTime(ControlledThread thread) => _replay.IdleTime(thread);
+
     public bool Jumps(ControlledThread previous, List<ControlledThread> candidates) =>
         _held is not null && _held.Activity == activity && _held.Steps == step
             ? candidates.TrueForAll(one => one == _held) && _jumps++ < JumpsMax

@@ -48,6 +48,9 @@ internal sealed class RandomStrategy(ulong seed) : IStrategy
     /// <summary>The number of time jumps that this schedule may still make; null until it first encounters a distant timer.</summary>
     private int? _jumps;
 
+    /// <summary>The chance of idle time before each call of this schedule; null until that is first possible.</summary>
+    private double? _idleChance;
+
     /// <summary>Draws the next schedule. The previous one gives the number of steps to expect.</summary>
     public RandomStrategy Next()
     {
@@ -70,6 +73,7 @@ internal sealed class RandomStrategy(ulong seed) : IStrategy
         _visits.Clear();
         _held.Clear();
         _jumps = null;
+        _idleChance = null;
         Array.Clear(_steps);
         return this;
     }
@@ -111,6 +115,13 @@ internal sealed class RandomStrategy(ulong seed) : IStrategy
         _held.RemoveAll(_ => _random.Chance(0.5));
         _held.Add(thread);
         return true;
+    }
+
+    /// <summary>A third of the schedules have idle times. They last from 0.2 s to 39 days, and each magnitude is equally likely.</summary>
+    public TimeSpan IdleTime(ControlledThread thread)
+    {
+        _idleChance ??= _random.Chance(1.0 / 3) ? 1.0 / _random.Between(2, 8) : 0;
+        return _random.Chance(_idleChance.Value) ? TimeSpan.FromMilliseconds(200L << _random.Between(0, 24)) : TimeSpan.Zero;
     }
 
     public bool Jumps(ControlledThread previous, List<ControlledThread> candidates)

@@ -82,8 +82,10 @@ internal sealed class Scheduler : IDisposable
     /// <summary>The longest jump of time to a distant timer while threads could run.</summary>
     public TimeSpan JumpMax { get; init; }
 
-    /// <summary>The total time by which this run has jumped to distant timers while threads could run.</summary>
-    public TimeSpan Jumped { get; private set; }
+    /// <summary>Whether time may pass between calls, once the code has read the clock.</summary>
+    public bool AllowsIdleTime { get; set; }
+
+    public SkippedTime Skipped { get; private set; }
 
     public IRunObserver? Observer { get; init; }
 
@@ -139,6 +141,9 @@ internal sealed class Scheduler : IDisposable
     /// </summary>
     public bool HasOverlap { get; private set; }
 
+    /// <summary>Whether a thread is stopped in the middle of its work.</summary>
+    public bool IsOtherAtWork => _stoppedAtWork > 0;
+
     public bool IsAborting { get; private set; }
 
     /// <summary>The number of steps since any thread last began an activity, such as a call of the test.</summary>
@@ -154,7 +159,7 @@ internal sealed class Scheduler : IDisposable
         _stoppedAtWork = 0;
         HasOverlap = false;
         _couldJump = false;
-        Jumped = TimeSpan.Zero;
+        Skipped = default;
         _clock.Steps = 0;
         _carriers.ForEach(static carrier => carrier.Assigned = null);
         Host = host;
@@ -246,6 +251,7 @@ internal sealed class Scheduler : IDisposable
         thread.Activity = activity;
         thread.Cause = null;
         thread.Steps = 0;
+        thread.IsBetweenCalls = true;
         _activityBegan = _sliceBegan = Steps;
         _idleRounds = 0;
     }
@@ -260,9 +266,9 @@ internal sealed class Scheduler : IDisposable
 
         Steps++;
         thread.Steps++;
+        Collect(thread);
         thread.Site = site;
         _idleRounds = site.IsWrite ? 0 : _idleRounds;
-        Collect(thread);
         var atWork = (site.Traits & SiteTraits.Awaits) == 0 ? 1 : 0;
         HasOverlap |= atWork > 0 && _stoppedAtWork > 0;
         if (Threads.Count + Timers.Count > 1 && _strategy.Preempts(thread))
@@ -272,6 +278,12 @@ internal sealed class Scheduler : IDisposable
             _stoppedAtWork -= atWork;
         }
 
+        if (thread.IsBetweenCalls && AllowsIdleTime && Host.HasClockBeenRead && !IsAborting)
+        {
+            Idle(thread);
+        }
+
+        thread.IsBetweenCalls = false;
         Note(thread, StepKind.Access);
     }
 
@@ -371,6 +383,7 @@ internal sealed class Scheduler : IDisposable
         thread.Clock = _firing?.Clock ?? parent?.Clock ?? default;
         thread.Cause = _firing ?? parent?.Cause;
         thread.IsDue = _firing is not null;
+        thread.IsBetweenCalls = _firing is null && parent is not null && Observer?.StartsCall(parent.Site) == true;
         Threads.Add(thread);
     }
 
@@ -566,6 +579,32 @@ internal sealed class Scheduler : IDisposable
             );
     }
 
+    /// <summary>Lets time pass before a call. No timer becomes due by that: <see cref="Jump"/> has the rules for reaching one.</summary>
+    private void Idle(ControlledThread thread)
+    {
+        var room = Math.Min(
+            (JumpMax - Skipped.BetweenCalls).Ticks,
+            Timers.Count == 0 ? long.MaxValue : (Timers[0].Due - Host.Elapsed).Ticks / 2
+        );
+        var time = TimeSpan.FromTicks(Math.Min(_strategy.IdleTime(thread).Ticks, room));
+        if (time <= s_slackMax)
+        {
+            return;
+        }
+
+        // A work item that has not started may be the rest of an asynchronous call.
+        var stallsCall =
+            Timers.Exists(static timer => timer.IsAwaited)
+            || Threads.Exists(static other =>
+                !other.IsBetweenCalls
+                && (other.HasStarted ? other.Until?.Invoke() != false || other.Resource is not (null or Task) : other.IsPooled)
+            );
+        Skipped = Skipped with { BetweenCalls = Skipped.BetweenCalls + time, HasStalledCall = Skipped.HasStalledCall || stallsCall };
+        Switches.Add(new(thread.Activity, thread.Steps, thread.Id) { Idle = time });
+        Host.Elapsed += time;
+        Note(_clock, StepKind.Time, time.Ticks);
+    }
+
     private ControlledThread Jump(ControlledThread previous, Reason reason)
     {
         if (reason == Reason.Preempted)
@@ -574,7 +613,7 @@ internal sealed class Scheduler : IDisposable
         }
 
         Switches.Add(new(previous.Activity, previous.Steps, Switch.Jump));
-        Jumped += Timers[0].Due - Host.Elapsed;
+        Skipped = Skipped with { ToTimers = Skipped.ToTimers + Timers[0].Due - Host.Elapsed };
         return _clock;
     }
 
@@ -613,6 +652,7 @@ internal sealed class Scheduler : IDisposable
         while (Timers.Count > 0 && Timers[0].Due <= Host.Elapsed)
         {
             _firing = Timers[0];
+            Skipped = Skipped.Total > TimeSpan.Zero && _firing.IsTimeout ? Skipped with { HasTimedOut = true } : Skipped;
             _firing.Fire();
         }
 

@@ -12,4 +12,7 @@ internal readonly record struct Switch(int Activity, int Step, int Target)
 {
     /// <summary>The value of <c>Target</c> which means that virtual time has jumped to a distant timer.</summary>
     public const int Jump = -2;
+
+    /// <summary>If above zero, no other thread runs. This much time passes before the thread's next call instead.</summary>
+    public TimeSpan Idle { get; init; }
 }

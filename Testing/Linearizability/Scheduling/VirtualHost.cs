@@ -22,6 +22,8 @@ internal sealed class VirtualHost(DateTime start, ulong seed, int hashSeed = 0)
     /// <summary>The time since its start.</summary>
     public TimeSpan Elapsed { get; set; }
 
+    public bool HasClockBeenRead => _reads > 0;
+
     public Random Shared => _shared ??= new(NextSeed());
 
     /// <summary>Whether the object stands for <see cref="Random.Shared"/>, which is thread-safe.</summary>

@@ -34,6 +34,12 @@ internal sealed class VirtualTimer(Scheduler scheduler, Action fire, TimerRole r
     /// </summary>
     public bool IsGuard { get; private set; }
 
+    /// <summary>Whether some code waits for it.</summary>
+    public bool IsAwaited => role != TimerRole.Callback && _period <= TimeSpan.Zero;
+
+    /// <summary>Whether it limits a wait, instead of starting work.</summary>
+    public bool IsTimeout => IsAwaited && scheduler.Observer?.IsOwnPause(_site) == false;
+
     /// <summary>The vector clock of the accesses that happen before the timer's callback.</summary>
     public VectorClock Clock { get; private set; }
 

@@ -32,7 +32,8 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
     private bool IsInLibrary => hooks.IsBaseLibrary(method.Module.Assembly.Name);
 
     /// <param name="tracksStatics">Whether a static constructor tells the <see cref="Sandbox"/> of its start and its end.</param>
-    public void Weave(bool tracksStatics)
+    /// <param name="marksStatements">Whether each statement reports that it is reached.</param>
+    public void Weave(bool tracksStatics, bool marksStatements)
     {
         var body = method.Body;
         var lines = method.DebugInformation.SequencePoints.Where(static point => !point.IsHidden).ToLookup(static point => point.Offset);
@@ -70,6 +71,15 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
             passed.Add(originals[first]);
             var start = _code.Count;
             if (
+                marksStatements
+                && lines[originals[first].Offset].Any(IsStatement)
+                && (first < 2 || copies[first - 2].OpCode != OpCodes.Tail)
+            )
+            {
+                Probe(Probes.Statement, new(Site.Statement, false, MetadataType.Void));
+            }
+
+            if (
                 copies[last].Operand is Instruction target
                     ? passed.Contains(target)
                     : (copies[last].Operand as Instruction[])?.Any(passed.Contains) == true
@@ -101,6 +111,11 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         target.Operand = source.Operand;
         return target;
     }
+
+    /// <summary>Whether a sequence point is more than a brace, or an accessor of an automatic property.</summary>
+    private bool IsStatement(SequencePoint point) =>
+        (point.EndLine > point.StartLine || point.EndColumn > point.StartColumn + 1)
+        && !(method.IsSpecialName && method.CustomAttributes.Any(static one => one.AttributeType.Name == "CompilerGeneratedAttribute"));
 
     private TypeReference OwnType() =>
         method.DeclaringType is { HasGenericParameters: true } type

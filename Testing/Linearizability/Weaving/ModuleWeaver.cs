@@ -17,17 +17,24 @@ internal sealed class ModuleWeaver(ModuleDefinition module, Func<Site, SiteTrait
     /// <param name="inheritsStatics">
     /// Whether static fields start with the values that they have in the original assembly, which stays loaded.
     /// </param>
-    public void Weave(bool inheritsStatics)
+    /// <param name="isUsers">Whether the module is the user's own code, whose statements and polling loops are observed.</param>
+    public void Weave(bool inheritsStatics, bool isUsers)
     {
         var access = new CustomAttribute(module.ImportReference(typeof(IgnoresAccessChecksToAttribute).GetConstructors()[0]));
         access.ConstructorArguments.Add(new(module.TypeSystem.String, typeof(Probes).Assembly.GetName().Name));
         module.Assembly.CustomAttributes.Add(access);
+        var mayPoll = isUsers || module.GetTypeReferences().Any(static type => FailedAssertions.IsFramework(type.Namespace));
         foreach (var type in module.GetTypes().Where(static type => !CountsCoverage(type) && type.Name != "<PrivateImplementationDetails>"))
         {
             var tracks = inheritsStatics && EnsureStaticConstructor(type);
             foreach (var method in type.Methods.Where(static method => method.HasBody))
             {
-                new MethodWeaver(method, _hooks, register).Weave(tracks);
+                if (mayPoll)
+                {
+                    PollingLoops.Instrument(method, () => _hooks.Call(Probes.AttemptFailed), () => _hooks.Call(Probes.AttemptPassed));
+                }
+
+                new MethodWeaver(method, _hooks, register).Weave(tracks, isUsers);
             }
         }
 

@@ -67,10 +67,13 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
     public StaticFields? Statics { get; set; }
 
     /// <summary>
-    /// The shared assemblies that rewritten code has asked for, apart from the base library, this package, and those passed to the
+    /// The shared assemblies that rewritten code has asked for, apart from the base library, this package, test tools, and those passed to the
     /// constructor.
     /// </summary>
     public IEnumerable<Assembly> NotRewritten => _notRewritten.Keys;
+
+    /// <inheritdoc cref="WovenImage.Statements"/>
+    public IEnumerable<Site> Statements => _woven.Values.SelectMany(static woven => woven.Image.Statements);
 
     /// <summary>
     /// Whether an assembly belongs to a test framework or a coverage collector, or is a dependency of this package, such as FsCheck.
@@ -166,7 +169,7 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
 
         if (isShared)
         {
-            if (!isLibrary && !_shared.Contains(original))
+            if (!isLibrary && !_shared.Contains(original) && !IsTestTool(name))
             {
                 _notRewritten[original] = true;
             }

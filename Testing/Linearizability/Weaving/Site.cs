@@ -12,6 +12,9 @@ internal sealed record Site(string Action, string Method, string? File, int Line
     /// </summary>
     public const string Closure = "captured variables";
 
+    /// <summary>The action of a site that only marks the start of a statement.</summary>
+    public const string Statement = "statement";
+
     /// <summary>The name that the containing method shares with its async state machine. See <see cref="FunctionName"/>.</summary>
     public string? Function { get; init; }
 
@@ -32,6 +35,9 @@ internal sealed record Site(string Action, string Method, string? File, int Line
     /// </summary>
     public bool IsGenerated =>
         Action.EndsWith(Closure, StringComparison.Ordinal) || Function?.StartsWith("<>z__", StringComparison.Ordinal) == true;
+
+    /// <summary>The name of the class in whose source the site is.</summary>
+    public string Class => Method.Split('.')[0];
 
     public string Place => File is null ? Method : $"{File[(File.AsSpan().LastIndexOfAny('/', '\\') + 1)..]}:{Line}";
 

@@ -38,7 +38,7 @@ internal sealed class WovenImage
         // This drops code that was compiled ahead of time.
         module.Attributes = ModuleAttributes.ILOnly;
         module.Architecture = TargetArchitecture.I386;
-        new ModuleWeaver(module, Register).Weave(inheritsStatics: !isLibrary);
+        new ModuleWeaver(module, Register).Weave(inheritsStatics: !isLibrary, IsUsers && !isLibrary);
         using MemoryStream code = new(),
             symbols = new();
         module.Write(
@@ -57,6 +57,9 @@ internal sealed class WovenImage
 
     /// <inheritdoc cref="IsBuiltHere"/>
     public bool IsUsers { get; }
+
+    /// <summary>The statements of the user's code.</summary>
+    public IEnumerable<Site> Statements => _sites.Where(static site => site.Action == Site.Statement);
 
     /// <summary>
     /// Whether the assembly was built on this computer, as opposed to coming from a package: its symbol file or its source files exist.

@@ -56,6 +56,17 @@ internal static class ApplicationHooks
         }
     }
 
+    [Hook(Hook.AttemptFailed)]
+    public static void NoteFailedAttempt(object? caught, object? earlier) =>
+        Kernel.Current.Runtime.Assertions.OnAttemptFailed(caught, earlier);
+
+    [Hook(Hook.AttemptPassed)]
+    public static void NotePassedAttempt(object? last) => Kernel.Current.Runtime.Assertions.OnAttemptPassed(last);
+
+    /// <summary>Each node and each client has a session.</summary>
+    [Hook($"{nameof(WetwareSession)}::.ctor(*)")]
+    public static void NoteSession() => OsProcess.Current.Computer.UsesWetware = true;
+
     [Hook(Hook.ConstructorBegins)]
     public static void BeginConstructor(object handle) => Watch(handle, static (statics, type) => statics.BeginConstructor(type));
 
@@ -90,6 +101,7 @@ internal static class ApplicationHooks
 
     private static void Note(LeaseKind kind, TimeSpan length)
     {
+        OsProcess.Current.Computer.UsesWetware = true;
         if (length > TimeSpan.Zero)
         {
             Kernel.Current.Runtime.Leases.Note(new(kind, length, OsProcess.Current));

@@ -18,6 +18,9 @@ internal sealed class Computer(Kernel kernel, string name, uint address)
 
     public bool HasPower { get; private set; } = true;
 
+    /// <summary>Whether one of its programs has created a node or a client, taken a lease, or called the HTTP API.</summary>
+    public bool UsesWetware { get; set; }
+
     public TimeSpan ClockOffset { get; set; }
 
     /// <summary>What its monotonic clock shows at the start of the run.</summary>

@@ -63,6 +63,7 @@ internal sealed class TcpSocket(OsProcess process, bool isV6) : OsSocket(process
             return Errno.BrokenPipe;
         }
 
+        Process.Computer.UsesWetware = Process.Computer.UsesWetware || (_peer.Process.Computer.UsesWetware && ApiRequests.StartIn(bytes));
         count = Math.Min(bytes.Length, WindowBytes - _unreadBytes);
         _unreadBytes += count;
         var first = count > 1 && Kernel.Random.Chance(0.02) ? (int)Kernel.Random.Below((ulong)count) : 0;

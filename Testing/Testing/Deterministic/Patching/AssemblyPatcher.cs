@@ -88,6 +88,7 @@ internal sealed class AssemblyPatcher(FolderCache cache, Hook[] hooks, Dictionar
 
         if (role is ModuleRole.Application or ModuleRole.Scenario)
         {
+            patcher.WatchPollingLoops();
             patcher.WatchStaticConstructors();
         }
 

@@ -33,6 +33,12 @@ internal sealed record Hook(string Target, MethodInfo Handler, bool TakesName, b
     /// <inheritdoc cref="ConstructorBegins"/>
     public const string ConstructorEnds = "static constructor ends";
 
+    /// <summary>The targets that stand for a failed and for a successful attempt of each loop of the application that polls.</summary>
+    public const string AttemptFailed = "attempt failed";
+
+    /// <inheritdoc cref="AttemptFailed"/>
+    public const string AttemptPassed = "attempt passed";
+
     /// <summary>The class that is added to the core library. It has a field with the function pointer for each target.</summary>
     public const string Holder = "SimulationHooks";
 
@@ -40,7 +46,8 @@ internal sealed record Hook(string Target, MethodInfo Handler, bool TakesName, b
     public const string Setter = "SetSimulated";
 
     /// <summary>Whether the target is in the user's code, and not in the runtime or in Wetware.</summary>
-    public bool IsOfApplication => Target is AnyImport or DiscardedTask or ConstructorBegins or ConstructorEnds;
+    public bool IsOfApplication =>
+        Target is AnyImport or DiscardedTask or ConstructorBegins or ConstructorEnds or AttemptFailed or AttemptPassed;
 
     public static Hook[] FindAll() =>
         [

@@ -112,6 +112,17 @@ internal sealed class ModulePatcher
         }
     }
 
+    /// <summary>Inserts hooks into the loops that may poll an assertion.</summary>
+    public void WatchPollingLoops()
+    {
+        var failed = AddRelay("AttemptFailed", Hook.AttemptFailed);
+        var passed = AddRelay("AttemptPassed", Hook.AttemptPassed);
+        foreach (var method in _module.GetTypes().SelectMany(static type => type.Methods).Where(static method => method.HasBody))
+        {
+            PollingLoops.Instrument(method, () => Create(OpCodes.Call, failed), () => Create(OpCodes.Call, passed));
+        }
+    }
+
     /// <summary>Inserts hooks at the start and the end of the static constructor of each type that has static state.</summary>
     public void WatchStaticConstructors()
     {

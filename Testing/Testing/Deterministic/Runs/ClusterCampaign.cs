@@ -100,7 +100,7 @@ internal sealed class ClusterCampaign : IDisposable
             _options.OnRun?.Invoke(run);
         }
 
-        if (IsOfUser && !_options.Accepts.HasFlag(GapKinds.HostWithoutFault))
+        if (IsOfUser && _options.Strict && !_options.Accepts.HasFlag(GapKinds.HostWithoutFault))
         {
             coverage.Require(first);
         }
@@ -126,6 +126,7 @@ internal sealed class ClusterCampaign : IDisposable
             _options with
             {
                 Argument = argument ?? _options.Argument,
+                Strict = _options.Strict || !IsOfUser,
             },
             plan
         )

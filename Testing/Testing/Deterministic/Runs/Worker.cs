@@ -93,7 +93,7 @@ internal static class Worker
             Unchecked =
             [
                 .. cluster.HostsWithoutFault.Select(static host => new Gap(GapKinds.HostWithoutFault, host.Name)),
-                .. kernel.Runtime.Assertions.FirstUnexpected is { } caught
+                .. kernel.Runtime.Assertions.FindUnexpected(isStrict: true) is { } caught
                     ? [new(GapKinds.CaughtAssertion, caught.GetType().Name)]
                     : Array.Empty<Gap>(),
                 .. kernel.Runtime.NativeLibraries.Select(static name => new Gap(GapKinds.ExternalCall, $"the native library {name}")),
@@ -150,7 +150,7 @@ internal static class Worker
         }
 
         var end = failure
-            ?? FindGap(kernel.Runtime, options.Accepts)
+            ?? FindGap(kernel.Runtime, options.Accepts, options.Strict)
             ?? cluster.Hosts.Select(static host => host.CrashLoop).FirstOrDefault(static loop => loop is not null)
             ?? new RunAbortedException();
         kernel.Call(() => kernel.Network.Computers.ToList().ForEach(static computer => computer.Process?.Pause()));
@@ -161,9 +161,9 @@ internal static class Worker
     /// Returns an exception if the run has left something unchecked that could hide a bug, and that the test's options do not accept;
     /// otherwise null.
     /// </summary>
-    private static Exception? FindGap(RuntimeState runtime, GapKinds accepted)
+    private static Exception? FindGap(RuntimeState runtime, GapKinds accepted, bool isStrict)
     {
-        if (!accepted.HasFlag(GapKinds.CaughtAssertion) && runtime.Assertions.FirstUnexpected is { } caught)
+        if (!accepted.HasFlag(GapKinds.CaughtAssertion) && runtime.Assertions.FindUnexpected(isStrict) is { } caught)
         {
             return new HiddenException(
                 $"an assertion failed, and did not reach the scenario; {Gap.Remedy(GapKinds.CaughtAssertion)}",
@@ -176,7 +176,7 @@ internal static class Worker
             return new HiddenException($"a task that nobody awaits has failed; {Gap.Remedy(GapKinds.UnobservedWork)}", lost);
         }
 
-        return !accepted.HasFlag(GapKinds.ExternalCall) && runtime.NativeLibraries.Count > 0
+        return isStrict && !accepted.HasFlag(GapKinds.ExternalCall) && runtime.NativeLibraries.Count > 0
             ? new EscapeException(
                 $"the run called the native library {runtime.NativeLibraries.Min}, whose files, sockets and clock no fault reaches; {Gap.Remedy(GapKinds.ExternalCall)}"
             )

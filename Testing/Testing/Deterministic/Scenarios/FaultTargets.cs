@@ -20,10 +20,14 @@ internal sealed class FaultTargets(SimulatedCluster cluster, Deployment deployme
     public List<SimulatedHost> Others =>
         [.. cluster.Hosts.Skip(1).Where(static host => host is { IsNode: false, IsSpared: false, IsRunning: true })];
 
+    /// <summary>Those of <see cref="Others"/> that a fault may hit now. One that does not use Wetware is probably a mock, with its state in memory.</summary>
+    private List<SimulatedHost> Exposed =>
+        Others.FindAll(host => host.WantsFaults || host.Computer.UsesWetware || deployment.Nodes.Count == 0);
+
     /// <summary>Chooses the host for a fault; null if all hosts are exempt from faults.</summary>
     public SimulatedHost? Choose(PlannedStep step)
     {
-        var others = Others;
+        var others = Exposed;
         var all = step.HitsOther && others.Count > 0 ? others : [.. Nodes, .. others];
         var leader = step is { Target: 0, HitsOther: false } && deployment.Leader is { IsSpared: false } found ? found : null;
         return leader ?? (all.Count == 0 ? null : all[(step.Target + (step.HitsOther ? step.Detail : 0)) % all.Count]);

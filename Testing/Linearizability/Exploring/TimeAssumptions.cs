@@ -1,0 +1,110 @@
+using Wetware.Core;
+using Wetware.Linearizability.Scheduling;
+using Wetware.Linearizability.Weaving;
+
+namespace Wetware.Linearizability.Exploring;
+
+/// <summary>Tells a race that needs a timer from a test that only assumes that little time passes.</summary>
+/// <remarks>
+/// A test adds two sessions and counts them, and a timer removes sessions after 20 minutes. Some schedule skips that time, and the count
+/// is wrong. It is also wrong if the timer runs between two calls, so no race is needed: the failure is excused. A timer that flushes a
+/// buffer without its lock loses an item only if it overlaps a call. No serial schedule fails, so that failure stands.
+/// A timeout can expire only in the middle of a call. Its failure is excused if it also occurs while no two threads use the same field.
+/// </remarks>
+internal sealed class TimeAssumptions(ExploreOptions options, Scheduler scheduler, Sandbox sandbox, string testClass)
+{
+    /// <summary>How many schedules look for the same failure without a race.</summary>
+    private const int Trials = 500;
+
+    private readonly Dictionary<(FailureKind Kind, bool HasTimedOut), bool> _isExcused = [];
+
+    /// <summary>Whether the failure of the run that has just ended needs nothing but time.</summary>
+    /// <param name="kind">That failure.</param>
+    /// <param name="seed">Decides the trials.</param>
+    /// <param name="run">Runs the same program under another schedule, and returns its failure, if any.</param>
+    public bool Excuses(FailureKind kind, ulong seed, Func<IStrategy, FailureKind?> run)
+    {
+        var skipped = scheduler.Skipped;
+        var isAskedFor = options.Strict || (options.ExplicitTimeJumpMax is not null && skipped.BetweenCalls == TimeSpan.Zero);
+        if (
+            skipped.Total == TimeSpan.Zero
+            || kind.IsCrash
+            || (isAskedFor && !skipped.HasStalledCall && !options.Accepts.HasFlag(GapKinds.TimeAssumption))
+        )
+        {
+            return false;
+        }
+
+        if (skipped.HasStalledCall || IsTimeoutWithoutRace())
+        {
+            return true;
+        }
+
+        if (!_isExcused.TryGetValue((kind, skipped.HasTimedOut), out var isExcused))
+        {
+            TimeSpan[] idleTimes = [.. scheduler.Switches.Select(static one => one.Idle).Where(static idle => idle > TimeSpan.Zero)];
+            var random = new Prng(seed);
+            var any = new RandomStrategy(seed);
+            for (var trial = 0; trial < Trials && !isExcused; trial++)
+            {
+                // Each statement of the test's class counts as a call, so a serial schedule can still break a critical section there.
+                isExcused =
+                    run(new SerialStrategy(random.Fork(), skipped.ToTimers, idleTimes)) == kind
+                    && !(scheduler.Skipped.HasTimedOut && HasConflict(site => site.Class == testClass));
+                if (isExcused && scheduler.Skipped.Total == TimeSpan.Zero)
+                {
+                    // It needs no time at all.
+                    isExcused = false;
+                    break;
+                }
+
+                isExcused = isExcused || (skipped.HasTimedOut && run(any.Next()) == kind && IsTimeoutWithoutRace());
+            }
+
+            _isExcused[(kind, skipped.HasTimedOut)] = isExcused;
+        }
+
+        return isExcused;
+    }
+
+    private bool IsTimeoutWithoutRace() => scheduler.Skipped.HasTimedOut && !HasConflict(static _ => true);
+
+    /// <summary>
+    /// Whether a thread has used a field that a preempted thread has used since its last wait, and one of them has written it. A thread
+    /// that ignores the timeout of a lock does that. Fields are compared by name, and atomic operations by their place.
+    /// </summary>
+    private bool HasConflict(Predicate<Site> counts)
+    {
+        var used = new HashSet<(ControlledThread Thread, string Field, bool IsWrite)>();
+        var preempted = new HashSet<ControlledThread>();
+        foreach (var step in scheduler.Trace)
+        {
+            _ = step.Kind == StepKind.Preemption ? preempted.Add(step.Thread) : preempted.Remove(step.Thread);
+            var site = step.Kind == StepKind.Access && scheduler.Observer!.IsUsers(step.Site) ? sandbox.Find(step.Site) : null;
+            var (field, isWrite) = site?.Action.Split(' ', '.') switch
+            {
+                ["read" or "write", var name] => (name, step.Site.IsWrite),
+                [nameof(Interlocked), ..] => (site.Place, true),
+                _ => (null, false),
+            };
+            if (field is not null && counts(site!))
+            {
+                if (preempted.Any(other => used.Contains((other, field, true)) || (isWrite && used.Contains((other, field, false)))))
+                {
+                    return true;
+                }
+
+                used.Add((step.Thread, field, isWrite));
+            }
+            else if (
+                step.Kind == StepKind.Invoke
+                || site?.Action.Split('.')[^1] is "Wait" or "WaitAsync" or "WaitOne" or "TryEnter" or "Run"
+            )
+            {
+                used.RemoveWhere(one => one.Thread == step.Thread);
+            }
+        }
+
+        return false;
+    }
+}

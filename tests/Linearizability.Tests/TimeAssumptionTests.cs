@@ -1,0 +1,162 @@
+using static Wetware.Linearizability.Tests.Scenarios;
+
+namespace Wetware.Linearizability.Tests;
+
+/// <summary>A test may assume that little time passes. A race that needs time still fails it.</summary>
+public sealed class TimeAssumptionTests
+{
+    private static readonly ExploreOptions s_options = Small with { Programs = 20 };
+
+    [Fact]
+    public void A_lock_may_time_out_but_its_timeout_must_not_be_ignored()
+    {
+        IsListed(() => AddAsync(ignoresTimeout: false));
+        Fails(() => AddAsync(ignoresTimeout: false), s_options with { TimeJumpMax = TimeSpan.FromMinutes(1) });
+        Fails(() => AddAsync(ignoresTimeout: true), s_options);
+
+        static async Task AddAsync(bool ignoresTimeout)
+        {
+            var till = new Till(ignoresTimeout);
+            await InParallelAsync(till.Add, till.Add);
+            Assert.Equal(2, till.Total);
+        }
+    }
+
+    [Fact]
+    public void A_timer_may_remove_items_but_not_lose_them_between_two_locks()
+    {
+        IsListed(static async () =>
+        {
+            using var buffer = new Batcher();
+            await InParallelAsync(buffer.Add, buffer.Add);
+            Assert.Equal(0, buffer.Sent);
+        });
+        Fails(
+            static async () =>
+            {
+                using var buffer = new Batcher();
+                await InParallelAsync(buffer.Add, buffer.Add);
+                Assert.Equal(2, buffer.Total);
+            },
+            s_options with
+            {
+                Programs = 100,
+            }
+        );
+    }
+
+    [Fact]
+    public void A_value_may_expire_without_a_timer_but_its_refresh_must_not_race()
+    {
+        IsListed(static async () =>
+        {
+            var rates = new Rates();
+            await InParallelAsync(rates.Refresh, rates.Refresh);
+            Assert.Equal(0, rates.Loads);
+        });
+        Assert.StartsWith("data race", Fails(ReadAsync, s_options), StringComparison.Ordinal);
+        var summary = Passes(ReadAsync, Small with { TimeJumpMax = TimeSpan.Zero });
+        Assert.Matches(@"^TimeAssumptionTests\.cs:\d+, \d+, \d+ \(Rates\.Refresh\)$", Assert.Single(summary.Unreached));
+        Assert.Empty(summary.NeverOverlapped);
+
+        static Task ReadAsync()
+        {
+            var rates = new Rates();
+            return Task.WhenAll(Task.Run(rates.Get), Task.Run(rates.Get));
+        }
+    }
+
+    private static void IsListed(Func<Task> scenario)
+    {
+        Assert.Contains(Passes(scenario, s_options).Unchecked, static gap => gap.Kind == GapKinds.TimeAssumption);
+        Fails(scenario, s_options with { Strict = true });
+    }
+
+    private sealed class Till(bool ignoresTimeout)
+    {
+        private readonly Lock _gate = new();
+
+        public int Total { get; private set; }
+
+        public void Add()
+        {
+            if (_gate.TryEnter(TimeSpan.FromSeconds(30)))
+            {
+                Total++;
+                _gate.Exit();
+            }
+            else if (ignoresTimeout)
+            {
+                Total++;
+            }
+        }
+    }
+
+    private sealed class Batcher : IDisposable
+    {
+        private readonly List<int> _items = [];
+        private readonly Timer _timer;
+
+        public Batcher() => _timer = new(_ => Flush(), null, TimeSpan.FromMinutes(5), Timeout.InfiniteTimeSpan);
+
+        public int Sent { get; private set; }
+
+        public int Total
+        {
+            get
+            {
+                lock (_items)
+                {
+                    return Sent + _items.Count;
+                }
+            }
+        }
+
+        public void Add()
+        {
+            lock (_items)
+            {
+                _items.Add(1);
+            }
+        }
+
+        public void Dispose() => _timer.Dispose();
+
+        private void Flush()
+        {
+            var total = Total;
+            lock (_items)
+            {
+                Sent = total;
+                _items.Clear();
+            }
+        }
+    }
+
+    private sealed class Rates
+    {
+        private readonly Dictionary<int, int> _rates = new() { [0] = 7 };
+        private DateTime _loaded = DateTime.UtcNow;
+
+        public int Loads { get; private set; }
+
+        public int Get()
+        {
+            Refresh();
+            return _rates[0];
+        }
+
+        public void Refresh()
+        {
+            lock (_rates)
+            {
+                if (DateTime.UtcNow >= _loaded.AddMinutes(5))
+                {
+                    _rates[0] = 7;
+                    _loaded = DateTime.UtcNow;
+                    Loads++;
+                }
+            }
+        }
+    }
+}
