@@ -137,6 +137,9 @@ public sealed class QueueMachine : IDisposable
     /// <summary>The number of keys in the key-value store, which excludes dedupe keys. Any thread can read it.</summary>
     public int KeyCount => _state.Keys.Count;
 
+    /// <inheritdoc cref="StateLimits.Fullest"/>
+    internal Protocol.Health.LimitUse FullestLimit => StateLimits.Fullest(_state);
+
     /// <summary>The highest number that a queue has had. Later queues get higher ones.</summary>
     public QueueId LastQueue => new((uint)_state.Queues.LastNumber);
 

@@ -25,6 +25,20 @@ internal sealed class WetwareCache(KeyClient keys, string prefix, TimeProvider t
     /// <summary>The maximum size of an entry in bytes: the limit for a key's value, minus the header.</summary>
     private const int EntryBytesMax = QueueLimits.ValueBytesMax - HeaderBytes;
 
+    /// <summary>
+    /// A sliding entry is stored for this fraction of its window longer, and needs no write until that slack has passed. With a window of
+    /// 20 minutes, an entry that is set at 12:00 lasts until 12:21, which also satisfies each read until 12:01.
+    /// </summary>
+    private const long SlackDivisor = 20;
+
+    /// <summary>The longest slack, and so the most by which an unused entry outlasts its window.</summary>
+    private const long SlackMillisecondsMax = 60_000;
+
+    private const long Never = long.MinValue;
+
+    // The timestamp at which a recent successful write of this cache began.
+    private long _wroteAt = Never;
+
     private long Now => time.GetUtcNow().ToUnixTimeMilliseconds();
 
     public byte[]? Get(string key) => GetAsync(key).GetAwaiter().GetResult();
@@ -84,7 +98,7 @@ internal sealed class WetwareCache(KeyClient keys, string prefix, TimeProvider t
         BinaryPrimitives.WriteInt64LittleEndian(stored.AsSpan(sizeof(long)), Milliseconds(options.SlidingExpiration) ?? 0);
         value.CopyTo(stored.AsSpan(HeaderBytes));
         var put = new PutOptions { TimeToLive = TimeToLive(stored, now) };
-        await timeout.WriteAsync(stop => keys.PutAsync(KeyOf(key), stored, put, stop), token).ConfigureAwait(false);
+        await timeout.WriteAsync(stop => PutAsync(KeyOf(key), stored, put, stop), token).ConfigureAwait(false);
     }
 
     public void Refresh(string key) => RefreshAsync(key).GetAwaiter().GetResult();
@@ -103,21 +117,23 @@ internal sealed class WetwareCache(KeyClient keys, string prefix, TimeProvider t
     private static long Sliding(ReadOnlySpan<byte> stored) => BinaryPrimitives.ReadInt64LittleEndian(stored[sizeof(long)..]);
 
     /// <summary>
-    /// The time until the absolute or the sliding expiration, whichever is earlier. Zero means no expiry: the entry has neither, or the
-    /// time exceeds the longest time to live of a key.
+    /// The time until the absolute or the sliding expiration with its slack, whichever is earlier. Zero means no expiry: the entry has
+    /// neither, or the time exceeds the longest time to live of a key.
     /// </summary>
     private static TimeSpan TimeToLive(ReadOnlySpan<byte> stored, long now)
     {
         var (absolute, sliding) = (Absolute(stored), Sliding(stored));
+        sliding += Math.Min(sliding / SlackDivisor, SlackMillisecondsMax);
         var left = Math.Min(absolute > 0 ? absolute - now : long.MaxValue, sliding > 0 ? sliding : long.MaxValue);
         return left > (long)QueueLimits.TimeToLiveMillisecondsMax ? TimeSpan.Zero : TimeSpan.FromMilliseconds(Math.Max(1, left));
     }
 
     private Task<KeyEntry?> ReadAsync(string key, CancellationToken token) => timeout.ReadAsync(stop => TouchAsync(key, stop), token);
 
-    /// <summary>Reads an entry, and starts its sliding expiration again.</summary>
+    /// <summary>Reads an entry, and makes sure that it lasts for another sliding window.</summary>
     private async Task<KeyEntry?> TouchAsync(string key, CancellationToken token)
     {
+        var wroteAt = Volatile.Read(ref _wroteAt);
         var entry = await keys.GetUnexpiredAsync(KeyOf(key), time, token).ConfigureAwait(false);
         if (entry is { Value.Length: < HeaderBytes })
         {
@@ -132,12 +148,12 @@ internal sealed class WetwareCache(KeyClient keys, string prefix, TimeProvider t
             return null;
         }
 
-        if (Sliding(entry.Value.Span) > 0)
+        if (Sliding(entry.Value.Span) > 0 && !LastsLongEnough(entry, wroteAt))
         {
             try
             {
                 var refresh = new PutOptions { ExpectedRevision = entry.Revision, TimeToLive = TimeToLive(entry.Value.Span, Now) };
-                await keys.PutAsync(entry.Key, entry.Value, refresh, token).ConfigureAwait(false);
+                await PutAsync(entry.Key, entry.Value, refresh, token).ConfigureAwait(false);
             }
             catch (WetwareException failure) when (failure.Reason == FailureReason.Conflict)
             {
@@ -146,6 +162,34 @@ internal sealed class WetwareCache(KeyClient keys, string prefix, TimeProvider t
         }
 
         return entry;
+    }
+
+    /// <summary>Whether a sliding entry is certain to last for its window from now on, or else until its absolute expiration.</summary>
+    /// <param name="entry">The entry.</param>
+    /// <param name="wroteAt">When a write began that had succeeded before the entry was read.</param>
+    /// <remarks>
+    /// This needs an upper bound of the cluster's time. This host's clock may be slow, and the replicated clock stands still between
+    /// commands. But say that this cache began a write 5 s ago, and the read has shown the clock 12:00:00. The write was stamped no later
+    /// than that, so the cluster's time is at most 12:00:05. The bound grows stale, which causes a write, which renews it.
+    /// </remarks>
+    private bool LastsLongEnough(KeyEntry entry, long wroteAt)
+    {
+        if (wroteAt == Never || entry is not { Clock: > 0, Deadline: { } deadline })
+        {
+            return false;
+        }
+
+        var now = Math.Max(Now, (long)entry.Clock + (long)Math.Ceiling(time.GetElapsedTime(wroteAt).TotalMilliseconds));
+        var absolute = Absolute(entry.Value.Span) is > 0 and var end ? end : long.MaxValue;
+        return deadline.ToUnixTimeMilliseconds() >= Math.Min(absolute, now + Sliding(entry.Value.Span));
+    }
+
+    private async Task<ulong> PutAsync(string key, ReadOnlyMemory<byte> stored, PutOptions options, CancellationToken token)
+    {
+        var began = time.GetTimestamp();
+        var revision = await keys.PutAsync(key, stored, options, token).ConfigureAwait(false);
+        Volatile.Write(ref _wroteAt, began);
+        return revision;
     }
 
     /// <summary>

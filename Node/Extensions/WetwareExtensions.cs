@@ -20,8 +20,8 @@ public static class WetwareExtensions
 
     /// <summary>
     /// Adds an <see cref="IDistributedCache"/>, which HybridCache and ASP.NET Core sessions use. Entries are durable, and are never
-    /// evicted: they stay until they expire or are removed. An entry has at most 262,128 bytes. A read of an entry with a sliding
-    /// expiration is also a write.
+    /// evicted: they stay until they expire or are removed. An entry has at most 262,128 bytes. An unused entry with a sliding
+    /// expiration can outlast its window by a twentieth, and by at most a minute, so that most reads need no write.
     /// </summary>
     /// <param name="services">The host's services, with a node or a client.</param>
     /// <param name="prefix">The prefix of the replicated keys, which nothing else may use: 1 to 512 bytes.</param>

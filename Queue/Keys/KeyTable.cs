@@ -57,6 +57,18 @@ internal sealed class KeyTable(LeafCache leaves, LargeValues large, ChangeLog ch
     /// <summary>The bytes of an account's keys and their small values.</summary>
     public long BytesOf(uint account) => _byAccount.GetValueOrDefault(account).Bytes;
 
+    /// <summary>The most keys and the most bytes that any account has. The cluster's own account has no limit, and is left out.</summary>
+    public (int Count, long Bytes) MostOfAnyAccount()
+    {
+        var most = (Count: 0, Bytes: 0L);
+        foreach (var (account, used) in _byAccount)
+        {
+            most = account == 0 ? most : (Math.Max(most.Count, used.Count), Math.Max(most.Bytes, used.Bytes));
+        }
+
+        return most;
+    }
+
     /// <summary>
     /// The bytes that count towards quotas (<see cref="KeyEntry.Cost"/>) for one key, or for all keys that match a pattern such as
     /// "jobs/*". Reserved keys, which nodes use internally, count as 0, unless the pattern starts with the prefix of idempotency keys.

@@ -29,4 +29,7 @@ public readonly record struct KeyValue(
     /// <summary>When the key would expire without a grace period; null for never.</summary>
     internal DateTimeOffset? Deadline =>
         Expires == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds((long)Expires - (1_000L * PostponedSeconds));
+
+    /// <summary>The replicated clock when the key was read, which is the time of the last command; 0 if it is not known.</summary>
+    internal ulong Clock { get; init; }
 }

@@ -88,6 +88,15 @@ internal readonly struct KeyCalls(QueueCommands commands, GroupId group, bool is
             stop
         );
 
+    /// <summary>Returns a key with a copy of its value, and with <see cref="KeyEntry.Clock"/>; null if it does not exist.</summary>
+    public ValueTask<KeyEntry?> GetWithClockAsync(string key, CancellationToken stop) =>
+        GetAsync(
+            key,
+            key,
+            static (key, found) => found is { } one ? KeyClient.Entry(key, one with { Value = one.Value.ToArray() }, one.Clock) : null,
+            stop
+        );
+
     /// <summary>Copies the value of a key into a buffer, and returns its revision; 0 if it does not exist.</summary>
     public ValueTask<ulong> GetAsync(string key, IBufferWriter<byte> value, CancellationToken stop) =>
         GetAsync(
@@ -130,6 +139,7 @@ internal readonly struct KeyCalls(QueueCommands commands, GroupId group, bool is
         {
             IsOverdue = key.IsOverdue,
             PostponedSeconds = key.PostponedSeconds,
+            Clock = wire.Clock,
         };
     }
 

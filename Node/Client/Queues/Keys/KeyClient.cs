@@ -211,7 +211,7 @@ public sealed class KeyClient : IKeyClient
     /// </remarks>
     internal async Task<KeyEntry?> GetUnexpiredAsync(string key, TimeProvider time, CancellationToken cancellationToken)
     {
-        var entry = await GetAsync(key, cancellationToken).ConfigureAwait(false);
+        var entry = await Calls.GetWithClockAsync(key, cancellationToken).ConfigureAwait(false);
         if (entry is { IsOverdue: false } && entry.Deadline <= time.GetUtcNow())
         {
             entry = _isStale ? null : await GetAfterCommandAsync().ConfigureAwait(false);
@@ -341,11 +341,12 @@ public sealed class KeyClient : IKeyClient
         return answer;
     }
 
-    internal static KeyEntry Entry(string name, in KeyValue key) =>
+    internal static KeyEntry Entry(string name, in KeyValue key, ulong clock = 0) =>
         new(name, key.Value, key.Revision, key.Expires == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds((long)key.Expires))
         {
             IsOverdue = key.IsOverdue,
             Deadline = key.Deadline,
+            Clock = clock,
         };
 
     private static KeyChange Change(in KeyValue key) =>

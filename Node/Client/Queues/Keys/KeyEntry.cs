@@ -12,4 +12,7 @@ public sealed record KeyEntry(string Key, ReadOnlyMemory<byte> Value, ulong Revi
 
     /// <inheritdoc cref="Protocol.Queues.KeyValue.Deadline"/>
     internal DateTimeOffset? Deadline { get; init; }
+
+    /// <inheritdoc cref="Protocol.Queues.KeyValue.Clock"/>
+    internal ulong Clock { get; init; }
 }

@@ -6,6 +6,7 @@ using Wetware.Host.Platform.Loops;
 using Wetware.Host.Replication;
 using Wetware.Host.Services.Machines.Runner;
 using Wetware.Host.Services.Queues.Local;
+using Wetware.Protocol.Health;
 using Wetware.Protocol.Machines;
 using Wetware.Queue;
 using Wetware.Queue.Applications;
@@ -28,7 +29,15 @@ internal sealed class GroupState(PayloadOptions payloads, StateMemory? memory = 
     : IReplicatedState,
         IDisposable
 {
+    /// <summary>The limits are measured at every Nth call of <see cref="Compact"/>: once a second, and so before a group quiesces.</summary>
+    private const int LimitCalls = 20;
+
     private long _applicationBytes;
+    private uint _compactions;
+    private volatile HealthCondition? _nearLimit;
+
+    /// <summary>The warning that the queues or keys are near a fixed limit, without a subject. Safe for concurrent use.</summary>
+    public HealthCondition? NearLimit => _nearLimit;
 
     public ReplicatedQueues Queues { get; } = new(payloads, memory, heap);
 
@@ -100,6 +109,11 @@ internal sealed class GroupState(PayloadOptions payloads, StateMemory? memory = 
     public bool Compact()
     {
         ChargeApplication();
+        if (_compactions++ % LimitCalls == 0)
+        {
+            _nearLimit = Queues.Current.FullestLimit.Warn(default);
+        }
+
         return Queues.Compact();
     }
 

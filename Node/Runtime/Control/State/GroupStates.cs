@@ -11,6 +11,7 @@ using Wetware.Host.Platform.Loops;
 using Wetware.Host.Services.Machines.Runner;
 using Wetware.Host.Services.Queues.Local;
 using Wetware.Host.Services.Queues.Relay;
+using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;
@@ -103,6 +104,11 @@ internal sealed class GroupStates : IReplicaHost, IDisposable
             changed(group, state);
         }
     }
+
+    /// <summary>The warnings of the groups that are near a fixed limit. Safe for concurrent use.</summary>
+    public IEnumerable<HealthCondition?> ReadLimits() =>
+        from replica in _placed.Select(static one => (Id: one.Key, one.Value.State)).Prepend((Id: GroupInfo.First, State: First))
+        select replica.State.NearLimit is { } near ? near with { Subject = new(replica.Id) } : null;
 
     /// <summary>The queues of all groups, with the oldest queues of each group first. Must be called on the Raft loop.</summary>
     public QueueSum[] ListQueues() =>

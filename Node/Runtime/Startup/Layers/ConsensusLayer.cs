@@ -86,6 +86,7 @@ internal sealed class ConsensusLayer : IFoundingMember, IRaftOutputs, IDisposabl
         Census = new(access.Admission, access.Certificate, peer => _members.Members.Any(member => member.Peer == peer), env.Time);
         Certificates = new(Census, Group);
         Health.Add(Certificates.Read);
+        Health.Add(States.ReadLimits);
         LoadAndRun(stored);
     }
 
