@@ -100,7 +100,7 @@ public sealed class ClusterRecovery : IDisposable
         ClusterRecovery? recovery = null;
         try
         {
-            using var key = IdentityFile.Load(identityFile ?? folder.IdentityFile);
+            using var key = IdentityFile.Load(identityFile ?? folder.IdentityFile, isOfNode: true);
             recovery = new ClusterRecovery(folder, key.Peer, ns);
             recovery.Read();
             return recovery;

@@ -17,13 +17,20 @@ internal static class IdentityFile
     /// <param name="path">The file.</param>
     /// <param name="kind">The kind of a new key.</param>
     /// <param name="provider">The cryptography library that implements the key.</param>
+    /// <param name="isOfNode">
+    /// Whether it is a node's own key, which is accepted with any mode. Its volume may set the mode, so the node corrects it or warns.
+    /// </param>
     /// <exception cref="StorageException">The file cannot be used. It is never overwritten.</exception>
-    public static PeerKey LoadOrCreate(string path, KeyKind kind = KeyKind.Ecdsa, CryptoProvider provider = CryptoProvider.Auto) =>
-        Guard(path, () =>
+    public static PeerKey LoadOrCreate(
+        string path,
+        KeyKind kind = KeyKind.Ecdsa,
+        CryptoProvider provider = CryptoProvider.Auto,
+        bool isOfNode = false
+    ) => Guard(path, () =>
         {
             if (File.Exists(path))
             {
-                return Read(path, provider);
+                return Read(path, provider, isOfNode);
             }
 
             var key = PeerKey.Create(kind, provider);
@@ -34,7 +41,8 @@ internal static class IdentityFile
 
     /// <summary>Loads the key from an existing file.</summary>
     /// <exception cref="StorageException">The file cannot be used.</exception>
-    public static PeerKey Load(string path, CryptoProvider provider = CryptoProvider.Auto) => Guard(path, () => Read(path, provider));
+    public static PeerKey Load(string path, CryptoProvider provider = CryptoProvider.Auto, bool isOfNode = false) =>
+        Guard(path, () => Read(path, provider, isOfNode));
 
     /// <summary>The path of a key's certificate: identity.cert for identity.pem. The content is base64.</summary>
     public static string CertificateOf(string path) => Path.ChangeExtension(path, ".cert");
@@ -69,16 +77,16 @@ internal static class IdentityFile
         return certificate;
     }
 
-    private static PeerKey Read(string path, CryptoProvider provider)
+    private static PeerKey Read(string path, CryptoProvider provider, bool isOfNode)
     {
         var key = PeerKey.FromPem(TextFile.Read(path, BytesMax), ReadCertificate(path), provider);
-        if (!PrivateFile.IsShared(path))
+        if (isOfNode || !PrivateFile.IsShared(path))
         {
             return key;
         }
 
         key.Dispose();
-        throw new StorageException($"identity {path}: other users can read it; run chmod 600 on it, or start without it as a new peer");
+        throw new StorageException($"identity {path}: other users can read it; run chmod 600 on it");
     }
 
     private static PeerKey Guard(string path, Func<PeerKey> load)

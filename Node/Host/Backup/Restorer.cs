@@ -86,7 +86,12 @@ public static class Restorer
                 blobs.Take(archive);
             }
 
-            using var key = IdentityFile.LoadOrCreate(options.IdentityFile ?? folder.IdentityFile, options.KeyType, options.Crypto);
+            using var key = IdentityFile.LoadOrCreate(
+                options.IdentityFile ?? folder.IdentityFile,
+                options.KeyType,
+                options.Crypto,
+                isOfNode: true
+            );
             using var log = ConsensusStore.Open(folder.LogFolder, key.Peer, options.Namespace, NullLogger.Instance);
             var self = new MemberInfo(MemberInfo.NodeOf(key.Peer, log.Identity.Incarnation), key.Peer, [], Votes: true);
             var payloads = PayloadFiles.Beside(log, options.PayloadCacheBytes, NullLogger.Instance) with

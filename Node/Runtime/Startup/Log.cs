@@ -48,14 +48,14 @@ internal static partial class Log
     [LoggerMessage(
         80,
         LogLevel.Warning,
-        "{Folder} was accessible to other users of this machine: {Count} files and folders in it are now private"
+        "{Folder} was accessible to other users of this machine: {Count} files and folders are now private"
     )]
     public static partial void FolderClosed(ILogger logger, string folder, int count);
 
     [LoggerMessage(
         81,
         LogLevel.Warning,
-        "other users of this machine can read {Folder}, which contains keys and data: {Reason}; change its modes with chmod -R go-rwx"
+        "other users of this machine can read {Folder}, which contains keys or data: {Reason}; change its modes with chmod -R go-rwx, or in the options of its mount"
     )]
     public static partial void FolderStaysOpen(ILogger logger, string folder, string reason);
 

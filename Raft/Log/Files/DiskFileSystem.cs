@@ -149,9 +149,16 @@ public sealed class DiskFileSystem : IFileSystem
 
     private static SafeFileHandle Own(SafeFileHandle file)
     {
-        if (!OperatingSystem.IsWindows())
+        try
         {
-            File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            if (!OperatingSystem.IsWindows())
+            {
+                File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            }
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // Some mounts fix the modes of all files, and refuse a change. A node warns of such a folder when it starts.
         }
 
         return file;

@@ -24,6 +24,23 @@ public sealed class IdentityFileTests : IDisposable
     }
 
     [Fact]
+    public async Task A_node_corrects_the_mode_that_a_volume_has_given_its_key()
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            Assert.Skip("no file modes");
+            return;
+        }
+
+        const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        IdentityFile.LoadOrCreate(File).Dispose();
+        System.IO.File.SetUnixFileMode(File, Private | UnixFileMode.GroupRead | UnixFileMode.GroupWrite);
+        var options = WetwareOptions.Default with { DataFolder = _folder, Listen = ["/ip4/127.0.0.1/tcp/0"] };
+        await using var node = await WetwareNode.StartAsync(options, cancellationToken: TestContext.Current.CancellationToken);
+        Assert.Equal(Private, System.IO.File.GetUnixFileMode(File));
+    }
+
+    [Fact]
     public void Is_refused_if_others_may_read_it_or_it_is_not_there()
     {
         Assert.Throws<StorageException>(() => IdentityFile.Load(File));

@@ -60,7 +60,7 @@ internal sealed class FolderFiles(List<string> found, List<string> problems, Act
 
     public void VerifyKey(string file, NodeId owner, string? ns)
     {
-        using var key = File.Exists(file) ? IdentityFile.Load(file) : null;
+        using var key = File.Exists(file) ? IdentityFile.Load(file, isOfNode: true) : null;
         if (key is null || !MemberInfo.IsOf(owner, key.Peer))
         {
             problems.Add($"{file} is {(key is null ? "missing" : "the key of another node")}; restore it, or name the key with --identity");

@@ -140,7 +140,7 @@ internal sealed class DataFolder : IDisposable
 
     /// <summary>
     /// Removes the permissions of other users. The folder itself keeps its permissions if it contains files that are not the node's, or is
-    /// public like /tmp. The key file keeps them too: a key that others could read is rejected when it is loaded.
+    /// public like /tmp. The key file, which can be elsewhere, is left to the code that loads it.
     /// </summary>
     /// <returns>
     /// The number of files and folders that others could use, and why their permissions could not be changed, if that failed.

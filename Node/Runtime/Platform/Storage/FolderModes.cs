@@ -40,19 +40,22 @@ internal static class FolderModes
     private static (int Count, string? Failure) CloseAll(IEnumerable<string> entries)
     {
         var count = 0;
-        try
+        string? reason = null;
+        foreach (var entry in entries)
         {
-            foreach (var entry in entries)
+            try
             {
                 count += Close(entry) ? 1 : 0;
             }
+            catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+            {
+                // The root of a volume often belongs to another user, while the files in it can still be corrected.
+                count++;
+                reason ??= failure.Message;
+            }
+        }
 
-            return (count, null);
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-        {
-            return (count + 1, failure.Message);
-        }
+        return (count, reason);
     }
 
     /// <summary>The whole content of a folder, without links, because they may lead outside.</summary>
@@ -69,6 +72,6 @@ internal static class FolderModes
         }
 
         File.SetUnixFileMode(entry, mode & ~Others);
-        return true;
+        return (File.GetUnixFileMode(entry) & Others) == 0 ? true : throw new IOException("its file system ignores modes");
     }
 }

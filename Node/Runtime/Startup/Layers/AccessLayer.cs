@@ -15,10 +15,11 @@ internal sealed class AccessLayer
     public AccessLayer(NodeEnvironment env)
     {
         var options = env.Options;
-        CloseFolder(env);
+        Report(env, env.Folder.FullPath, env.Folder.Close());
         var identity = options.IdentityFile ?? env.Folder.IdentityFile;
         HasNewKey = !File.Exists(identity);
-        Key = env.Own(IdentityFile.LoadOrCreate(identity, options.KeyType, options.Crypto));
+        Key = env.Own(IdentityFile.LoadOrCreate(identity, options.KeyType, options.Crypto, isOfNode: true));
+        Report(env, identity, FolderModes.Close([identity]));
         History = FolderHistory.Open(env.Folder);
         Guard = new(options, env.Folder, History, Key, env.Logger);
         Certificate = new(identity, Key, options.Namespace, env.Time, env.Logger);
@@ -67,17 +68,17 @@ internal sealed class AccessLayer
 
     public PeerPool Pool { get; }
 
-    /// <summary>Restricts the permissions of the data folder to its owner.</summary>
-    private static void CloseFolder(NodeEnvironment env)
+    /// <summary>Logs the result of making a file or folder private.</summary>
+    private static void Report(NodeEnvironment env, string path, (int Count, string? Failure) closed)
     {
-        var (count, failure) = env.Folder.Close();
+        var (count, failure) = closed;
         if (failure is not null)
         {
-            Log.FolderStaysOpen(env.Logger, env.Folder.FullPath, failure);
+            Log.FolderStaysOpen(env.Logger, path, failure);
         }
         else if (count > 0)
         {
-            Log.FolderClosed(env.Logger, env.Folder.FullPath, count);
+            Log.FolderClosed(env.Logger, path, count);
         }
     }
 
