@@ -104,7 +104,12 @@ internal sealed class MessageLifecycle(QueueState owner)
         mark = tries.Mark == LeaseMark.Suspect ? tries.Mark : mark;
         _messages.SetTries(
             slot,
-            new(Math.Max(tries.Lease, queue.LeaseFloor) + 1, Math.Min(tries.Attempts + 1, DeliveryCount.AttemptsMax), mark)
+            new(
+                Math.Max(tries.Lease, queue.LeaseFloor) + 1,
+                Math.Min(tries.Attempts + 1, DeliveryCount.AttemptsMax),
+                mark,
+                tries.HasExpired
+            )
         );
         Become(queue, slot, MessageState.Leased, owner.Clock + visibility);
         if (isTimed)
@@ -164,6 +169,17 @@ internal sealed class MessageLifecycle(QueueState owner)
         queue.Nacked++;
         _messages.SetTries(slot, tries with { Mark = tries.Mark == LeaseMark.Suspect ? tries.Mark : LeaseMark.None });
         EndLease(queue, slot, delay, givesBack, error);
+    }
+
+    /// <summary>Undoes the lease of a message that no handler has seen. It is the next of its priority, unless it is a suspect.</summary>
+    public void Return(LiveQueue queue, int slot)
+    {
+        var tries = _messages.TriesOf(slot);
+        Invariant.Check(_messages.Read(slot).State == MessageState.Leased && tries.Attempts > 0 && queue.Lanes is null);
+        _timers.Remove(queue, slot);
+        _messages.Unseal(slot);
+        _messages.SetTries(slot, tries with { Mark = tries.Mark == LeaseMark.Suspect ? tries.Mark : LeaseMark.Returned });
+        EndLease(queue, slot, delay: 0, givesBack: true, error: default);
     }
 
     /// <summary>Makes a dead message ready and resets its attempts. It does not expire any more.</summary>
@@ -293,8 +309,19 @@ internal sealed class MessageLifecycle(QueueState owner)
         Invariant.Check(state == MessageState.Leased);
         queue.Expired++;
         var tries = _messages.TriesOf(slot);
-        _messages.SetTries(slot, tries with { Mark = tries.Mark == LeaseMark.None ? tries.Mark : LeaseMark.Suspect });
+        _messages.SetTries(slot, AfterExpiry(tries));
         EndLease(queue, slot, delay: 0, givesBack: tries.Mark == LeaseMark.Shared, "the lease expired"u8);
+    }
+
+    private DeliveryCount AfterExpiry(DeliveryCount tries)
+    {
+        if (tries.Mark is LeaseMark.None or LeaseMark.Suspect)
+        {
+            return tries;
+        }
+
+        var isFirst = owner.Level >= Protocol.FeatureLevel.RepeatedCrashes && tries is { HasExpired: false, CanRecordExpiry: true };
+        return tries with { Mark = isFirst ? LeaseMark.None : LeaseMark.Suspect, HasExpired = isFirst };
     }
 
     private ulong Enqueue(LiveQueue queue, ReadOnlySpan<byte> stored, bool hasHeaders, uint hash, in NewMessage added)

@@ -4,7 +4,7 @@ using Wetware.Capnp;
 namespace Wetware.Queue;
 
 /// <summary>
-/// Builds and encodes Cap'n Proto messages one after another in the same memory. The bytes are valid until the next message.
+/// Builds and encodes Cap'n Proto messages one after another in the same memory. The bytes are valid until the next one is encoded.
 /// </summary>
 /// <param name="firstSegmentBytes">
 /// The size of the first segment. A message that fits has one segment, so its encoding depends on its content only and not on earlier

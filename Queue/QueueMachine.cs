@@ -236,7 +236,7 @@ public sealed class QueueMachine : IDisposable
             Prefetcher.RequestMessages(_state, reader, command.IsAwaited);
             if (_prefetched.WantsBlocks)
             {
-                _state.Keys.Warmer.Warm(reader.Kind == CommandKind.Transact ? reader.Operations : default);
+                _state.Keys.Warmer.Warm(reader.Operations);
                 _incoming.ResetBudget();
                 Prefetcher.RequestKeys(_state, command.Time, reader);
             }

@@ -132,4 +132,15 @@ internal static class FeatureLevel
 
     /// <summary>A machine's idempotency records are in parts on disk, and have no fixed limit.</summary>
     public const int RecordLog = ClusterLevel.Ninth;
+
+    /// <summary>A log entry carries independent commands, each with its own result and revision.</summary>
+    public const int CommandBatches = ClusterLevel.Ninth;
+
+    /// <summary>
+    /// A prefetched message that goes back keeps its place, a lease tells whether messages are left, and consumers wait at the leader.
+    /// </summary>
+    public const int PrefetchWindows = ClusterLevel.Ninth;
+
+    /// <summary>A message is leased alone only after the second of its leases has expired.</summary>
+    public const int RepeatedCrashes = ClusterLevel.Ninth;
 }

@@ -27,6 +27,8 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
     /// <inheritdoc cref="QueueMachine.UnsupportedLevel"/>
     public int UnsupportedLevel { get; private set; }
 
+    private BatchHandler Batches => field ??= new(state, reply, incoming, _transact, _lease, _records);
+
     /// <summary>Executes a command, or repeats the reply if the session has sent the command before.</summary>
     /// <param name="command">The command.</param>
     /// <param name="isAwaited">Whether anyone reads the reply. If nobody does, the reply to a lease command may omit the payloads.</param>
@@ -68,7 +70,10 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
                 sessions.Keep(session, command.Sequence, reply.Bytes);
             }
 
-            _lease.AddPayloads(isAwaited);
+            if (_lease.AddPayloads(isAwaited) && command.IsBatch)
+            {
+                Batches.Reply(hasLease: true);
+            }
         }
     }
 
@@ -83,10 +88,13 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
     {
         const int SmallBytes = 4096;
         const int OutcomeBytes = 32;
-        var operations =
-            command.Kind == CommandKind.Transact ? Math.Min(command.Operations.Count, QueueLimits.OperationsMax)
-            : command.Kind == CommandKind.Redrive && state.IsBounded ? QueueLimits.RedriveCountMax
-            : 0;
+        if (command.IsBatch && Batches.TryRepeatLease(command, stored))
+        {
+            return;
+        }
+
+        var isRedrive = command.Kind == CommandKind.Redrive && state.IsBounded;
+        var operations = isRedrive ? QueueLimits.RedriveCountMax : command.CountOperations(hasRuns: command.IsBatch);
         if (command.Kind == CommandKind.Lease)
         {
             _lease.Repeat(command.LeaseQueue, stored);
@@ -103,7 +111,11 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
 
     private void DispatchOnce(scoped in CommandReader command)
     {
-        if (command.Idempotency is not { } key)
+        if (command.IsBatch)
+        {
+            Batches.Execute(command);
+        }
+        else if (command.Idempotency is not { } key)
         {
             Dispatch(command);
         }

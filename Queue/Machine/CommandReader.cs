@@ -43,6 +43,9 @@ internal readonly ref struct CommandReader
     /// <summary>The kind, which may be unknown to this version.</summary>
     public CommandKind Kind => (CommandKind)_raw.Which;
 
+    /// <summary>Whether it is a batch, at a level that has batches. <see cref="Operations"/> are then those of all its commands.</summary>
+    public bool IsBatch { get; private init; }
+
     public ReadOnlySpan<byte> Name { get; }
 
     public QueueOptions Options => _options?.Value ?? default;
@@ -60,6 +63,8 @@ internal readonly ref struct CommandReader
     public bool LeaseIdleOnly => _raw.Lease.IdleOnly;
 
     public LeaseSharing LeaseSharing => (LeaseSharing)_raw.Lease.Sharing;
+
+    public bool LeaseReportsBacklog => _raw.Lease.ReportsBacklog;
 
     public QueueId PurgeQueue => new(_raw.Purge.Queue);
 
@@ -92,6 +97,9 @@ internal readonly ref struct CommandReader
         return Math.Min(count + joined, QueueLimits.OperationsMax);
     }
 
+    /// <summary>A command of this batch, with the batch's session and account.</summary>
+    public CommandReader Part(Wire.Command.Reader part) => new(part, default, default) { Session = Session, Account = Account };
+
     /// <exception cref="DecodeException">The message is malformed.</exception>
     public static CommandReader Read(MessageReader message, int level)
     {
@@ -102,7 +110,9 @@ internal readonly ref struct CommandReader
             return ReadRare(raw, level);
         }
 
-        return new CommandReader(raw, default, which == Wire.Command.Which.Transact ? raw.Transact : default);
+        var isBatch = which == Wire.Command.Which.Batch && level >= Protocol.FeatureLevel.CommandBatches;
+        var operations = isBatch || which == Wire.Command.Which.Transact ? BatchCodec.OperationsOf(raw) : default;
+        return new CommandReader(raw, default, operations) { IsBatch = isBatch };
     }
 
     // This type is large. Each temporary copy of it in the caller would be zeroed for every command.

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Wetware.Protocol.Queues;
 using Wetware.Queue.Keys;
 
@@ -10,6 +11,7 @@ namespace Wetware.Queue.Machine;
 internal sealed class IdempotencyRecords(QueueState state)
 {
     private readonly KeyOperations _keys = new(state, KeyLimits.Account);
+    private readonly ArrayBufferWriter<byte> _record = new();
 
     /// <summary>Returns Ok if the command is to be executed.</summary>
     public QueueStatus Check(scoped in CommandReader command, Idempotency key)
@@ -22,12 +24,22 @@ internal sealed class IdempotencyRecords(QueueState state)
             return QueueStatus.Malformed;
         }
 
-        if (state.Keys.Find(key.Key.Span, state.Clock) is { Exists: true } record && record.Revision != key.Replaces)
+        return Check(key.Key.Span, key.Replaces, (ulong)key.Lifetime.TotalMilliseconds, command.Account);
+    }
+
+    /// <summary>Returns Ok if a record does not exist, and there is room for it.</summary>
+    /// <param name="name">The name of the record.</param>
+    /// <param name="replaces">A record with this revision does not count.</param>
+    /// <param name="lifetime">Milliseconds for which the new record is kept; 0 for no record.</param>
+    /// <param name="account">The account that gave the command.</param>
+    public QueueStatus Check(ReadOnlySpan<byte> name, ulong replaces, ulong lifetime, uint account)
+    {
+        if (state.Keys.Find(name, state.Clock) is { Exists: true } record && record.Revision != replaces)
         {
             return QueueStatus.Repeated;
         }
 
-        if (key.Lifetime == TimeSpan.Zero)
+        if (lifetime == 0)
         {
             return QueueStatus.Ok;
         }
@@ -41,8 +53,8 @@ internal sealed class IdempotencyRecords(QueueState state)
             return QueueStatus.Full;
         }
 
-        _keys.Begin(command.Account);
-        return _keys.CheckPut(key.Key.Span, QueueLimits.SmallValueBytesMax, (ulong)key.Lifetime.TotalMilliseconds);
+        _keys.Begin(account);
+        return _keys.CheckPut(name, QueueLimits.SmallValueBytesMax, lifetime);
     }
 
     /// <summary>
@@ -53,7 +65,15 @@ internal sealed class IdempotencyRecords(QueueState state)
     {
         if (key.Lifetime > TimeSpan.Zero && key.IsFinal(kind, QueueCodec.DecodeReply(encoded.ToArray()), state.Level))
         {
-            _keys.Put(key.Key.Span, IdempotencyCodec.EncodeRecord(key, encoded), (ulong)key.Lifetime.TotalMilliseconds, out _);
+            Put(key.Key.Span, key.Request.Span, key.Note.Span, encoded, (ulong)key.Lifetime.TotalMilliseconds);
         }
+    }
+
+    /// <summary>Stores the record that was checked last.</summary>
+    public void Put(ReadOnlySpan<byte> name, ReadOnlySpan<byte> request, ReadOnlySpan<byte> note, ReadOnlySpan<byte> reply, ulong lifetime)
+    {
+        _record.ResetWrittenCount();
+        IdempotencyCodec.EncodeRecord(request, note, reply, _record);
+        _keys.Put(name, _record.WrittenSpan, lifetime, out _);
     }
 }

@@ -20,6 +20,8 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
     /// <summary>The number of messages in the last reply if it lacks their payloads; otherwise 0.</summary>
     private int _pending;
 
+    private LeaseHint _hint;
+
     /// <summary>
     /// Leases ready messages, up to the command's limits on their number and bytes, and within the fixed limits for one lease command.
     /// </summary>
@@ -81,7 +83,10 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
             return;
         }
 
-        if (count == 1 && sharing == LeaseSharing.Batch)
+        var hasWindows = state.Level >= FeatureLevel.PrefetchWindows;
+        var left = queue.Ready > 0 ? LeaseHint.Backlog : LeaseHint.Drained;
+        _hint = hasWindows && command.LeaseReportsBacklog ? left : LeaseHint.None;
+        if (count == 1 && (sharing == LeaseSharing.Batch || (hasWindows && sharing == LeaseSharing.Window && queue.Ready == 0)))
         {
             state.Lifecycle.MarkOnly(_leased[0]);
         }
@@ -93,14 +98,17 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
 
     /// <summary>Rewrites the reply to the last lease with its payloads, after the session has stored the version without them.</summary>
     /// <param name="isAwaited">Whether a client waits for the reply on this replica. If none does, no payload is read.</param>
-    public void AddPayloads(bool isAwaited)
+    /// <returns>Whether the reply was rewritten.</returns>
+    public bool AddPayloads(bool isAwaited)
     {
-        if (_pending > 0 && isAwaited)
+        var isRewritten = _pending > 0 && isAwaited;
+        if (isRewritten)
         {
             Write(_pending, isBare: false);
         }
 
         _pending = 0;
+        return isRewritten;
     }
 
     /// <summary>Repeats the reply that a session has kept, with the payloads of the messages that still exist.</summary>
@@ -115,7 +123,8 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
 
         // A repeated command can name another queue than the original, with larger messages. So the size limit is applied again.
         var room = QueueLimits.LeaseBytesMax;
-        reply.BeginMessages(first.Messages.Count, first.Clock);
+        var hint = (LeaseHint)first.Failed;
+        reply.BeginMessages(first.Messages.Count, first.Clock, Enum.IsDefined(hint) ? hint : LeaseHint.None);
         for (var i = 0; i < first.Messages.Count; i++)
         {
             var message = first.Messages[i];
@@ -134,7 +143,7 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
 
     private void Write(int count, bool isBare)
     {
-        reply.BeginMessages(count, state.Clock);
+        reply.BeginMessages(count, state.Clock, _hint);
         for (var i = 0; i < count; i++)
         {
             var (slot, length) = (_leased[i], state.Messages.Read(_leased[i]).Payload.Length);

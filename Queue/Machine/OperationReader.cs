@@ -79,6 +79,8 @@ internal readonly struct OperationReader(Wire.Operation.Reader raw)
 
     public bool GivesBack => raw.Nack.GivesBack;
 
+    public bool KeepsPlace => raw.Nack.KeepsPlace && GivesBack && NackDelay == 0;
+
     /// <summary>The error text of a nack (a negative acknowledgement, which gives a leased message back).</summary>
     public ReadOnlySpan<byte> Error => raw.Nack.Error.Utf8;
 

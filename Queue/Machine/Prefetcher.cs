@@ -26,6 +26,11 @@ internal static class Prefetcher
     /// <summary>Prefetches the index pages and the payloads of the messages that a lease command will take.</summary>
     public static void RequestMessages(QueueState state, scoped in CommandReader command, bool needsPayloads)
     {
+        if (command.IsBatch && command.Raw.Batch.HasLease)
+        {
+            RequestMessages(state, command.Part(command.Raw.Batch.Lease), needsPayloads);
+        }
+
         if (command.Kind != CommandKind.Lease || state.Queues.Find(command.LeaseQueue) is not { Lanes: null } queue)
         {
             return;
@@ -54,7 +59,8 @@ internal static class Prefetcher
     /// <exception cref="DecodeException">An operation is malformed.</exception>
     public static void RequestKeys(QueueState state, ulong time, scoped in CommandReader command)
     {
-        var keys = command.Kind == CommandKind.Transact ? RequestOperations(state, command.Operations) : 0;
+        var keys = RequestOperations(state, command.Operations);
+        keys += command.IsBatch ? RequestRecords(state, new(command.Raw.Batch)) : 0;
         if (command.Idempotency is { } idempotency)
         {
             state.Keys.Prefetch(idempotency.Key.Span, QueueLimits.SmallValueBytesMax);
@@ -64,6 +70,24 @@ internal static class Prefetcher
         var step = TimerProcessor.StepOf(state, isTick: command.Kind == CommandKind.Tick);
         state.Keys.PrefetchDue(Math.Max(time, state.Clock), step / Limits.TreeItemCost);
         state.Keys.Leaves.PrefetchFlushes(keys);
+    }
+
+    /// <returns>The number of idempotency records that the batch can write.</returns>
+    private static int RequestRecords(QueueState state, in BatchReader batch)
+    {
+        var records = 0;
+        Span<byte> name = stackalloc byte[IdempotencyCodec.NameBytes];
+        foreach (var transaction in batch.Transactions)
+        {
+            if (transaction.HasKey)
+            {
+                IdempotencyCodec.WriteName(batch.RecordOwner, transaction.Key.Span, name);
+                state.Keys.Prefetch(name, QueueLimits.SmallValueBytesMax);
+                records++;
+            }
+        }
+
+        return records;
     }
 
     /// <returns>The number of keys that the operations change.</returns>

@@ -1,6 +1,8 @@
+using Wetware.Capnp;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
 using Wetware.Queue.Messages;
+using Wetware.Queue.Sessions;
 
 namespace Wetware.Queue.Machine;
 
@@ -87,6 +89,74 @@ internal sealed class RunOperations(QueueState state, Transaction transaction)
         {
             state.Lifecycle.Ack(queue, queue.Index.Find(first + i));
         }
+    }
+
+    /// <summary>Executes each message of a run, or each ack of a range, as a transaction of its own, and appends the outcomes.</summary>
+    /// <returns>The bytes of the messages.</returns>
+    public int ExecuteEach(in OperationReader operation, List<OutcomeRange> outcomes)
+    {
+        if (operation.IsAckRange)
+        {
+            for (var i = 0U; i < operation.Count; i++)
+            {
+                outcomes.Add(AckAlone(operation.Queue, operation.Token with { Offset = operation.Token.Offset + i }));
+            }
+
+            return 0;
+        }
+
+        RunReader run;
+        try
+        {
+            run = operation.Run;
+        }
+        catch (DecodeException)
+        {
+            outcomes.AddRange(Enumerable.Repeat(OutcomeRange.Refused(QueueStatus.Malformed), operation.Count));
+            return 0;
+        }
+
+        for (int i = 0, start = 0; i < run.Count; start += run.SizeOf(i++))
+        {
+            outcomes.Add(EnqueueAlone(operation.Queue, MessageAt(run, i, start), operation.IsRequired));
+        }
+
+        return run.Bytes.Length;
+    }
+
+    private OutcomeRange AckAlone(QueueId id, LeaseToken token)
+    {
+        transaction.Begin();
+        var status = transaction.CheckAck(id, token);
+        transaction.EndChecks();
+        if (status != QueueStatus.Ok)
+        {
+            return OutcomeRange.Refused(status);
+        }
+
+        Ack(id, token.Offset, 1);
+        transaction.EndChanges();
+        return new(OperationOutcome.Done, 0);
+    }
+
+    private OutcomeRange EnqueueAlone(QueueId id, in NewMessage message, bool isRequired)
+    {
+        transaction.Begin();
+        var status = transaction.CheckEnqueue(id, hasKey: false, default, message);
+        transaction.EndChecks();
+        if (status == QueueStatus.Ok)
+        {
+            status = isRequired && transaction.IsBeyondAccepted ? QueueStatus.QueueAcceptedFull : transaction.CheckRoom(0, 0);
+        }
+
+        if (status != QueueStatus.Ok)
+        {
+            return OutcomeRange.Refused(status);
+        }
+
+        var outcome = transaction.Enqueue(id, hasKey: false, default, message, out var offset);
+        transaction.EndChanges();
+        return new(outcome, offset);
     }
 
     private static NewMessage MessageAt(scoped in RunReader run, int index, int start)

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Wetware.Capnp;
 using Wetware.Core;
 using Wetware.Protocol;
@@ -18,6 +19,7 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
     private readonly Transaction _transaction = transaction;
     private readonly RunOperations _runs = new(state, transaction);
     private readonly KeyOperations _keys = new(state, KeyLimits.Account);
+    private readonly List<OutcomeRange> _outcomes = [];
 
     /// <summary>
     /// Whether the transaction uses a client's key that is bound to no queue, and so would stay in this Raft group when a split moves
@@ -25,40 +27,79 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
     /// </summary>
     private bool _hasKeys;
 
+    /// <summary>The bytes of the messages, keys and values that the last transaction has checked.</summary>
+    public long BytesChecked => _transaction.BytesAdded + _keys.BytesAdded + _keys.LargeBytesAdded;
+
     /// <summary>Performs all operations, or none. If none is performed, the reply names the one that failed.</summary>
     /// <param name="operations">The operations.</param>
     /// <param name="account">The account that gave the command; 0 for the cluster itself.</param>
     public void Transact(StructListReader<Wire.Operation.Reader> operations, uint account)
     {
-        _keys.Begin(account);
-        _hasKeys = false;
-        var status = CheckAll(operations, out var failed);
-        if (status != QueueStatus.Ok)
+        if (operations.Count > QueueLimits.OperationsMax)
+        {
+            reply.Status(QueueStatus.Malformed, 0, state.Clock);
+            return;
+        }
+
+        state.Keys.Warmer.Warm(operations);
+        _outcomes.Clear();
+        var status = Execute(operations, 0, operations.Count, account, _outcomes, out var failed);
+        Reply(status, failed, CollectionsMarshal.AsSpan(_outcomes));
+    }
+
+    /// <summary>Writes the reply to a transaction.</summary>
+    public void Reply(QueueStatus status, int failed, ReadOnlySpan<OutcomeRange> outcomes)
+    {
+        if (status == QueueStatus.Ok)
+        {
+            reply.Outcomes(outcomes, state.Clock);
+        }
+        else
         {
             reply.Status(status, failed, state.Clock);
-            return;
+        }
+    }
+
+    /// <summary>
+    /// Performs all operations from <c>start</c> up to <c>end</c>, and appends their outcomes. Or it performs none, and <c>failed</c> is the
+    /// position of the refused one among them.
+    /// </summary>
+    public QueueStatus Execute(
+        in StructListReader<Wire.Operation.Reader> operations,
+        int start,
+        int end,
+        uint account,
+        List<OutcomeRange> outcomes,
+        out int failed
+    )
+    {
+        _keys.Begin(account);
+        _hasKeys = false;
+        var status = CheckAll(operations, start, end, out failed);
+        if (status != QueueStatus.Ok)
+        {
+            return status;
         }
 
         // The second pass reads the same bytes as the first, so with a fresh budget it cannot exceed the read limit of the message.
         incoming.ResetBudget();
-        reply.BeginOutcomes(operations.Count, state.Clock);
-        for (var i = 0; i < operations.Count; i++)
+        for (var i = start; i < end; i++)
         {
             var operation = new OperationReader(operations[i]);
             if (operation.IsRun)
             {
                 var stored = _runs.Enqueue(operation.Queue, operation.Run, out var first);
-                reply.Outcomes(i, operation.Count, stored, first, OperationOutcome.LimitReached);
+                outcomes.Add(new(OperationOutcome.LimitReached, first, operation.Count, stored));
             }
             else if (operation.IsAckRange)
             {
                 _runs.Ack(operation.Queue, operation.Token.Offset, operation.Count);
-                reply.Outcomes(i, operation.Count, stored: 0, first: 0, OperationOutcome.Done);
+                outcomes.Add(new(OperationOutcome.Done, 0, operation.Count));
             }
             else
             {
                 var outcome = Perform(operation, out var offset);
-                reply.Outcome(i, outcome, offset);
+                outcomes.Add(new(outcome, offset));
             }
 
             if (_hasKeys || (operation.IsTied && state.Level >= FeatureLevel.TiedQueues))
@@ -68,27 +109,28 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
         }
 
         _transaction.EndChanges();
-        reply.Finish();
+        return QueueStatus.Ok;
     }
 
-    private QueueStatus CheckAll(StructListReader<Wire.Operation.Reader> operations, out int failed)
+    /// <inheritdoc cref="RunOperations.ExecuteEach"/>
+    public int ExecuteEach(in OperationReader operation, List<OutcomeRange> outcomes)
+    {
+        incoming.ResetBudget();
+        return _runs.ExecuteEach(operation, outcomes);
+    }
+
+    private QueueStatus CheckAll(in StructListReader<Wire.Operation.Reader> operations, int start, int end, out int failed)
     {
         failed = 0;
-        if (operations.Count > QueueLimits.OperationsMax)
-        {
-            return QueueStatus.Malformed;
-        }
-
-        state.Keys.Warmer.Warm(operations);
         incoming.ResetBudget();
         _transaction.Begin();
         int? refused = null;
         var isWhole = false;
         try
         {
-            foreach (var raw in operations)
+            for (var i = start; i < end; i++)
             {
-                var operation = new OperationReader(raw);
+                var operation = new OperationReader(operations[i]);
                 var status = Check(operation, ref failed, out var beyond);
                 if (status != QueueStatus.Ok)
                 {
@@ -255,6 +297,9 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
         {
             case OperationKind.Ack:
                 state.Lifecycle.Ack(queue, slot);
+                break;
+            case OperationKind.Nack when operation.KeepsPlace && state.Level >= FeatureLevel.PrefetchWindows && queue.Lanes is null:
+                state.Lifecycle.Return(queue, slot);
                 break;
             case OperationKind.Nack:
                 state.Lifecycle.Nack(queue, slot, operation.NackDelay, operation.GivesBack, ErrorOf(operation));

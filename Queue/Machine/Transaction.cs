@@ -48,6 +48,9 @@ internal sealed class Transaction(QueueState state)
     /// </summary>
     public bool IsBeyondAccepted { get; private set; }
 
+    /// <summary>The bytes of the new messages that were checked.</summary>
+    public long BytesAdded => _bytesAdded;
+
     public void Begin()
     {
         Invariant.Check(_pass != Pass.Checking && _claimed.Count == 0);

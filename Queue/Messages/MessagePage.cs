@@ -76,9 +76,10 @@ internal sealed class MessagePage
     public bool IsLoose => IsClosed && Count + 1 < _messages.Length - (_messages.Length / ThinPart);
 
     /// <summary>
-    /// The entries from <c>index</c> to the end of the page; empty if the page is compacted or has a column for expiries or groups.
+    /// The entries from <c>index</c> to the end of the page; empty if the page is compacted or has a column for expiries, groups or leases.
     /// </summary>
-    public Span<Message> PlainFrom(int index) => IsWhole && _expiries is null && _links is null ? _messages.AsSpan(index) : default;
+    public Span<Message> PlainFrom(int index) =>
+        IsWhole && _expiries is null && _links is null && _tries is null ? _messages.AsSpan(index) : default;
 
     public ref Message this[int index] => ref _messages[PlaceOf(index)];
 

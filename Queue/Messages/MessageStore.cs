@@ -63,7 +63,7 @@ internal sealed class MessageStore(MessagePager cache, IndexParts parts)
 
     /// <summary>
     /// The places from a slot to the end of its page, for writing; empty if that page is compacted, or one of its messages may have an
-    /// expiry or a group. Valid until the next freeze or removal.
+    /// expiry, a group or a lease. Valid until the next freeze or removal.
     /// </summary>
     public Span<Message> PlainFrom(int slot) => Own(slot >> MessagePage.LengthLog).PlainFrom(slot & IndexMask);
 

@@ -78,24 +78,35 @@ internal sealed class ReplyWriter : IDisposable
         entry.Offset = offset;
     }
 
-    /// <summary>Writes the outcome of a run (many enqueues in one operation) or a range of acks.</summary>
-    /// <param name="index">The index of the operation in its transaction.</param>
-    /// <param name="count">The number of single enqueues or acks that the operation stands for.</param>
-    /// <param name="stored">How many of them have stored a message.</param>
-    /// <param name="first">The offset of the first message.</param>
-    /// <param name="others">The outcome of the operations that stored no message.</param>
-    public void Outcomes(int index, int count, int stored, ulong first, OperationOutcome others)
+    /// <summary>Replies to a transaction that has succeeded.</summary>
+    public void Outcomes(ReadOnlySpan<OutcomeRange> outcomes, ulong clock)
     {
-        Outcome(index, others, first);
-        var entry = _outcomes[index];
-        entry.Count = (ushort)count;
-        entry.Stored = (ushort)stored;
+        BeginOutcomes(outcomes.Length, clock);
+        Write(_outcomes, outcomes);
+        _output.Finish();
     }
 
-    public void BeginMessages(int count, ulong clock)
+    /// <summary>Replies to a batch. If it has a lease, the previous reply must be the one to that lease, and becomes a part of this one.</summary>
+    public void Batch(ReadOnlySpan<OutcomeRange> outcomes, bool hasLease, ulong clock)
+    {
+        var lease = Bytes;
+        var reply = _output.Begin<Wire.Reply.Builder>();
+        reply.Clock = clock;
+        var batch = reply.InitBatch();
+        Write(batch.InitOutcomes(outcomes.Length), outcomes);
+        if (hasLease)
+        {
+            batch.SetLease(lease);
+        }
+
+        _output.Finish();
+    }
+
+    public void BeginMessages(int count, ulong clock, LeaseHint hint)
     {
         _leased = _output.Begin<Wire.Reply.Builder>();
         _leased.Clock = clock;
+        _leased.Failed = (uint)hint;
         _messages = _leased.InitMessages(count);
     }
 
@@ -129,4 +140,17 @@ internal sealed class ReplyWriter : IDisposable
     public void Finish() => _output.Finish();
 
     public void Repeat(ReadOnlySpan<byte> reply) => _output.Repeat(reply);
+
+    private static void Write(StructListBuilder<Wire.Reply.Outcome.Builder> list, ReadOnlySpan<OutcomeRange> outcomes)
+    {
+        for (var i = 0; i < outcomes.Length; i++)
+        {
+            var entry = list[i];
+            entry.Kind = (Wire.Reply.Outcome.Kind)outcomes[i].Kind;
+            entry.Offset = outcomes[i].Offset;
+            entry.Count = (ushort)outcomes[i].Count;
+            entry.Stored = (ushort)outcomes[i].Stored;
+            entry.Status = (Wire.Status)outcomes[i].Status;
+        }
+    }
 }

@@ -5,15 +5,17 @@ using Wetware.Core;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Host.Services.Queues.Local;
 using Wetware.Linearizability;
+using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 using Wetware.Testing.Simulations;
+using Wire = Wetware.Protocol.Queues.Generated;
 
 namespace Wetware.Fuzz.Raft;
 
 /// <summary>
 /// Clients of the real <c>QueueMachine</c>, used as a FIFO queue. A dequeue is a lease that does not expire during the run, and the
 /// client's next command acks it. All commands use command sessions, which recognize retries, so a command with an unknown outcome can be
-/// repeated.
+/// repeated. Once a client has seen cluster level 9, its ack shares a batch with its next call.
 /// </summary>
 internal sealed class QueueWorkload(IScript<QueueCall<long>> script) : IWorkload
 {
@@ -56,7 +58,7 @@ internal sealed class QueueWorkload(IScript<QueueCall<long>> script) : IWorkload
         {
             request = Request(client, session, QueueCommand.CreateQueue("line", QueueOptions.Default), -1);
         }
-        else if (session.Leased is { } token)
+        else if (session is { Leased: { } token, HasBatches: false })
         {
             session.Leased = null;
             request = Request(client, session, QueueCommand.Transact(QueueOperation.Ack(session.Queue, token)), -1);
@@ -66,7 +68,10 @@ internal sealed class QueueWorkload(IScript<QueueCall<long>> script) : IWorkload
             var command =
                 call.Verb == Verb.Enqueue
                     ? QueueCommand.Transact(QueueOperation.Enqueue(session.Queue, BitConverter.GetBytes(call.Value)))
-                    : QueueCommand.Lease(session.Queue, 1, LeaseMilliseconds);
+                    : QueueCommand.Lease(session.Queue, 1, LeaseMilliseconds) with
+                    {
+                        ReportsBacklog = true,
+                    };
             request = Request(client, session, command, _testimony.Invoke(client, call));
         }
         else
@@ -91,7 +96,7 @@ internal sealed class QueueWorkload(IScript<QueueCall<long>> script) : IWorkload
     {
         var (client, kind, operation) = _requests[(int)number - 1];
         var session = _sessions[client];
-        var answer = QueueCodec.DecodeReply(reply.ToArray());
+        var answer = DecodeLast(reply.ToArray());
         if (answer.Status == QueueStatus.SessionUnknown)
         {
             // The session has expired, so the outcome of the operation stays unknown.
@@ -114,6 +119,7 @@ internal sealed class QueueWorkload(IScript<QueueCall<long>> script) : IWorkload
                 break;
             case CommandKind.Lease when answer.Messages.Count > 0:
                 session.Leased = answer.Messages[0].Token;
+                session.HasBatches = (LeaseHint)answer.Failed is LeaseHint.Backlog or LeaseHint.Drained;
                 _testimony.Return(operation, BinaryPrimitives.ReadInt64LittleEndian(answer.Messages[0].Payload.Span));
                 break;
             case CommandKind.Lease:
@@ -135,11 +141,40 @@ internal sealed class QueueWorkload(IScript<QueueCall<long>> script) : IWorkload
 
     public string? Check() => _testimony.Check();
 
+    /// <summary>Decodes the reply to a command, or to the last command of a batch.</summary>
+    private static QueueReply DecodeLast(byte[] reply)
+    {
+        var whole = QueueCodec.DecodeReply(reply);
+        if (whole.HasRefusals)
+        {
+            throw new SimulationFailure("a command of a batch was refused");
+        }
+
+        using var message = new ScratchReader(reply);
+        var wire = message.GetRoot<Wire.Reply.Reader>();
+        return wire.Which == Wire.Reply.Which.Batch && wire.Batch.HasLease ? QueueCodec.DecodeReply(wire.Batch.Lease.ToArray()) : whole;
+    }
+
     private ClientRequest Request(int client, Session session, QueueCommand command, int operation)
     {
         var bytes = new ArrayBufferWriter<byte>();
         var (id, sequence) = session.Id == 0 ? (0UL, 0UL) : (session.Id, session.Next++);
-        QueueCodec.Encode(command, id, sequence, bytes);
+        if (session.Leased is { } token)
+        {
+            using var message = new Capnp.MessageBuilder();
+            var wire = message.InitRoot<Wire.Command.Builder>();
+            wire.Session = id;
+            wire.Sequence = sequence;
+            var lease = command.Kind == CommandKind.Lease ? command : null;
+            BatchCodec.Write(wire.InitBatch(), [QueueOperation.Ack(session.Queue, token), .. command.Operations], [], lease);
+            message.WriteTo(bytes);
+            session.Leased = null;
+        }
+        else
+        {
+            QueueCodec.Encode(command, id, sequence, bytes);
+        }
+
         _requests.Add((client, command.Kind, operation));
         return new((ulong)_requests.Count, bytes.WrittenSpan.ToArray(), IsQuery: false);
     }
@@ -153,5 +188,7 @@ internal sealed class QueueWorkload(IScript<QueueCall<long>> script) : IWorkload
         public QueueId Queue { get; set; }
 
         public LeaseToken? Leased { get; set; }
+
+        public bool HasBatches { get; set; }
     }
 }

@@ -208,7 +208,7 @@ internal class Model
         var taken = queue
             .Messages.Where(m => m.State == MessageState.Ready)
             .OrderByDescending(m => m.Priority)
-            .ThenBy(m => m.Order)
+            .ThenBy(m => m.IsReturned ? -(long)m.Order : (long)m.Order)
             .Take(command.Count)
             .ToList();
         var sharing = _level > 1 ? command.Sharing : LeaseSharing.Unknown;
@@ -221,11 +221,18 @@ internal class Model
             }
         }
 
+        if (sharing == LeaseSharing.Window)
+        {
+            var isDrained = queue.Messages.Count(m => m.State == MessageState.Ready) == taken.Count;
+            sharing = _level >= 9 && isDrained ? LeaseSharing.Batch : LeaseSharing.Idle;
+        }
+
         foreach (var message in taken)
         {
             message.Sharing = sharing == LeaseSharing.Batch && taken.Count > 1 ? LeaseSharing.Busy : sharing;
             message.State = MessageState.Leased;
             message.At = Clock + command.VisibilityMilliseconds;
+            message.IsReturned = false;
             message.Lease++;
             message.Attempts++;
         }
@@ -445,6 +452,10 @@ internal class Model
                 queue.Acked++;
                 Remove(queue, message);
                 break;
+            case OperationKind.Nack when _level >= 9 && operation is { KeepsPlace: true, GivesBack: true, Milliseconds: 0 }:
+                message.IsReturned = !message.IsSuspect;
+                End(queue, message, 0, givesBack: true, "");
+                break;
             case OperationKind.Nack:
                 queue.Nacked++;
                 End(queue, message, operation.Milliseconds, operation.GivesBack, operation.Error ?? "");
@@ -454,6 +465,7 @@ internal class Model
                 break;
             case OperationKind.Revive:
                 (message.Attempts, message.Expires, message.IsSuspect) = (0, 0, false);
+                message.HasExpired = false;
                 message.Letter = message.Letter?.Queue == queue.Name ? null : message.Letter;
                 ScheduleInOrder(queue, message, 0);
                 break;
@@ -507,7 +519,8 @@ internal class Model
             case MessageState.Leased:
                 queue.Expired++;
                 var isExcused = IsExcused(message);
-                message.IsSuspect |= message.Sharing != LeaseSharing.Unknown;
+                message.IsSuspect |= message.Sharing != LeaseSharing.Unknown && (_level < 9 || message.HasExpired);
+                message.HasExpired |= message.Sharing != LeaseSharing.Unknown;
                 End(queue, message, 0, isExcused, "the lease expired");
                 break;
             case MessageState.Delayed:

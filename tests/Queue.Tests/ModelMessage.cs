@@ -41,9 +41,14 @@ internal sealed class ModelMessage
     public LeaseSharing Sharing { get; set; }
 
     /// <summary>
-    /// Whether one of its leases has expired, so that it may have crashed its consumer. It is then leased without other messages.
+    /// Whether it may have crashed its consumer: a lease has expired, or two from level 9 on. It is then leased without other messages.
     /// </summary>
     public bool IsSuspect { get; set; }
+
+    public bool HasExpired { get; set; }
+
+    /// <summary>Whether it is at the front of its priority, where the last one to come back is the first.</summary>
+    public bool IsReturned { get; set; }
 
     public DeadLetter? Letter { get; set; }
 

@@ -1,4 +1,6 @@
+using System.Runtime.CompilerServices;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
@@ -343,6 +345,7 @@ public sealed class QueueTransaction : IQueueTransaction
         };
     }
 
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
     private async ValueTask<QueueReply> CommitAllAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
@@ -378,8 +381,18 @@ public sealed class QueueTransaction : IQueueTransaction
 
     private void TieLeases()
     {
-        var settled = _operations.Where(static one => one.Kind is OperationKind.Ack or OperationKind.Nack);
-        if (_operations.Count > 1 && settled.DistinctBy(static one => one.Queue).Skip(1).Any())
+        QueueId? first = null;
+        var isTied = false;
+        foreach (var operation in _operations)
+        {
+            if (operation.Kind is OperationKind.Ack or OperationKind.Nack)
+            {
+                first ??= operation.Queue;
+                isTied |= operation.Queue != first;
+            }
+        }
+
+        if (isTied)
         {
             for (var i = 0; i < _operations.Count; i++)
             {
@@ -453,6 +466,7 @@ public sealed class QueueTransaction : IQueueTransaction
                 );
     }
 
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
     private async ValueTask<QueueReply> ExecuteAsync(CancellationToken cancellationToken)
     {
         while (true)
@@ -462,7 +476,7 @@ public sealed class QueueTransaction : IQueueTransaction
             {
                 await BindAsync(commands.Session, cancellationToken).ConfigureAwait(false);
                 await RequireFitAsync(commands, cancellationToken).ConfigureAwait(false);
-                var command = QueueCommand.Transact(_operations) with { Idempotency = Identify() };
+                var command = QueueCommand.Transact(_operations, Identify());
                 var reply = Reply = await (Sender ?? commands).ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
                 if (_locks is null || !await _locks.TryUpdateAsync(reply, _operations, cancellationToken).ConfigureAwait(false))
                 {

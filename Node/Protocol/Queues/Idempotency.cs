@@ -21,6 +21,17 @@ internal sealed record Idempotency(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte
 
     public uint Queue { get; init; }
 
+    /// <summary>Whether the key is known to have a record. Only a command outside a batch gets that in its reply. Not sent.</summary>
+    public bool HasRecord { get; init; }
+
+    /// <summary>
+    /// Whether a batch can carry the key. It has only the hashes and the lifetime, and its node does not search the groups that a queue
+    /// was in before splits. A queue of group 1 has been in no other.
+    /// </summary>
+    public bool FitsBatch(Core.GroupId group) =>
+        this is { Key.Length: HashBytes, Note.IsEmpty: true, Replaces: 0, Provisional.Count: 0, HasRecord: false }
+        && (Queue == 0 || group.Value <= 1);
+
     /// <summary>
     /// The maximum size of a note, the caller's data that is stored with the record. It has room for the summary of a queue, or below
     /// cluster level 6 only for the entry of a lock holder. A command with a larger note is malformed.

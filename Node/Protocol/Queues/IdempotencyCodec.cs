@@ -1,4 +1,6 @@
+using System.Buffers;
 using System.Buffers.Binary;
+using System.Buffers.Text;
 using Wetware.Capnp;
 
 namespace Wetware.Protocol.Queues;
@@ -8,6 +10,9 @@ namespace Wetware.Protocol.Queues;
 /// </summary>
 internal static class IdempotencyCodec
 {
+    /// <summary>The length of a record's name: "ww/http/", eight hexadecimal digits, a slash, and the key in Base64.</summary>
+    public const int NameBytes = 8 + 8 + 1 + 22;
+
     private const int NoteAt = Idempotency.HashBytes + sizeof(ushort);
 
     /// <exception cref="DecodeException">The command is malformed.</exception>
@@ -114,11 +119,28 @@ internal static class IdempotencyCodec
         return wrapped;
     }
 
-    public static byte[] EncodeRecord(Idempotency key, ReadOnlySpan<byte> reply)
+    /// <summary>Writes the name of the record for an account's key, which has <see cref="NameBytes"/> bytes.</summary>
+    public static void WriteName(uint account, ReadOnlySpan<byte> key, Span<byte> name)
     {
-        byte[] record = [.. key.Request.Span, 0, 0, .. key.Note.Span, .. reply];
-        BinaryPrimitives.WriteUInt16LittleEndian(record.AsSpan(Idempotency.HashBytes), (ushort)key.Note.Length);
-        return record;
+        QueueLimits.IdempotencyKeys.CopyTo(name);
+        var rest = name[QueueLimits.IdempotencyKeys.Length..];
+        Core.Invariant.Check(account.TryFormat(rest, out var digits, "x8", provider: null));
+        rest[digits] = (byte)'/';
+        Core.Invariant.Check(Base64Url.EncodeToUtf8(key, rest[(digits + 1)..]) == rest.Length - digits - 1);
+    }
+
+    public static void EncodeRecord(
+        ReadOnlySpan<byte> request,
+        ReadOnlySpan<byte> note,
+        ReadOnlySpan<byte> reply,
+        IBufferWriter<byte> record
+    )
+    {
+        record.Write(request);
+        BinaryPrimitives.WriteUInt16LittleEndian(record.GetSpan(sizeof(ushort)), (ushort)note.Length);
+        record.Advance(sizeof(ushort));
+        record.Write(note);
+        record.Write(reply);
     }
 
     /// <summary>Decodes the reply that a record stores; null if the same idempotency key was used for a different request.</summary>

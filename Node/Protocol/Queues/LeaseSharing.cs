@@ -3,7 +3,7 @@ namespace Wetware.Protocol.Queues;
 /// <summary>
 /// Which other leases a consumer holds when it sends a lease command. If a consumer crashes while it holds several messages, nobody knows
 /// which one caused the crash. So from cluster level 2 (the version of the replicated behaviour) on, such a lease does not count as an
-/// attempt if it expires, and its message is leased alone from then on.
+/// attempt if it expires, and its message is leased alone from then on. From level 9 on, the latter takes two expiries.
 /// </summary>
 internal enum LeaseSharing
 {
@@ -18,4 +18,10 @@ internal enum LeaseSharing
 
     /// <summary>The consumer holds other leases.</summary>
     Busy = 3,
+
+    /// <summary>
+    /// The consumer holds no other leases, but its prefetch window may grow while it holds these. From cluster level 9 on, this means
+    /// <see cref="Batch"/> if the lease leaves no ready message. Otherwise it means <see cref="Idle"/>.
+    /// </summary>
+    Window = 4,
 }

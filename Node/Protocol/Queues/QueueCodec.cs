@@ -28,15 +28,22 @@ public static class QueueCodec
     }
 
     /// <summary>
-    /// Copies an encoded command into <c>copy</c>, which is cleared first, and sets the account on whose behalf it is executed.
+    /// Copies an encoded command into <c>copy</c>, which is cleared first, and sets the account on whose behalf it is executed. A batch
+    /// also gets the account that owns its idempotency records.
     /// </summary>
-    internal static ReadOnlyMemory<byte> ForAccount(ReadOnlyMemory<byte> command, uint account, PooledBuffer copy)
+    internal static ReadOnlyMemory<byte> ForAccount(ReadOnlyMemory<byte> command, uint account, uint recordOwner, PooledBuffer copy)
     {
         using var reader = new ScratchReader(command);
         using var message = ScratchBuilder.Begin();
         var wire = message.InitRoot<Generated.Command.Builder>();
         wire.Raw.CopyFrom(reader.GetRoot<Generated.Command.Reader>().Raw);
         wire.Account = account;
+        if (wire.Which == Generated.Command.Which.Batch)
+        {
+            var batch = wire.Batch;
+            batch.RecordOwner = recordOwner;
+        }
+
         copy.Clear();
         message.WriteTo(copy);
         return copy.Written;
@@ -76,14 +83,31 @@ public static class QueueCodec
     /// Whether consecutive enqueues may be joined into one operation (a run), and consecutive acks into a range.
     /// </param>
     /// <param name="output">Receives the bytes.</param>
+    /// <param name="key">Its idempotency key; null for none.</param>
     /// <returns>Whether the bytes have a run or a range.</returns>
     internal static bool EncodePooled(
         ReadOnlySpan<QueueOperation> operations,
         ulong session,
         ulong sequence,
         bool joins,
-        PooledBuffer output
+        PooledBuffer output,
+        Idempotency? key = null
     )
+    {
+        var count = CountEncoded(operations, joins);
+        var hasRuns = count < operations.Length;
+        using var message = ScratchBuilder.Begin();
+        var wire = message.InitRoot<Generated.Command.Builder>();
+        wire.Session = session;
+        wire.Sequence = sequence;
+        wire = key is null ? wire : IdempotencyCodec.Write(wire, key);
+        Encode(wire.InitTransact(count), 0, operations, hasRuns);
+        message.WriteTo(output);
+        return hasRuns;
+    }
+
+    /// <summary>The number of list elements that some operations take. With <c>joins</c>, a run or a range takes one.</summary>
+    internal static int CountEncoded(ReadOnlySpan<QueueOperation> operations, bool joins)
     {
         var count = 0;
         for (var rest = operations; !rest.IsEmpty; count++)
@@ -91,29 +115,33 @@ public static class QueueCodec
             rest = rest[(joins ? RunCodec.CountJoined(rest) : 1)..];
         }
 
-        using var message = ScratchBuilder.Begin();
-        var wire = message.InitRoot<Generated.Command.Builder>();
-        wire.Session = session;
-        wire.Sequence = sequence;
-        var list = wire.InitTransact(count);
-        var hasRuns = count < operations.Length;
-        for (var i = 0; i < count; i++)
+        return count;
+    }
+
+    /// <summary>Encodes operations from the element <c>at</c> of a list on, and returns the index of the next free element.</summary>
+    internal static int Encode(
+        StructListBuilder<Generated.Operation.Builder> list,
+        int at,
+        ReadOnlySpan<QueueOperation> operations,
+        bool joins
+    )
+    {
+        for (; !operations.IsEmpty; at++)
         {
-            var joined = hasRuns ? RunCodec.CountJoined(operations) : 1;
+            var joined = joins ? RunCodec.CountJoined(operations) : 1;
             if (joined == 1)
             {
-                Encode(list[i], operations[0]);
+                Encode(list[at], operations[0]);
             }
             else
             {
-                RunCodec.Write(list[i], operations[..joined]);
+                RunCodec.Write(list[at], operations[..joined]);
             }
 
             operations = operations[joined..];
         }
 
-        message.WriteTo(output);
-        return hasRuns;
+        return at;
     }
 
     private static void Encode(Generated.Command.Builder wire, QueueCommand command, ulong session, ulong sequence)
@@ -234,8 +262,7 @@ public static class QueueCodec
     /// <exception cref="DecodeException">The bytes are malformed.</exception>
     public static QueueReply DecodeReply(ReadOnlyMemory<byte> bytes)
     {
-        using var message = new MessageReader();
-        message.Open(bytes);
+        using var message = new ScratchReader(bytes);
         var wire = message.GetRoot<Generated.Reply.Reader>();
         var reply = new QueueReply
         {
@@ -248,6 +275,11 @@ public static class QueueCodec
             Generated.Reply.Which.Session => reply with { Session = wire.Session },
             Generated.Reply.Which.Queue => reply with { Queue = new QueueId(wire.Queue) },
             Generated.Reply.Which.Outcomes => reply with { Outcomes = Decode(wire.Outcomes) },
+            Generated.Reply.Which.Batch => reply with
+            {
+                Outcomes = Decode(wire.Batch.Outcomes),
+                HasRefusals = BatchCodec.HasRefusals(wire.Batch),
+            },
             Generated.Reply.Which.Messages => reply with { Messages = Decode(wire.Messages) },
             Generated.Reply.Which.Record => reply with { Record = wire.Record.ToArray() },
             Generated.Reply.Which.Purged => reply with { Purged = (int)Math.Min(wire.Purged, QueueLimits.PurgeCountMax) },
@@ -330,13 +362,14 @@ public static class QueueCodec
         }
     }
 
-    private static void Encode(Generated.Command.Lease.Builder wire, QueueCommand command)
+    internal static void Encode(Generated.Command.Lease.Builder wire, QueueCommand command)
     {
         wire.Queue = command.Queue.Value;
         wire.Count = (uint)command.Count;
         wire.Visibility = command.VisibilityMilliseconds;
         wire.IdleOnly = command.IsIdleOnly;
         wire.Sharing = (byte)command.Sharing;
+        wire.ReportsBacklog = command.ReportsBacklog;
         wire.Bytes = (uint)command.BytesMax;
     }
 
@@ -371,6 +404,7 @@ public static class QueueCodec
                 nack.Lease = operation.Token.Lease;
                 (nack.Delay, nack.DelayHigh) = ((uint)operation.NackDelay, (uint)(operation.NackDelay >> 32));
                 nack.GivesBack = operation.GivesBack;
+                nack.KeepsPlace = operation.KeepsPlace;
                 if (operation.Error is { Length: > 0 } error)
                 {
                     nack.SetError(error);

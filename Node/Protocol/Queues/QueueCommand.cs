@@ -40,6 +40,12 @@ public sealed record QueueCommand
     /// <summary>Which other leases the consumer holds, for Lease.</summary>
     internal LeaseSharing Sharing { get; init; }
 
+    /// <summary>Whether the reply to a Lease has a <see cref="LeaseHint"/>.</summary>
+    internal bool ReportsBacklog { get; init; }
+
+    /// <summary>Whether a Lease may wait to share a batch with acks. This flag is not sent.</summary>
+    internal bool JoinsAcks { get; init; }
+
     /// <summary>The idempotency key of a transaction, a lease, or a command that manages a queue; null for none.</summary>
     internal Idempotency? Idempotency { get; init; }
 
@@ -110,6 +116,9 @@ public sealed record QueueCommand
 
     /// <summary>Executes operations on any queues atomically. If one of them fails, none has an effect, and the reply names it.</summary>
     public static QueueCommand Transact(params QueueOperation[] operations) => Transact((IReadOnlyList<QueueOperation>)operations);
+
+    internal static QueueCommand Transact(IReadOnlyList<QueueOperation> operations, Idempotency? key) =>
+        new(CommandKind.Transact) { Operations = operations, Idempotency = key };
 
     /// <summary>Leases the first ready messages of a queue.</summary>
     /// <param name="queue">The queue.</param>

@@ -64,6 +64,9 @@ public readonly record struct QueueOperation
     /// </summary>
     internal bool IsHeld { get; init; }
 
+    /// <summary>Whether a nack that <see cref="GivesBack"/> makes its message the next of its priority. From cluster level 9 on.</summary>
+    internal bool KeepsPlace { get; init; }
+
     /// <summary>
     /// Whether the whole transaction fails if the queue has reached its limit of accepted messages, instead of only this message being
     /// skipped. From cluster level 5 (the version of the replicated behaviour) on.

@@ -58,4 +58,7 @@ public sealed record QueueReply
 
     /// <summary>In a replayed reply, the data that the sender of the first command stored with the idempotency key.</summary>
     internal ReadOnlyMemory<byte> Note { get; init; }
+
+    /// <summary>For a batch: whether one of its commands was refused. The operations of such a command have the outcome Absent.</summary>
+    internal bool HasRefusals { get; init; }
 }

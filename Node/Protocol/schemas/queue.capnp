@@ -53,7 +53,10 @@ struct Command {
       sharing @27 :UInt8;
       # What else the consumer holds. 0: it does not say; 1: nothing until these leases end; 2: nothing yet; 3: other leases. From cluster
       # level 2 on, a message whose lease has expired is leased alone to a consumer that says it. A lease that was not alone is no attempt
-      # if it expires.
+      # if it expires. From level 9 on, only a second expiry isolates a message, and 4 means 1 if no ready message is left, and otherwise 2.
+
+      reportsBacklog @33 :Bool;
+      # From cluster level 9 on, `failed` of the reply tells whether ready messages are left.
     }
 
     purge :group {
@@ -100,11 +103,41 @@ struct Command {
 
     idempotent @31 :Idempotent;
     # From cluster level 5 on.
+
+    batch @32 :Batch;
+    # From cluster level 9 on.
   }
 
   account @18 :UInt32;
   # The number of the account that gave the command; 0 for the cluster itself. The node of a client sets it. What an account creates counts
   # for it.
+}
+
+struct Batch {
+  # Independent commands, which are executed in their order. Each succeeds or fails alone, and has a revision of its own.
+
+  operations @0 :List(Operation);
+  # Outside `transactions`, each operation is a command, and so is each message of a run and each ack of a range.
+
+  transactions @1 :List(Transaction);
+  # The commands with several operations or an idempotency key, in their order.
+
+  lease @2 :Command;
+  # The last command, which is a lease; null for none.
+
+  recordOwner @3 :UInt32;
+  # The account in the names of the idempotency records. The client's node sets it.
+
+  struct Transaction {
+    first @0 :UInt16;
+    count @1 :UInt16;
+    # Its elements of `operations`.
+
+    key @2 :Data;
+    request @3 :Data;
+    lifetime @4 :UInt32;
+    # As in `Idempotent`; null for no key. After the status `repeated`, the client sends the command alone, and so gets the record.
+  }
 }
 
 struct Date {
@@ -342,6 +375,9 @@ struct Operation {
 
       error @30 :Text;
       # Why the attempt has failed. From cluster level 2 on, a message that dies of it keeps the start of this text.
+
+      keepsPlace @43 :Bool;
+      # With `givesBack` and no delay, from cluster level 9 on: the message is the next of its priority, and does not count as nacked.
     }
 
     extend :group {
@@ -453,7 +489,7 @@ struct Reply {
 
   failed @1 :UInt32;
   # For a transaction: the index of the operation that failed. For a lease without messages: 2 if the next message is leased alone, and the
-  # consumer is busy.
+  # consumer is busy. Otherwise, with `reportsBacklog`: 3 if ready messages are left, and 4 if none is.
 
   clock @2 :UInt64;
   # The replicated clock after the command.
@@ -469,6 +505,16 @@ struct Reply {
 
     record @9 :Data;
     # With `repeated`, from the client's node: the request, the length of the note in 16 bits, the note and the first reply.
+
+    batch @10 :BatchReply;
+  }
+
+  struct BatchReply {
+    outcomes @0 :List(Outcome);
+    # For all operations, in their order.
+
+    lease @1 :Data;
+    # The encoded reply to the lease.
   }
 
   struct Outcome {
@@ -480,6 +526,9 @@ struct Reply {
 
     stored @3 :UInt16;
     # So many of them are `done`, with consecutive offsets from `offset` on. The others have `kind`, and no offset.
+
+    status @4 :Status;
+    # In a batch, if not ok: this outcome stands for all `count` operations of a refused command, and `offset` is its `failed`.
 
     enum Kind {
       done @0;

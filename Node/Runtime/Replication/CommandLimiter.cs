@@ -18,7 +18,7 @@ internal sealed class CommandLimiter(FairSemaphore<CommandLimiter> shared)
     /// <summary>
     /// A command up to this many bytes costs no more than any other call, so it does not wait for the commands of other sessions.
     /// </summary>
-    private const int SmallBytesMax = 2 << 10;
+    public const int SmallBytesMax = 2 << 10;
 
     /// <summary>The maximum bytes of all commands in flight, however large the budget is. More would not keep the disk busier.</summary>
     private const long BytesMax = 32L << 20;

@@ -30,6 +30,9 @@ internal readonly record struct GroupRequest(GroupId Group, RequestKind Kind, Re
         init => Offset = value ? 1UL : 0;
     }
 
+    /// <summary>Whether a long poll waits at the leader if it can; see <see cref="LeaderPolls"/>. This flag is not relayed.</summary>
+    public bool PrefersLeader { get; init; }
+
     public uint WaitMilliseconds
     {
         get;

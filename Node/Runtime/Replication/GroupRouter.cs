@@ -22,6 +22,7 @@ internal sealed class GroupRouter : IGroupRouter
 
     private readonly IGroupPlaces _directory;
     private readonly GroupRelay _relay;
+    private readonly LeaderPolls _polls;
     private readonly ConcurrentDictionary<GroupId, LocalGroup> _local = new();
 
     // Each request to an unknown group reads the placement directory (which members replicate each group), so concurrent reads are
@@ -41,6 +42,7 @@ internal sealed class GroupRouter : IGroupRouter
         Peers = peers;
         _directory = directory;
         _relay = new(this, peers, first.Replica.Timeout);
+        _polls = new(peers);
         _localPlaces = new(() => directory.ReadAsync(isLinear: false));
         _places = new(() => directory.ReadAsync());
         Add(first);
@@ -127,8 +129,17 @@ internal sealed class GroupRouter : IGroupRouter
         }
     }
 
-    private ValueTask<Outcome> AttemptAsync(GroupRequest request, Recipient recipient, CancellationToken stop) =>
-        FindHome(request) is { } service ? service.ServeAsync(request, recipient, stop) : new(LocateAndSendAsync(request, recipient, stop));
+    private ValueTask<Outcome> AttemptAsync(GroupRequest request, Recipient recipient, CancellationToken stop)
+    {
+        if (FindHome(request) is not { } service)
+        {
+            return new(LocateAndSendAsync(request, recipient, stop));
+        }
+
+        return request.PrefersLeader && FindLocal(request.Group) is { } local
+            ? new(_polls.WaitAsync(local, request, stop))
+            : service.ServeAsync(request, recipient, stop);
+    }
 
     private async Task<Outcome> LocateAndSendAsync(GroupRequest request, Recipient recipient, CancellationToken stop)
     {

@@ -33,6 +33,7 @@ internal sealed class Workload(WetwareSession session, string dataFolder, string
         await WriteDeadLettersAsync();
         await WriteKeysAsync();
         await WriteIdempotencyKeysAsync();
+        await WriteBatchesAsync();
         await WriteGroupsAsync();
         await WriteCrawlsAsync();
         await WriteScrapesAsync();
@@ -255,6 +256,33 @@ internal sealed class Workload(WetwareSession session, string dataFolder, string
         {
             await queue.PublishAsync(Utf8("once"), new() { IdempotencyKey = $"{prefix}/small" }, limit);
             await queue.PublishBatchAsync(new ReadOnlyMemory<byte>[40], default, new() { IdempotencyKey = $"{prefix}/large" }, limit);
+        }
+    }
+
+    /// <summary>Concurrent commands that share entries, some of them refused; acks with leases; and prefetched messages that went back.</summary>
+    private async Task WriteBatchesAsync()
+    {
+        var queue = await OpenAsync("batches");
+        await Task.WhenAll(Enumerable.Range(0, 8).SelectMany(Write));
+        using var done = CancellationTokenSource.CreateLinkedTokenSource(limit);
+        await queue.ProcessAsync(
+            (message, _) => message.Offset < 6 ? default : new(done.CancelAsync()),
+            new() { Prefetch = 4 },
+            done.Token
+        );
+
+        IEnumerable<Task> Write(int i)
+        {
+            var key = Utf8($"{prefix}/order/{i / 2}");
+            QueueOperation[] order =
+            [
+                QueueOperation.Expect(key, 0).In(queue.Group),
+                QueueOperation.Put(key, key).In(queue.Group),
+                QueueOperation.Enqueue(queue.Id, key),
+            ];
+            yield return session.Queues.Commands.ExecuteAsync(QueueCommand.Transact(order), limit).AsTask();
+            yield return session.Keys.PutAsync($"{prefix}/hot", Utf8($"{i}"), cancellationToken: limit);
+            yield return queue.PublishAsync(key, new() { IdempotencyKey = $"{prefix}/batched/{i}" }, limit).AsTask();
         }
     }
 

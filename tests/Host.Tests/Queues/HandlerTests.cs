@@ -142,16 +142,18 @@ public sealed class HandlerTests(QueueNode shared) : IClassFixture<QueueNode>, I
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public async Task The_messages_of_a_dead_consumer_are_handled_alone_and_have_lost_no_attempt(int partitions)
+    public async Task The_messages_of_two_dead_consumers_are_handled_alone_and_have_lost_no_attempt(int partitions)
     {
         var queue = await Queues.OpenPartitionedAsync($"suspects-{partitions}", partitions, new(AttemptsMax: 1), Limit);
         var first = queue.Partitions[0];
-        await Task.WhenAll(Enumerable.Range(0, 12).Select(i => first.PublishAsync(Bytes(i), default, Limit).AsTask()));
-        await Queues.Commands.ExecuteAsync(QueueCommand.Lease(first.Id, 4, 1) with { Sharing = LeaseSharing.Batch }, Limit);
+        await first.PublishBatchAsync([.. Enumerable.Range(0, 4).Select(static i => Bytes(i).AsMemory())], cancellationToken: Limit);
+        await CrashAsync(first, 4);
+        await first.PublishBatchAsync([.. Enumerable.Range(4, 8).Select(static i => Bytes(i).AsMemory())], cancellationToken: Limit);
+        await CrashAsync(first, 4);
         var (running, seen) = (0, new ConcurrentQueue<(uint Deliveries, uint Attempts, int Running)>());
-        await queue.ProcessAsync(HandleAsync, Options with { Concurrency = 8 }, _stop.Token);
+        await queue.ProcessAsync(HandleAsync, Options with { Concurrency = 8, Prefetch = 8 }, _stop.Token);
 
-        Assert.Equal(Enumerable.Repeat((2u, 1u, 1), 4), seen.Where(static one => one.Deliveries > 1));
+        Assert.Equal(Enumerable.Repeat((3u, 1u, 1), 4), seen.Where(static one => one.Deliveries > 1));
         Assert.True(await first.StatsAsync(Limit) is { Acked: 12, Dead: 0 });
 
         async ValueTask HandleAsync(QueueMessage message, CancellationToken lost)
@@ -169,13 +171,14 @@ public sealed class HandlerTests(QueueNode shared) : IClassFixture<QueueNode>, I
         var (queue, began, deliveries) = (await FilledAsync("hangs", 1), NewSignal(), 0u);
         var options = Options with { Concurrency = 4, Visibility = TimeSpan.FromSeconds(1), DrainTimeout = TimeSpan.Zero };
         await queue.PublishAsync(Bytes(1), new() { Priority = 7 }, Limit);
+        await CrashAsync(queue, 1);
         var lease = QueueCommand.Lease(queue.Id, 1, 600_000) with { Sharing = LeaseSharing.Idle };
         var token = (await Queues.Commands.ExecuteAsync(lease, Limit)).Messages[0].Token;
         var processing = queue.ProcessAsync(HandleAsync, options, _stop.Token);
         await began.Task.WaitAsync(Limit);
         await Queues.Commands.ExecuteAsync(QueueCommand.Transact(QueueOperation.Extend(queue.Id, token, 1)), Limit);
         await processing;
-        Assert.InRange(deliveries, 2u, uint.MaxValue);
+        Assert.InRange(deliveries, 3u, uint.MaxValue);
 
         async ValueTask HandleAsync(QueueMessage message, CancellationToken lost)
         {
@@ -260,6 +263,16 @@ public sealed class HandlerTests(QueueNode shared) : IClassFixture<QueueNode>, I
     private static byte[] Bytes(int number) => Encoding.UTF8.GetBytes($"{number}");
 
     private static int Number(ReadOnlyMemory<byte> payload) => new Numbers().Deserialize(payload.Span);
+
+    /// <summary>Leases the first messages as a consumer that dies, and waits until their leases have expired.</summary>
+    private async Task CrashAsync(MessageQueue queue, int count)
+    {
+        await Queues.Commands.ExecuteAsync(QueueCommand.Lease(queue.Id, count, 1) with { Sharing = LeaseSharing.Idle }, Limit);
+        while ((await queue.StatsAsync(Limit)).Leased > 0)
+        {
+            await Queues.Commands.ExecuteAsync(QueueCommand.Tick, Limit);
+        }
+    }
 
     private async Task<MessageQueue> FilledAsync(string name, int count)
     {

@@ -96,6 +96,7 @@ internal sealed record OnLease(OperationKind Kind, int Back, int Milliseconds, b
             OperationKind.Nack => QueueOperation.Nack(queue, token, (uint)Milliseconds, GivesBack) with
             {
                 Error = Back == 1 ? null : $"{token}",
+                KeepsPlace = Back != 2,
             },
             OperationKind.Extend => QueueOperation.Extend(queue, token, (uint)Milliseconds),
             OperationKind.Revive => QueueOperation.Revive(queue, token.Offset),

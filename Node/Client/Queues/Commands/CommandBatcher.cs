@@ -40,6 +40,9 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
     // for them.
     private int _resuming;
 
+    // The number of callers between Cork and Uncork.
+    private int _corks;
+
     // The thread that is starting a batch. It must not run the code of callers, because no other batch can start meanwhile.
     private int _starter;
 
@@ -53,6 +56,9 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
     private volatile bool _isNear;
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>Whether commands wait for a batch, or are about to. Without the lock, this is only a hint.</summary>
+    protected bool IsGathering => Waiting > 0 || Volatile.Read(ref _corks) > 0;
 
     /// <summary>Whether a new batch could overtake the one in flight. The new batch must then wait.</summary>
     protected virtual bool CouldOvertake => false;
@@ -83,6 +89,15 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
         return sent.WaitAsync(cancellationToken);
     }
 
+    /// <summary>Keeps a small batch from starting until <see cref="Uncork"/>, so that the commands in between share one. Do not wait meanwhile.</summary>
+    public void Cork() => Interlocked.Increment(ref _corks);
+
+    public void Uncork()
+    {
+        Invariant.Check(Interlocked.Decrement(ref _corks) >= 0);
+        Reconsider();
+    }
+
     /// <summary>Runs after the callers of a batch have been resumed, and lets the next batch start.</summary>
     void IWorkItem.Run()
     {
@@ -93,7 +108,7 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
     protected override bool AllowsBatch(int inFlight, bool hasCompleted)
     {
         var isAllowed =
-            (Volatile.Read(ref _resuming) == 0 || HasGathered)
+            (Volatile.Read(ref _resuming) + Volatile.Read(ref _corks) == 0 || HasGathered)
             && (inFlight == 0 || (Volatile.Read(ref allInFlight.Value) < InFlightMax && IsWorthAnotherBatch && !CouldOvertake));
         _startedAt = isAllowed ? Time.GetTimestamp() : _startedAt;
         return isAllowed;

@@ -69,6 +69,9 @@ internal abstract class CommandSender<TStatus>
     /// <summary>How long a command is retried during an outage.</summary>
     public TimeSpan OutageMax { get; init; } = WetwareClientOptions.Default.OutageMax;
 
+    /// <inheritdoc cref="ICommandTarget.LevelOf"/>
+    public int Level => _target.LevelOf(_group);
+
     /// <summary>Whether a command can be sent without waiting for a session.</summary>
     public bool HasSession => _sessions.IsOpen;
 
@@ -101,7 +104,7 @@ internal abstract class CommandSender<TStatus>
                 {
                     Invariant.Check(place is null);
                     place = command.IsIdempotent ? null : await _sessions.TakeAsync(cancellationToken).ConfigureAwait(false);
-                    command.Level = _target.LevelOf(_group);
+                    command.Level = Level;
                     bytes = command.Encode(place?.Session.Id ?? 0, place?.Number ?? 0);
                     attempts = new Attempts(this, command.IsIdempotent);
                     step = Step.Resend;

@@ -1,4 +1,6 @@
+using System.Runtime.CompilerServices;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
@@ -34,6 +36,7 @@ internal static class IdempotentCommands
         && command.Operations.All(static one => one.Kind is OperationKind.Ack or OperationKind.Nack or OperationKind.Extend);
 
     /// <exception cref="KeyReusedException">The idempotency key was used for another request.</exception>
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
     public static async ValueTask<QueueReply> SendAsync(
         PinnedCommands commands,
         QueueCommand command,
@@ -59,7 +62,13 @@ internal static class IdempotentCommands
         return await RouteAsync(commands, command, key with { Lifetime = TimeSpan.Zero }, stop).ConfigureAwait(false);
     }
 
-    private static async Task<QueueReply> RouteAsync(PinnedCommands commands, QueueCommand given, Idempotency key, CancellationToken stop)
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    private static async ValueTask<QueueReply> RouteAsync(
+        PinnedCommands commands,
+        QueueCommand given,
+        Idempotency key,
+        CancellationToken stop
+    )
     {
         // The idempotency record may be in a group that had the queue before a split moved it. The first attempt of an ack skips those
         // groups, so that it does not wait for them. If the ack was recorded in one of them, its lease has ended, and the reply LeaseLost
@@ -86,9 +95,12 @@ internal static class IdempotentCommands
                 case { Status: QueueStatus.LeaseLost } when !searchesFormerGroups && place.Group != Protocol.Members.GroupInfo.First:
                     searchesFormerGroups = true;
                     break;
-                case null:
                 case { Status: QueueStatus.Repeated } when given.Kind != CommandKind.Tick:
-                    // The queue has moved, or the record has just expired.
+                    // The command was in a batch, or the record has just expired.
+                    key = key with { HasRecord = true };
+                    break;
+                case null:
+                    // The queue has moved.
                     break;
                 default:
                     return reply;

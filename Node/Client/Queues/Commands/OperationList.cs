@@ -23,12 +23,16 @@ internal sealed class OperationList
 
     public List<OperationResult> Outcomes { get; } = [];
 
+    /// <summary>In a batch: the commands that have several of the operations, or an idempotency key.</summary>
+    public List<BatchCodec.Transaction> Transactions { get; } = [];
+
     public static OperationList Rent() => s_idle.TryDequeue(out var idle) ? idle : new();
 
     public void Clear()
     {
         Operations.Clear();
         Outcomes.Clear();
+        Transactions.Clear();
     }
 
     public void Return()

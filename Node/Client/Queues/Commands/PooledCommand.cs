@@ -23,6 +23,7 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
     private QueueOperation _one;
     private OperationResult _oneOutcome;
     private int _count;
+    private int _failed;
 
     // The operations of a transaction with more than one; null otherwise. A short list is _few, which stays with this object. A long one is
     // rented.
@@ -38,10 +39,13 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
     private Runs _runs;
 
     /// <summary>
-    /// The command as its caller gave it; null for a plain transaction (one group, no idempotency key), whose operations are in
+    /// The command as its caller gave it; null for a plain transaction (one that a batch can carry), whose operations are in
     /// <see cref="Operations"/> instead.
     /// </summary>
     public QueueCommand? Given => _given;
+
+    /// <summary>The idempotency key of a plain transaction; null for none.</summary>
+    public Idempotency? Key { get; private set; }
 
     /// <summary>The operations of a plain transaction; empty for other commands.</summary>
     public Span<QueueOperation> Operations =>
@@ -129,7 +133,8 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
     public static PooledCommand Of(QueueCommand command)
     {
         var isPlain =
-            command is { Kind: CommandKind.Transact, Operations.Count: <= QueueLimits.OperationsMax, IsAcross: false, Idempotency: null };
+            command is { Kind: CommandKind.Transact, Operations.Count: <= QueueLimits.OperationsMax, IsAcross: false }
+            && (command.Idempotency is null || (command.Operations.Count > 0 && command.Idempotency.FitsBatch(command.Group)));
         var pending = Transact(isPlain ? command.Operations.Count : 0);
         for (var i = 0; isPlain && i < command.Operations.Count; i++)
         {
@@ -137,6 +142,7 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
         }
 
         pending._given = isPlain ? null : command;
+        pending.Key = isPlain ? command.Idempotency : null;
         return pending;
     }
 
@@ -206,7 +212,7 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
         {
             QueueOperation[] operations = [.. _given.Operations];
             _trace = TraceHeaders.Add(trace, operations);
-            _given = _trace is null ? _given : QueueCommand.Transact(operations) with { Idempotency = _given.Idempotency };
+            _given = _trace is null ? _given : QueueCommand.Transact(operations, _given.Idempotency);
         }
         else
         {
@@ -231,13 +237,12 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
         PeerText.Require("a command", Bytes, ExceededLimit.Of(QueueLimits.CommandBytesMax));
         (_encoded ??= PooledBuffer.Rent()).Clear();
         var place = _place ?? new(session, number);
+        var joins = Level >= FeatureLevel.Runs && _runs != Runs.Refused && Key is null;
         if (_given is not null)
         {
             QueueCodec.EncodePooled(_given, place.Session, place.Number, _encoded);
         }
-        else if (
-            QueueCodec.EncodePooled(Operations, place.Session, place.Number, Level >= FeatureLevel.Runs && _runs != Runs.Refused, _encoded)
-        )
+        else if (QueueCodec.EncodePooled(Operations, place.Session, place.Number, joins, _encoded, Key))
         {
             _runs = Runs.Sent;
         }
@@ -277,15 +282,11 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
         return Status;
     }
 
-    /// <summary>Copies this command's outcomes from the reply to the batch in which it was sent. The batch must have succeeded.</summary>
-    /// <param name="batch">The batch.</param>
-    /// <param name="first">The position of this command's first operation in the batch.</param>
-    public void ReadReply(PooledCommand batch, int first)
-    {
-        Invariant.Check(batch.Status == QueueStatus.Ok);
-        (Reply, Status, Clock) = (default, batch.Status, batch.Clock);
-        batch.Outcomes.Slice(first, Operations.Length).CopyTo(PrepareOutcomes());
-    }
+    /// <summary>Takes the outcomes of a command that has succeeded in a batch.</summary>
+    public void Succeed(ReadOnlySpan<OperationResult> outcomes, ulong clock) => outcomes.CopyTo(SetReply(QueueStatus.Ok, failed: 0, clock));
+
+    /// <summary>Takes the refusal of a command in a batch. <c>failed</c> is the index of the refused operation.</summary>
+    public void Refuse(QueueStatus status, int failed, ulong clock) => Invariant.Check(SetReply(status, failed, clock).IsEmpty);
 
     /// <summary>The reply as an object that outlives the command.</summary>
     public QueueReply CopyReply() =>
@@ -293,6 +294,7 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
             ? new QueueReply
             {
                 Status = Status,
+                Failed = _failed,
                 Clock = Clock,
                 Outcomes = [.. Outcomes],
             }
@@ -320,10 +322,20 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
         _copies = null;
         _encoded = null;
         _place = null;
+        Key = null;
         Reply = default;
         Messages = 0;
         Reset();
         Pool<PooledCommand>.Return(this);
+    }
+
+    private Span<OperationResult> SetReply(QueueStatus status, int failed, ulong clock)
+    {
+        Reply = default;
+        Status = status;
+        Clock = clock;
+        _failed = failed;
+        return PrepareOutcomes();
     }
 
     /// <summary>

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Wetware.Core;
+using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -9,9 +10,10 @@ namespace Wetware.Client;
 /// </summary>
 internal sealed class QueueSender : CommandSender<QueueStatus>, IQueueCommands
 {
-    private readonly TransactionBatcher _messages;
-    private readonly TransactionBatcher _puts;
-    private readonly TransactionBatcher _updates;
+    private readonly TransactionBatcher _writes;
+
+    // The keys of locks and of the consumers of partitions, which would expire while their renewals wait behind a backlog of writes.
+    private readonly TransactionBatcher _renewals;
 
     /// <param name="target">Delivers the commands to the leader.</param>
     /// <param name="group">The placement group.</param>
@@ -19,10 +21,16 @@ internal sealed class QueueSender : CommandSender<QueueStatus>, IQueueCommands
     public QueueSender(ICommandTarget target, GroupId group, StrongBox<int>? allInFlight = null)
         : base(target, group, QueueLimits.SessionWindow)
     {
-        _messages = new(this, allInFlight ?? new());
-        _puts = new(this, new());
-        _updates = new(this, new());
+        _writes = new(this, allInFlight ?? new());
+        _renewals = new(this, new());
+        Acks = new(this, new());
     }
+
+    /// <summary>
+    /// Batches the commands that add no data, such as acks, leases and deletes. They do not wait behind writes, and a node that is full
+    /// still accepts their entries.
+    /// </summary>
+    public TransactionBatcher Acks { get; }
 
     public QueueTelemetry Telemetry { get; } = new();
 
@@ -59,16 +67,9 @@ internal sealed class QueueSender : CommandSender<QueueStatus>, IQueueCommands
             command.AddTrace(trace);
         }
 
-        if (cancellationToken.IsCancellationRequested || !TransactionBatcher.CanJoin(command))
-        {
-            return SendAsync(command, cancellationToken);
-        }
-
-        var batcher =
-            TransactionBatcher.IsPut(command) ? _puts
-            : TransactionBatcher.IsUpdate(command) ? _updates
-            : _messages;
-        return batcher.JoinAsync(command, cancellationToken);
+        return !cancellationToken.IsCancellationRequested && ChooseBatcher(command) is { } batcher
+            ? batcher.JoinAsync(command, cancellationToken)
+            : SendAsync(command, cancellationToken);
     }
 
     /// <summary>Sends a command outside any batch, and then returns the command object to its pool.</summary>
@@ -84,4 +85,37 @@ internal sealed class QueueSender : CommandSender<QueueStatus>, IQueueCommands
         (await SendAloneAsync(PooledCommand.OpenSession(secret), CancellationToken.None).ConfigureAwait(false)).Session;
 
     protected override bool IsSessionUnknown(QueueStatus status) => status == QueueStatus.SessionUnknown;
+
+    private static bool IsRenewed(in QueueOperation operation) =>
+        operation is { Kind: OperationKind.Put or OperationKind.Delete, Key: { } key }
+        && (key.Span.StartsWith("locks/"u8) || key.Span.StartsWith("consumers/"u8));
+
+    /// <summary>Returns the batcher that a command must join; null if it goes alone.</summary>
+    private TransactionBatcher? ChooseBatcher(PooledCommand command)
+    {
+        if (command.Given is { JoinsAcks: true })
+        {
+            return Level >= FeatureLevel.CommandBatches && Acks.TryReserve(command) ? Acks : null;
+        }
+
+        if (!TransactionBatcher.CanJoin(command, Level))
+        {
+            return null;
+        }
+
+        foreach (ref readonly var operation in command.Operations)
+        {
+            if (IsRenewed(operation))
+            {
+                return _renewals;
+            }
+
+            if (operation.Kind is OperationKind.Enqueue or OperationKind.Put)
+            {
+                return _writes;
+            }
+        }
+
+        return Acks;
+    }
 }

@@ -12,7 +12,8 @@ namespace Wetware.Client;
 /// </summary>
 internal sealed class RequestHash : IDisposable
 {
-    private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+    // The parts are collected, because each call of the native hash function costs more than copying a small request.
+    private readonly PooledBuffer _content = PooledBuffer.Rent();
 
     /// <summary>Returns the hashes of an idempotency key and of a request that consists of some texts.</summary>
     /// <inheritdoc cref="OfKey" path="/exception"/>
@@ -47,6 +48,12 @@ internal sealed class RequestHash : IDisposable
         Add(operation.Payload.Span);
         Add(operation.Error ?? "");
 
+        if (operation.Headers.IsEmpty)
+        {
+            AddNumbers(0);
+            return;
+        }
+
         // The headers are sorted, because the order of a dictionary can differ from process to process.
         var headers = QueueFailures.Headers(operation.Headers);
         AddNumbers((ulong)headers.Count);
@@ -57,14 +64,14 @@ internal sealed class RequestHash : IDisposable
         }
     }
 
-    public ReadOnlyMemory<byte> Finish() => _hash.GetHashAndReset().AsMemory(0, Idempotency.HashBytes);
+    public ReadOnlyMemory<byte> Finish() => SHA256.HashData(_content.Written.Span).AsMemory(0, Idempotency.HashBytes);
 
-    public void Dispose() => _hash.Dispose();
+    public void Dispose() => _content.Return();
 
     private void Add(ReadOnlySpan<byte> bytes)
     {
         AddNumbers((ulong)bytes.Length);
-        _hash.AppendData(bytes);
+        _content.Append(bytes);
     }
 
     private void AddNumbers(params ReadOnlySpan<ulong> numbers)
@@ -75,6 +82,6 @@ internal sealed class RequestHash : IDisposable
             BinaryPrimitives.WriteUInt64LittleEndian(bytes[(i * sizeof(ulong))..], numbers[i]);
         }
 
-        _hash.AppendData(bytes);
+        _content.Append(bytes);
     }
 }

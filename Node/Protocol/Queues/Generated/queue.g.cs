@@ -65,6 +65,9 @@ internal static class Command
 
         /// <summary>From cluster level 5 on.</summary>
         Idempotent = 15,
+
+        /// <summary>From cluster level 9 on.</summary>
+        Batch = 16,
     }
 
     /// <summary>Reads Command. Valid while its message is open.</summary>
@@ -149,6 +152,12 @@ internal static class Command
 
         /// <summary>From cluster level 5 on.</summary>
         public global::Wetware.Protocol.Queues.Generated.Idempotent.Reader Idempotent => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Idempotent.Reader>();
+
+        /// <summary>Whether batch is set.</summary>
+        public bool HasBatch => _raw.GetUInt16(8) == 16 && _raw.HasPointer(0);
+
+        /// <summary>From cluster level 9 on.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Batch.Reader Batch => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Batch.Reader>();
 
         /// <summary>
         /// The number of the account that gave the command; 0 for the cluster itself. The node of a client sets it. What an account creates counts
@@ -252,6 +261,7 @@ internal static class Command
         {
             _raw.SetUInt16(8, 5);
             _raw.SetBool(144, false);
+            _raw.SetBool(296, false);
             _raw.SetUInt32(5, 0);
             _raw.SetUInt32(6, 0);
             _raw.SetUInt32(7, 0);
@@ -477,6 +487,36 @@ internal static class Command
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownIdempotent() => _raw.GetPointer(0).Disown();
 
+        /// <summary>Whether batch is set.</summary>
+        public bool HasBatch => _raw.GetUInt16(8) == 16 && _raw.HasPointer(0);
+
+        /// <summary>From cluster level 9 on.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Batch.Builder Batch => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Batch.Builder>();
+
+        /// <summary>Copies a struct in.</summary>
+        public void SetBatch(global::Wetware.Protocol.Queues.Generated.Batch.Reader value)
+        {
+            _raw.SetUInt16(8, 16);
+            _raw.GetPointer(0).Set(value.Raw);
+        }
+
+        /// <summary>Creates a new struct of zeros.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Batch.Builder InitBatch()
+        {
+            _raw.SetUInt16(8, 16);
+            return _raw.GetPointer(0).Init<global::Wetware.Protocol.Queues.Generated.Batch.Builder>();
+        }
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptBatch(global::Wetware.Capnp.Orphan value)
+        {
+            _raw.SetUInt16(8, 16);
+            _raw.GetPointer(0).Adopt(value);
+        }
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownBatch() => _raw.GetPointer(0).Disown();
+
         /// <summary>
         /// The number of the account that gave the command; 0 for the cluster itself. The node of a client sets it. What an account creates counts
         /// for it.
@@ -664,9 +704,12 @@ internal static class Command
             /// <summary>
             /// What else the consumer holds. 0: it does not say; 1: nothing until these leases end; 2: nothing yet; 3: other leases. From cluster
             /// level 2 on, a message whose lease has expired is leased alone to a consumer that says it. A lease that was not alone is no attempt
-            /// if it expires.
+            /// if it expires. From level 9 on, only a second expiry isolates a message, and 4 means 1 if no ready message is left, and otherwise 2.
             /// </summary>
             public byte Sharing => _raw.GetUInt8(36);
+
+            /// <summary>From cluster level 9 on, `failed` of the reply tells whether ready messages are left.</summary>
+            public bool ReportsBacklog => _raw.GetBool(296);
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -722,12 +765,19 @@ internal static class Command
             /// <summary>
             /// What else the consumer holds. 0: it does not say; 1: nothing until these leases end; 2: nothing yet; 3: other leases. From cluster
             /// level 2 on, a message whose lease has expired is leased alone to a consumer that says it. A lease that was not alone is no attempt
-            /// if it expires.
+            /// if it expires. From level 9 on, only a second expiry isolates a message, and 4 means 1 if no ready message is left, and otherwise 2.
             /// </summary>
             public byte Sharing
             {
                 get => _raw.GetUInt8(36);
                 set => _raw.SetUInt8(36, value);
+            }
+
+            /// <summary>From cluster level 9 on, `failed` of the reply tells whether ready messages are left.</summary>
+            public bool ReportsBacklog
+            {
+                get => _raw.GetBool(296);
+                set => _raw.SetBool(296, value);
             }
 
             /// <summary>A reader of the current content.</summary>
@@ -961,6 +1011,254 @@ internal static class Command
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
             static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(6, 2)));
+        }
+    }
+}
+
+/// <summary>Independent commands, which are executed in their order. Each succeeds or fails alone, and has a revision of its own.</summary>
+internal static class Batch
+{
+    /// <summary>The id of the type.</summary>
+    public const ulong TypeId = 0xbb5533fb631b8291UL;
+
+    /// <summary>Reads Batch. Valid while its message is open.</summary>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    {
+        private readonly global::Wetware.Capnp.StructReader _raw;
+
+        /// <summary>Views a struct as this type.</summary>
+        public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructReader Raw => _raw;
+
+        /// <summary>Whether operations is set.</summary>
+        public bool HasOperations => _raw.HasPointer(0);
+
+        /// <summary>Outside `transactions`, each operation is a command, and so is each message of a run and each ack of a range.</summary>
+        public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Operation.Reader> Operations => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Operation.Reader>>();
+
+        /// <summary>Whether transactions is set.</summary>
+        public bool HasTransactions => _raw.HasPointer(1);
+
+        /// <summary>The commands with several operations or an idempotency key, in their order.</summary>
+        public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Batch.Transaction.Reader> Transactions => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Batch.Transaction.Reader>>();
+
+        /// <summary>Whether lease is set.</summary>
+        public bool HasLease => _raw.HasPointer(2);
+
+        /// <summary>The last command, which is a lease; null for none.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Command.Reader Lease => _raw.GetPointer(2).Get<global::Wetware.Protocol.Queues.Generated.Command.Reader>();
+
+        /// <summary>The account in the names of the idempotency records. The client's node sets it.</summary>
+        public uint RecordOwner => _raw.GetUInt32(0);
+
+        static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+        static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+    }
+
+    /// <summary>Writes Batch. Valid until its message is reset or disposed.</summary>
+    public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+    {
+        private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+        /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+        public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+        /// <summary>Whether operations is set.</summary>
+        public bool HasOperations => _raw.HasPointer(0);
+
+        /// <summary>Outside `transactions`, each operation is a command, and so is each message of a run and each ack of a range.</summary>
+        public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Operation.Builder> Operations => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Operation.Builder>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetOperations(global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Operation.Reader> value) => _raw.GetPointer(0).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Operation.Builder> InitOperations(int count) => _raw.GetPointer(0).Init<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Operation.Builder>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptOperations(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownOperations() => _raw.GetPointer(0).Disown();
+
+        /// <summary>Whether transactions is set.</summary>
+        public bool HasTransactions => _raw.HasPointer(1);
+
+        /// <summary>The commands with several operations or an idempotency key, in their order.</summary>
+        public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Batch.Transaction.Builder> Transactions => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Batch.Transaction.Builder>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetTransactions(global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Batch.Transaction.Reader> value) => _raw.GetPointer(1).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Batch.Transaction.Builder> InitTransactions(int count) => _raw.GetPointer(1).Init<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Batch.Transaction.Builder>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptTransactions(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownTransactions() => _raw.GetPointer(1).Disown();
+
+        /// <summary>Whether lease is set.</summary>
+        public bool HasLease => _raw.HasPointer(2);
+
+        /// <summary>The last command, which is a lease; null for none.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Command.Builder Lease => _raw.GetPointer(2).Get<global::Wetware.Protocol.Queues.Generated.Command.Builder>();
+
+        /// <summary>Copies a struct in.</summary>
+        public void SetLease(global::Wetware.Protocol.Queues.Generated.Command.Reader value) => _raw.GetPointer(2).Set(value.Raw);
+
+        /// <summary>Creates a new struct of zeros.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Command.Builder InitLease() => _raw.GetPointer(2).Init<global::Wetware.Protocol.Queues.Generated.Command.Builder>();
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptLease(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(2).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownLease() => _raw.GetPointer(2).Disown();
+
+        /// <summary>The account in the names of the idempotency records. The client's node sets it.</summary>
+        public uint RecordOwner
+        {
+            get => _raw.GetUInt32(0);
+            set => _raw.SetUInt32(0, value);
+        }
+
+        /// <summary>A reader of the current content.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Batch.Reader AsReader() => new(_raw.AsReader());
+
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 3);
+
+        static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 3)));
+    }
+
+    /// <summary>The struct Transaction.</summary>
+    public static class Transaction
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xc7684029cedb0ac5UL;
+
+        /// <summary>Reads Transaction. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The field first.</summary>
+            public ushort First => _raw.GetUInt16(0);
+
+            /// <summary>Its elements of `operations`.</summary>
+            public ushort Count => _raw.GetUInt16(1);
+
+            /// <summary>Whether key is set.</summary>
+            public bool HasKey => _raw.HasPointer(0);
+
+            /// <summary>The field key.</summary>
+            public global::Wetware.Capnp.DataReader Key => _raw.GetPointer(0).GetData();
+
+            /// <summary>Whether request is set.</summary>
+            public bool HasRequest => _raw.HasPointer(1);
+
+            /// <summary>The field request.</summary>
+            public global::Wetware.Capnp.DataReader Request => _raw.GetPointer(1).GetData();
+
+            /// <summary>As in `Idempotent`; null for no key. After the status `repeated`, the client sends the command alone, and so gets the record.</summary>
+            public uint Lifetime => _raw.GetUInt32(1);
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes Transaction. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>The field first.</summary>
+            public ushort First
+            {
+                get => _raw.GetUInt16(0);
+                set => _raw.SetUInt16(0, value);
+            }
+
+            /// <summary>Its elements of `operations`.</summary>
+            public ushort Count
+            {
+                get => _raw.GetUInt16(1);
+                set => _raw.SetUInt16(1, value);
+            }
+
+            /// <summary>Whether key is set.</summary>
+            public bool HasKey => _raw.HasPointer(0);
+
+            /// <summary>The field key.</summary>
+            public global::Wetware.Capnp.DataBuilder Key => _raw.GetPointer(0).Get<global::Wetware.Capnp.DataBuilder>();
+
+            /// <summary>Copies bytes into the field.</summary>
+            public void SetKey(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetData(value);
+
+            /// <summary>Creates new data of zeros.</summary>
+            public global::Wetware.Capnp.DataBuilder InitKey(int count) => _raw.GetPointer(0).Init<global::Wetware.Capnp.DataBuilder>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptKey(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownKey() => _raw.GetPointer(0).Disown();
+
+            /// <summary>Whether request is set.</summary>
+            public bool HasRequest => _raw.HasPointer(1);
+
+            /// <summary>The field request.</summary>
+            public global::Wetware.Capnp.DataBuilder Request => _raw.GetPointer(1).Get<global::Wetware.Capnp.DataBuilder>();
+
+            /// <summary>Copies bytes into the field.</summary>
+            public void SetRequest(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(1).SetData(value);
+
+            /// <summary>Creates new data of zeros.</summary>
+            public global::Wetware.Capnp.DataBuilder InitRequest(int count) => _raw.GetPointer(1).Init<global::Wetware.Capnp.DataBuilder>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptRequest(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownRequest() => _raw.GetPointer(1).Disown();
+
+            /// <summary>As in `Idempotent`; null for no key. After the status `repeated`, the client sends the command alone, and so gets the record.</summary>
+            public uint Lifetime
+            {
+                get => _raw.GetUInt32(1);
+                set => _raw.SetUInt32(1, value);
+            }
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Queues.Generated.Batch.Transaction.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 2)));
         }
     }
 }
@@ -2654,6 +2952,7 @@ internal static class Operation
             _raw.SetUInt16(4, 2);
             _raw.ClearPointer(0);
             _raw.SetBool(80, false);
+            _raw.SetBool(81, false);
             _raw.SetUInt32(1, 0);
             _raw.SetUInt32(3, 0);
             _raw.SetUInt32(6, 0);
@@ -3151,6 +3450,9 @@ internal static class Operation
             /// <summary>Why the attempt has failed. From cluster level 2 on, a message that dies of it keeps the start of this text.</summary>
             public global::Wetware.Capnp.TextReader Error => _raw.GetPointer(0).GetText();
 
+            /// <summary>With `givesBack` and no delay, from cluster level 9 on: the message is the next of its priority, and does not count as nacked.</summary>
+            public bool KeepsPlace => _raw.GetBool(81);
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -3219,6 +3521,13 @@ internal static class Operation
 
             /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
             public global::Wetware.Capnp.Orphan DisownError() => _raw.GetPointer(0).Disown();
+
+            /// <summary>With `givesBack` and no delay, from cluster level 9 on: the message is the next of its priority, and does not count as nacked.</summary>
+            public bool KeepsPlace
+            {
+                get => _raw.GetBool(81);
+                set => _raw.SetBool(81, value);
+            }
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Operation.Nack.Reader AsReader() => new(_raw.AsReader());
@@ -3807,6 +4116,9 @@ internal static class Reply
 
         /// <summary>With `repeated`, from the client's node: the request, the length of the note in 16 bits, the note and the first reply.</summary>
         Record = 6,
+
+        /// <summary>The member batch.</summary>
+        Batch = 7,
     }
 
     /// <summary>Reads Reply. Valid while its message is open.</summary>
@@ -3828,7 +4140,7 @@ internal static class Reply
 
         /// <summary>
         /// For a transaction: the index of the operation that failed. For a lease without messages: 2 if the next message is leased alone, and the
-        /// consumer is busy.
+        /// consumer is busy. Otherwise, with `reportsBacklog`: 3 if ready messages are left, and 4 if none is.
         /// </summary>
         public uint Failed => _raw.GetUInt32(1);
 
@@ -3862,6 +4174,12 @@ internal static class Reply
         /// <summary>With `repeated`, from the client's node: the request, the length of the note in 16 bits, the note and the first reply.</summary>
         public global::Wetware.Capnp.DataReader Record => _raw.GetPointer(0).GetData();
 
+        /// <summary>Whether batch is set.</summary>
+        public bool HasBatch => _raw.GetUInt16(1) == 7 && _raw.HasPointer(0);
+
+        /// <summary>The field batch.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Reply.BatchReply.Reader Batch => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Reply.BatchReply.Reader>();
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -3890,7 +4208,7 @@ internal static class Reply
 
         /// <summary>
         /// For a transaction: the index of the operation that failed. For a lease without messages: 2 if the next message is leased alone, and the
-        /// consumer is busy.
+        /// consumer is busy. Otherwise, with `reportsBacklog`: 3 if ready messages are left, and 4 if none is.
         /// </summary>
         public uint Failed
         {
@@ -4031,6 +4349,36 @@ internal static class Reply
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownRecord() => _raw.GetPointer(0).Disown();
 
+        /// <summary>Whether batch is set.</summary>
+        public bool HasBatch => _raw.GetUInt16(1) == 7 && _raw.HasPointer(0);
+
+        /// <summary>The field batch.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Reply.BatchReply.Builder Batch => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Reply.BatchReply.Builder>();
+
+        /// <summary>Copies a struct in.</summary>
+        public void SetBatch(global::Wetware.Protocol.Queues.Generated.Reply.BatchReply.Reader value)
+        {
+            _raw.SetUInt16(1, 7);
+            _raw.GetPointer(0).Set(value.Raw);
+        }
+
+        /// <summary>Creates a new struct of zeros.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Reply.BatchReply.Builder InitBatch()
+        {
+            _raw.SetUInt16(1, 7);
+            return _raw.GetPointer(0).Init<global::Wetware.Protocol.Queues.Generated.Reply.BatchReply.Builder>();
+        }
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptBatch(global::Wetware.Capnp.Orphan value)
+        {
+            _raw.SetUInt16(1, 7);
+            _raw.GetPointer(0).Adopt(value);
+        }
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownBatch() => _raw.GetPointer(0).Disown();
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Reply.Reader AsReader() => new(_raw.AsReader());
 
@@ -4039,6 +4387,98 @@ internal static class Reply
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
         static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(3, 1)));
+    }
+
+    /// <summary>The struct BatchReply.</summary>
+    public static class BatchReply
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0x9ef8f1a5ee9cf33bUL;
+
+        /// <summary>Reads BatchReply. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>Whether outcomes is set.</summary>
+            public bool HasOutcomes => _raw.HasPointer(0);
+
+            /// <summary>For all operations, in their order.</summary>
+            public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Reply.Outcome.Reader> Outcomes => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Reply.Outcome.Reader>>();
+
+            /// <summary>Whether lease is set.</summary>
+            public bool HasLease => _raw.HasPointer(1);
+
+            /// <summary>The encoded reply to the lease.</summary>
+            public global::Wetware.Capnp.DataReader Lease => _raw.GetPointer(1).GetData();
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes BatchReply. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>Whether outcomes is set.</summary>
+            public bool HasOutcomes => _raw.HasPointer(0);
+
+            /// <summary>For all operations, in their order.</summary>
+            public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Reply.Outcome.Builder> Outcomes => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Reply.Outcome.Builder>>();
+
+            /// <summary>Copies a list in.</summary>
+            public void SetOutcomes(global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Reply.Outcome.Reader> value) => _raw.GetPointer(0).Set(value);
+
+            /// <summary>Creates a new list of zeros.</summary>
+            public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Reply.Outcome.Builder> InitOutcomes(int count) => _raw.GetPointer(0).Init<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Reply.Outcome.Builder>>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptOutcomes(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownOutcomes() => _raw.GetPointer(0).Disown();
+
+            /// <summary>Whether lease is set.</summary>
+            public bool HasLease => _raw.HasPointer(1);
+
+            /// <summary>The encoded reply to the lease.</summary>
+            public global::Wetware.Capnp.DataBuilder Lease => _raw.GetPointer(1).Get<global::Wetware.Capnp.DataBuilder>();
+
+            /// <summary>Copies bytes into the field.</summary>
+            public void SetLease(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(1).SetData(value);
+
+            /// <summary>Creates new data of zeros.</summary>
+            public global::Wetware.Capnp.DataBuilder InitLease(int count) => _raw.GetPointer(1).Init<global::Wetware.Capnp.DataBuilder>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptLease(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownLease() => _raw.GetPointer(1).Disown();
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Queues.Generated.Reply.BatchReply.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 2)));
+        }
     }
 
     /// <summary>The struct Outcome.</summary>
@@ -4069,6 +4509,9 @@ internal static class Reply
 
             /// <summary>So many of them are `done`, with consecutive offsets from `offset` on. The others have `kind`, and no offset.</summary>
             public ushort Stored => _raw.GetUInt16(6);
+
+            /// <summary>In a batch, if not ok: this outcome stands for all `count` operations of a refused command, and `offset` is its `failed`.</summary>
+            public global::Wetware.Protocol.Queues.Generated.Status Status => (global::Wetware.Protocol.Queues.Generated.Status)_raw.GetUInt16(7);
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4112,6 +4555,13 @@ internal static class Reply
             {
                 get => _raw.GetUInt16(6);
                 set => _raw.SetUInt16(6, value);
+            }
+
+            /// <summary>In a batch, if not ok: this outcome stands for all `count` operations of a refused command, and `offset` is its `failed`.</summary>
+            public global::Wetware.Protocol.Queues.Generated.Status Status
+            {
+                get => (global::Wetware.Protocol.Queues.Generated.Status)_raw.GetUInt16(7);
+                set => _raw.SetUInt16(7, (ushort)value);
             }
 
             /// <summary>A reader of the current content.</summary>

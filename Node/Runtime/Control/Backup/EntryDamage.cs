@@ -21,7 +21,7 @@ namespace Wetware.Host.Control.Backup;
 /// </param>
 internal sealed record EntryDamage(List<(int Place, QueueId Queue, byte[]? Key)> Operations, bool IsProven)
 {
-    /// <summary>Locates the damage in an entry. Returns null if the entry cannot be parsed as a transaction.</summary>
+    /// <summary>Locates the damage in an entry. Returns null if the entry cannot be parsed as a transaction or a batch.</summary>
     public static EntryDamage? Locate(in DamagedEntry damaged)
     {
         var data = damaged.Remains.Data;
@@ -39,9 +39,7 @@ internal sealed record EntryDamage(List<(int Place, QueueId Queue, byte[]? Key)>
             using var message = new MessageReader();
             message.Open(data[EntryHeader.Bytes..]);
             var command = IdempotencyCodec.Inner(message.GetRoot<Wire.Command.Reader>());
-            return command.Which == Wire.Command.Which.Transact && command.Transact.Count > 0
-                ? Locate(data.Span, command.Transact, damaged.Syndrome)
-                : null;
+            return BatchCodec.OperationsOf(command) is { Count: > 0 } operations ? Locate(data.Span, operations, damaged.Syndrome) : null;
         }
         catch (DecodeException)
         {

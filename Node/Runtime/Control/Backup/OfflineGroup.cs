@@ -270,7 +270,7 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
     /// </summary>
     private bool TryCondemn(EntryDamage damage, QueueReply reply)
     {
-        if (reply.Status != QueueStatus.Ok)
+        if (reply.Status != QueueStatus.Ok || (reply.HasRefusals && !damage.IsProven))
         {
             return damage.IsProven;
         }
@@ -283,7 +283,7 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
         foreach (var (place, queue, key) in damage.Operations.Where(one => one.Place < reply.Outcomes.Count))
         {
             var result = reply.Outcomes[place];
-            if (key is not null)
+            if (key is not null && result.Outcome == OperationOutcome.Done)
             {
                 _doubted.Add((key, result.Offset));
             }

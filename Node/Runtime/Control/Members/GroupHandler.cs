@@ -23,8 +23,10 @@ internal sealed class GroupHandler(RaftLoop loop, WriteAheadLog log, GroupRouter
     public async ValueTask RelayAsync(PeerId peer, CallContext<Wire.Consensus.RelayParams.Reader, Wire.Consensus.RelayResults.Builder> call)
     {
         var wire = call.Params;
-        var group = Require(peer, wire.Group);
         var kind = (RequestKind)wire.Kind;
+
+        // Every member has group 1, and relays only the polls that wait at its leader.
+        var group = Require(peer, wire.Group, allowsFirst: kind == RequestKind.AwaitReady);
         var request = new GroupRequest(group, kind, wire.Bytes.Memory)
         {
             Subject = wire.Queue,
@@ -157,10 +159,10 @@ internal sealed class GroupHandler(RaftLoop loop, WriteAheadLog log, GroupRouter
         ];
 
     /// <exception cref="WetwareException">The caller is not a member, or the number is not that of a placement group.</exception>
-    private GroupId Require(PeerId peer, ulong group)
+    private GroupId Require(PeerId peer, ulong group, bool allowsFirst = false)
     {
         RequireMember(peer);
-        return group > GroupInfo.First.Value
+        return group > GroupInfo.First.Value || (allowsFirst && group == GroupInfo.First.Value)
             ? new GroupId(group)
             : throw new WetwareException(FailureReason.Invalid, $"group {group} is not a placement group");
     }

@@ -77,16 +77,27 @@ internal sealed class WaiterTable<TKey>(TimeProvider time)
 
             var left = available is { } count ? count - Math.Min(count, entry.Available) : ulong.MaxValue;
             entry.Available = available ?? 0;
-            for (var next = entry.First; left > 0 && next is { } node; )
+            Wake(entry, left);
+        }
+    }
+
+    /// <summary>Wakes up to <c>count</c> waiters of a key, although no item is new.</summary>
+    public void WakeMore(TKey key, ulong count)
+    {
+        lock (_gate)
+        {
+            if (_keys.TryGetValue(key, out var entry))
             {
-                next = node.Next;
-                if (node.Value.Condition?.Invoke() != false)
-                {
-                    Remove(node);
-                    node.Value.SetResult();
-                    left--;
-                }
+                Wake(entry, count);
             }
+        }
+    }
+
+    public bool IsAwaited(TKey key)
+    {
+        lock (_gate)
+        {
+            return _keys.ContainsKey(key);
         }
     }
 
@@ -98,6 +109,20 @@ internal sealed class WaiterTable<TKey>(TimeProvider time)
             foreach (var key in _keys.Keys.ToArray())
             {
                 Wake(key);
+            }
+        }
+    }
+
+    private void Wake(Waiters waiters, ulong most)
+    {
+        for (var next = waiters.First; most > 0 && next is { } node; )
+        {
+            next = node.Next;
+            if (node.Value.Condition?.Invoke() != false)
+            {
+                Remove(node);
+                node.Value.SetResult();
+                most--;
             }
         }
     }

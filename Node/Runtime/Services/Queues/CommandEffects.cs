@@ -23,7 +23,8 @@ internal static class CommandEffects
                 Wire.Command.Which.SetDate or Wire.Command.Which.RaiseLevel or Wire.Command.Which.UpdateQueue => SpaceEffect.Clears,
                 // CreateQueue counts as draining, because a consumer opens an existing queue with it.
                 Wire.Command.Which.Lease or Wire.Command.Which.Tick or Wire.Command.Which.CreateQueue => SpaceEffect.Drains,
-                Wire.Command.Which.Transact => OfTransaction(wire),
+                Wire.Command.Which.Transact => OfTransaction(wire.Transact),
+                Wire.Command.Which.Batch when OfTransaction(wire.Batch.Operations) != SpaceEffect.Fills => SpaceEffect.Drains,
                 Wire.Command.Which.Transfer
                     when (TransferStep)wire.Transfer.Step is TransferStep.Close or TransferStep.Release or TransferStep.Discard =>
                     SpaceEffect.Clears,
@@ -40,10 +41,10 @@ internal static class CommandEffects
     /// Classifies a transaction. Changing a crawl's small status adds no data. Ending a crawl and removing its keys count as
     /// clearing, so that they are accepted even when the disk is too full for acks.
     /// </summary>
-    private static SpaceEffect OfTransaction(Wire.Command.Reader transaction)
+    private static SpaceEffect OfTransaction(StructListReader<Wire.Operation.Reader> transaction)
     {
-        var endsCrawl = transaction.Transact.Count > 0;
-        foreach (var operation in transaction.Transact)
+        var endsCrawl = transaction.Count > 0;
+        foreach (var operation in transaction)
         {
             switch (operation.Which)
             {
@@ -75,13 +76,13 @@ internal static class CommandEffects
     /// Whether a put must be accepted even on a full disk. This applies to the keys with which groups are moved and backed up, and to the
     /// position of an existing queue reader, which must advance so that the messages it has read can be removed.
     /// </summary>
-    private static bool IsBookkeeping(Wire.Operation.Put.Reader put, Wire.Command.Reader transaction)
+    private static bool IsBookkeeping(Wire.Operation.Put.Reader put, StructListReader<Wire.Operation.Reader> transaction)
     {
         const int PositionBytesMax = 64;
         var key = put.Key.Span;
         if (key.StartsWith("readers/"u8) && put.Value.Span.Length <= PositionBytesMax)
         {
-            foreach (var other in transaction.Transact)
+            foreach (var other in transaction)
             {
                 if (other.Which == Wire.Operation.Which.Expect)
                 {

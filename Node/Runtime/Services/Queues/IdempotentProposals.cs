@@ -1,5 +1,3 @@
-using System.Buffers.Text;
-using System.Text;
 using Wetware.Core;
 using Wetware.Host.Replication;
 using Wetware.Host.Sessions;
@@ -13,9 +11,9 @@ namespace Wetware.Host.Services.Queues;
 /// Safe for concurrent use.
 /// </summary>
 /// <param name="queues">The groups.</param>
-/// <param name="owner">The account whose records the session uses.</param>
+/// <param name="owner">The number of the account whose records the session uses.</param>
 /// <param name="limiter">Limits the reads.</param>
-internal sealed class IdempotentProposals(IGroupRouter queues, PeerId owner, AccountLimiter limiter)
+internal sealed class IdempotentProposals(IGroupRouter queues, uint owner, AccountLimiter limiter)
 {
     private readonly FormerGroups _former = new(queues);
 
@@ -23,8 +21,9 @@ internal sealed class IdempotentProposals(IGroupRouter queues, PeerId owner, Acc
     public (Idempotency Key, byte[]? Command) Unwrap(ReadOnlyMemory<byte> sent)
     {
         var (key, command) = IdempotencyCodec.Unwrap(sent);
-        key = key with { Key = Encoding.UTF8.GetBytes(IdempotencyKeys.Of(owner) + Base64Url.EncodeToString(key.Key.Span)) };
-        return (key, command);
+        var name = new byte[IdempotencyCodec.NameBytes];
+        IdempotencyCodec.WriteName(owner, key.Key.Span, name);
+        return (key with { Key = name }, command);
     }
 
     /// <param name="group">The group of the command.</param>

@@ -174,6 +174,7 @@ internal sealed class QueueServer(
     {
         var request = new GroupRequest(GroupOf(call.Params.Group), RequestKind.AwaitReady)
         {
+            PrefersLeader = true,
             Subject = call.Params.Queue,
             WaitMilliseconds = call.Params.Milliseconds,
         };
@@ -303,18 +304,16 @@ internal sealed class QueueServer(
         var copy = PooledBuffer.Rent();
         var command = await gate.CheckAsync(group, sent, copy).ConfigureAwait(false) with { Idempotency = key };
         Outcome outcome;
-        if (command.IsLease)
+        using (command.IsLease ? await rights.Life.Limiter.ForItemAsync(stop).ConfigureAwait(false) : (AccountLimiter.Permit?)null)
         {
-            Invariant.Check(command is { Opened: null, Deleted: null });
-            using var permit = await rights.Life.Limiter.ForItemAsync(stop).ConfigureAwait(false);
-            outcome = await FinishAsync(RequestOf(group, command), recipient).ConfigureAwait(false);
-        }
-        else
-        {
-            var room = await limiter.EnterAsync(sent.Length, stop).ConfigureAwait(false);
+            // Only the reply to a small lease needs room, so it does not wait behind the session's large commands.
+            var isSmallLease = command.IsLease && sent.Length <= CommandLimiter.SmallBytesMax;
+            var room = isSmallLease ? default : await limiter.EnterAsync(sent.Length, stop).ConfigureAwait(false);
             try
             {
-                var sending = SendAsync(group, command, recipient, stop);
+                var sending = command.IsLease
+                    ? FinishAsync(RequestOf(group, command), recipient)
+                    : SendAsync(group, command, recipient, stop);
                 room.Sent();
                 outcome = await sending.ConfigureAwait(false);
             }

@@ -50,8 +50,13 @@ internal sealed class QueuesService(
                 quota
             )
             : queues;
-        var gate = new QueueGate(_names, _placed, session.Rights, commandBudget) { ReservedKeys = session.ReservedKeys };
         var isShared = session.ReservedKeys is null && SharesIdempotencyKeys(session.Rights.Account);
+        var recordOwner = SessionRights.NumberOf(isShared ? IdempotencyKeys.Anonymous : session.Rights.Account);
+        var gate = new QueueGate(_names, _placed, session.Rights, commandBudget)
+        {
+            ReservedKeys = session.ReservedKeys,
+            RecordOwner = recordOwner,
+        };
         var server = new QueueServer(
             guarded,
             homes,
@@ -59,7 +64,7 @@ internal sealed class QueuesService(
             _probes,
             _warnings,
             gate,
-            new IdempotentProposals(queues, isShared ? IdempotencyKeys.Anonymous : session.Rights.Account, session.Rights.Life.Limiter),
+            new IdempotentProposals(queues, recordOwner, session.Rights.Life.Limiter),
             commandBudget.NewLimiter(),
             new RecurringHandler(recurring, session.Rights),
             session.Rights

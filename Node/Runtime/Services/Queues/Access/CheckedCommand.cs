@@ -6,7 +6,7 @@ namespace Wetware.Host.Services.Queues.Access;
 /// <param name="Bytes">The command, with the session's account added if the command creates something.</param>
 internal readonly record struct CheckedCommand(ReadOnlyMemory<byte> Bytes)
 {
-    /// <summary>Whether it is a lease, whose reply can be large.</summary>
+    /// <summary>Whether it is a lease or a batch with one, whose reply can be large.</summary>
     public bool IsLease { get; init; }
 
     /// <summary>The name of the queue that the command opens or creates; null for other commands.</summary>

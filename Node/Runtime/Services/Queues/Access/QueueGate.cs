@@ -42,6 +42,9 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
     /// <inheritdoc cref="SessionContext.ReservedKeys"/>
     public string? ReservedKeys { get; init; }
 
+    /// <summary>The number of the account whose idempotency records the session uses.</summary>
+    public uint RecordOwner { get; init; }
+
     /// <summary>Checks a command, and writes the session's account into it if the command creates something.</summary>
     /// <param name="group">The group of the command.</param>
     /// <param name="command">The command.</param>
@@ -182,7 +185,7 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
         if (commandBudget.HasAlarm(group))
         {
             var adds = CommandEffects.Of(command) == SpaceEffect.Fills ? MemoryAlarms.Data : MemoryAlarms.None;
-            commandBudget.Require(group, read.IsLease ? MemoryAlarms.Replies : adds);
+            commandBudget.Require(group, adds | (read.IsLease ? MemoryAlarms.Replies : MemoryAlarms.None));
         }
     }
 
@@ -248,6 +251,7 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
     )
     {
         var creates = false;
+        var leases = false;
         using var message = new ScratchReader(command);
         var wire = message.GetRoot<Wire.Command.Reader>();
         switch (wire.Which)
@@ -260,12 +264,11 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
                 uses.Add((new QueueId(wire.Lease.Queue) { Group = group }, GrantText.Consume));
                 return new(command) { IsLease = true };
             case Wire.Command.Which.Transact:
-                foreach (var operation in wire.Transact)
-                {
-                    Read(group, operation, uses);
-                    creates |= operation.Which == Wire.Operation.Which.Put;
-                }
-
+                creates = Read(group, wire.Transact, uses);
+                break;
+            case Wire.Command.Which.Batch:
+                creates = Read(group, wire.Batch, uses);
+                leases = wire.Batch.HasLease;
                 break;
             case Wire.Command.Which.Across:
                 return new(command) { Targets = Read(group, wire.Across, uses) };
@@ -302,11 +305,38 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
                 );
         }
 
-        return new(
-            !creates ? command
-            : copy is null ? QueueCodec.ForAccount(command, _account)
-            : QueueCodec.ForAccount(command, _account, copy)
-        );
+        return new(creates ? QueueCodec.ForAccount(command, _account, RecordOwner, copy ?? new()) : command) { IsLease = leases };
+    }
+
+    /// <returns>Whether the operations can create a key.</returns>
+    private bool Read(GroupId group, StructListReader<Wire.Operation.Reader> operations, HashSet<(QueueId Queue, string Action)> uses)
+    {
+        var creates = false;
+        foreach (var operation in operations)
+        {
+            Read(group, operation, uses);
+            creates |= operation.Which == Wire.Operation.Which.Put;
+        }
+
+        return creates;
+    }
+
+    /// <returns>Whether the batch can create a key or an idempotency record.</returns>
+    private bool Read(GroupId group, Wire.Batch.Reader batch, HashSet<(QueueId Queue, string Action)> uses)
+    {
+        var sound = new Queue.Machine.BatchReader(batch);
+        var creates = Read(group, sound.Operations, uses);
+        foreach (var transaction in sound.Transactions)
+        {
+            creates |= transaction.HasKey;
+        }
+
+        if (sound.Lease is { } last)
+        {
+            uses.Add((new QueueId(last.Lease.Queue) { Group = group }, GrantText.Consume));
+        }
+
+        return creates;
     }
 
     /// <returns>The queues in other groups.</returns>

@@ -12,19 +12,13 @@ namespace Wetware.Host.Services.Queues.Local;
 /// </summary>
 internal sealed class LongPolls(RaftLoop loop, GroupId group, ReplicatedQueues state, TimeProvider time)
 {
-    private readonly WaiterTable<QueueId> _consumers = new(time);
     private readonly WaiterTable<QueueId> _readers = new(time);
     private readonly WaiterTable<GroupId> _crawlers = new(time);
     private QueueMachine? _machine;
 
     public KeyWatchers Keys { get; } = new(loop, group, state, time);
 
-    /// <summary>
-    /// Waits until a message can be leased, or the queue is deleted or moved to another group. Each new message wakes the longest waiting
-    /// consumer.
-    /// </summary>
-    public Task<bool> AwaitReadyAsync(QueueId queue, TimeSpan timeout, CancellationToken cancellationToken) =>
-        _consumers.WaitAsync(loop.CallAsync(group, () => IsReady(queue) ? null : _consumers.Add(queue)), timeout, cancellationToken);
+    public WaitingConsumers Consumers { get; } = new(loop, group, state, time);
 
     /// <summary>
     /// Waits until a lane (a separately scheduled part of a queue, such as one host's URLs in a crawl) is due and has no leased message, or
@@ -51,16 +45,10 @@ internal sealed class LongPolls(RaftLoop loop, GroupId group, ReplicatedQueues s
         if (_machine != machine)
         {
             // The state was replaced, so any queue can have changed.
-            _consumers.WakeAll();
             _readers.WakeAll();
         }
 
-        for (var i = 0; _consumers.HasWaiters && i < machine.Changed.Count; i++)
-        {
-            // A deleted queue has no count, so all its consumers wake. They learn the reason from their next command.
-            _consumers.Wake(machine.Changed[i], machine.Stats(machine.Changed[i])?.Ready);
-        }
-
+        Consumers.Observe(machine, isReplaced: _machine != machine);
         for (var i = 0; _readers.HasWaiters && i < machine.Changed.Count; i++)
         {
             _readers.Wake(machine.Changed[i]);
@@ -74,6 +62,4 @@ internal sealed class LongPolls(RaftLoop loop, GroupId group, ReplicatedQueues s
 
         _machine = machine;
     }
-
-    private bool IsReady(QueueId queue) => state.Current.Stats(queue)?.Ready > 0 || state.Current.HasLeft(queue);
 }

@@ -171,7 +171,7 @@ internal sealed class ReplicaQueues(GroupReplica replica, ReplicatedQueues state
                 RequestKind.AwaitReady when request.WantsIdleLane => Reply(
                     await _polls.AwaitIdleLaneAsync(queue, request.Wait, stop).ConfigureAwait(false)
                 ),
-                RequestKind.AwaitReady => Reply(await _polls.AwaitReadyAsync(queue, request.Wait, stop).ConfigureAwait(false)),
+                RequestKind.AwaitReady => Reply(await _polls.Consumers.WaitAsync(queue, request.Wait, stop).ConfigureAwait(false)),
                 RequestKind.AwaitOffset => Reply(
                     await _polls.AwaitOffsetAsync(queue, request.Offset, request.Wait, stop).ConfigureAwait(false)
                 ),

@@ -88,27 +88,24 @@ internal sealed class QuotaGuard(IGroupRouter queues, TenantUsage usage, long qu
         var wire = IdempotencyCodec.Inner(outer);
         var bytes = RecordBytes(outer);
         var hasReserve = true;
-        if (wire.Which == Wire.Command.Which.Transact)
+        foreach (var operation in BatchCodec.OperationsOf(wire))
         {
-            foreach (var operation in wire.Transact)
+            if (operation.Which == Wire.Operation.Which.Enqueue)
             {
-                if (operation.Which == Wire.Operation.Which.Enqueue)
-                {
-                    bytes += TenantMeter.MessageBytes + operation.Enqueue.Payload.Span.Length + operation.Enqueue.Headers.Span.Length;
-                    bytes += operation.Enqueue.HasKey ? QueueLimits.DedupeKeyBytes : 0;
-                    hasReserve = false;
-                }
-                else if (operation.Which == Wire.Operation.Which.Run)
-                {
-                    bytes += ((long)operation.Run.Count * TenantMeter.MessageBytes) + operation.Run.Bytes.Length;
-                    hasReserve = false;
-                }
-                else if (operation.Which == Wire.Operation.Which.Put)
-                {
-                    var put = operation.Put;
-                    bytes += QueueLimits.KeyOverheadBytes + put.Key.Span.Length + put.Value.Span.Length;
-                    hasReserve &= IsOfConsumer(put.Key.Span) && put.Value.Span.Length <= QueueLimits.SmallValueBytesMax;
-                }
+                bytes += TenantMeter.MessageBytes + operation.Enqueue.Payload.Span.Length + operation.Enqueue.Headers.Span.Length;
+                bytes += operation.Enqueue.HasKey ? QueueLimits.DedupeKeyBytes : 0;
+                hasReserve = false;
+            }
+            else if (operation.Which == Wire.Operation.Which.Run)
+            {
+                bytes += ((long)operation.Run.Count * TenantMeter.MessageBytes) + operation.Run.Bytes.Length;
+                hasReserve = false;
+            }
+            else if (operation.Which == Wire.Operation.Which.Put)
+            {
+                var put = operation.Put;
+                bytes += QueueLimits.KeyOverheadBytes + put.Key.Span.Length + put.Value.Span.Length;
+                hasReserve &= IsOfConsumer(put.Key.Span) && put.Value.Span.Length <= QueueLimits.SmallValueBytesMax;
             }
         }
 
@@ -123,6 +120,18 @@ internal sealed class QuotaGuard(IGroupRouter queues, TenantUsage usage, long qu
     {
         const int FixedBytes = 128;
         const int OutcomeBytes = 16;
+        if (wire.Which == Wire.Command.Which.Batch)
+        {
+            // Acks are counted here. If that exceeds the quota, the client sends each command alone.
+            var bytes = 0L;
+            foreach (var transaction in wire.Batch.Transactions)
+            {
+                bytes += transaction.HasKey ? QueueLimits.KeyOverheadBytes + FixedBytes + (transaction.Count * OutcomeBytes) : 0;
+            }
+
+            return bytes;
+        }
+
         if (wire.Which != Wire.Command.Which.Idempotent || wire.Idempotent.Lifetime == 0)
         {
             return 0;
