@@ -31,7 +31,7 @@ internal class QueueEndpoint : WetwareEndpoint
     /// <summary>The topics to which this queue subscribes.</summary>
     internal HashSet<TopicEndpoint> Topics { get; } = [];
 
-    internal HandlerOptions Handling { get; set; } = new() { Prefetch = TransportLimits.PrefetchDefault };
+    internal HandlerOptions Handling { get; set; } = HandlerOptions.Default;
 
     protected override bool supportsNativeAck => true;
 

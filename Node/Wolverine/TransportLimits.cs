@@ -6,9 +6,6 @@ internal static class TransportLimits
     /// <summary>The maximum that the client allows for a consumer's concurrent handlers, and also for its prefetched messages.</summary>
     public const int LeasesMax = 1_024;
 
-    /// <summary>The default number of prefetched messages, the same as in Wolverine's RabbitMQ transport.</summary>
-    public const int PrefetchDefault = 100;
-
     /// <summary>The maximum length of a queue's name in bytes, as the cluster requires. Topic names have the same limit.</summary>
     public const int NameBytesMax = 255;
 

@@ -42,7 +42,8 @@ public sealed class WetwareListenerConfiguration : ListenerConfiguration<Wetware
     }
 
     /// <summary>
-    /// The maximum number of messages that are leased in advance and wait for a handler in this process: 0 to 1,024, by default 100.
+    /// The maximum number of messages that are leased in advance and wait for a handler in this process: 0 to 1,024. By default, the
+    /// listener chooses it from the speed of its handlers.
     /// </summary>
     public WetwareListenerConfiguration PreFetchCount(int count)
     {

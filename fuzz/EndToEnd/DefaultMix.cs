@@ -170,6 +170,9 @@ internal static class DefaultMix
         ExpiryDrills.ExpiryInStopAsync,
         ExpiryDrills.ExpiryWithoutQuorumAsync,
         ExpiryDrills.ExpiryWithHungDisksAsync,
+        ConsumerDrills.ServiceCostAsync,
+        ConsumerDrills.CrashingConsumerAsync,
+        ConsumerDrills.BatchUpgradeAsync,
     ];
 
     public static string[] DrillNames => Array.ConvertAll(s_drills, static drill => drill.Method.Name[..^"Async".Length]);

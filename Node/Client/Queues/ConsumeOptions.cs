@@ -17,9 +17,13 @@ public sealed record ConsumeOptions
 
     /// <summary>
     /// The number of messages that are leased at the same time, 1 to 1,024. Messages that the consumer has not yet received wait in this
-    /// process.
+    /// process. Unless you set it, the consumer chooses the number from the speed of your loop, and this property reads as 8.
     /// </summary>
-    public int Prefetch { get; init; } = 8;
+    public int Prefetch
+    {
+        get => FixedPrefetch ?? PrefetchWindow.UnreturnableMax;
+        init => FixedPrefetch = value;
+    }
 
     /// <summary>
     /// Called for each leased message that is damaged on all members, with an error that names its queue and offset. The consumer skips it,
@@ -44,8 +48,11 @@ public sealed record ConsumeOptions
     /// </summary>
     internal Func<ulong>? Wanted { get; init; }
 
-    /// <summary>The number of messages to lease now.</summary>
-    internal int NextCount => Wanted is null ? Prefetch : (int)Math.Clamp(Wanted(), 1, (ulong)Prefetch);
+    /// <inheritdoc cref="HandlerOptions.FixedPrefetch"/>
+    internal int? FixedPrefetch { get; init; }
+
+    /// <inheritdoc cref="QueueCommand.JoinsAcks"/>
+    internal bool JoinsAcks { get; init; }
 
     /// <exception cref="WetwareOptionsException">The message names the first invalid option.</exception>
     internal void Validate()

@@ -13,7 +13,8 @@ namespace Wetware.Client;
 /// </summary>
 public sealed class Lease : IAsyncDisposable, ILeaseHolder
 {
-    private static readonly TimeSpan s_giveBackMax = TimeSpan.FromSeconds(5);
+    /// <summary>How long a consumer that stops tries to give a message back. After that, the lease expires.</summary>
+    internal static readonly TimeSpan GiveBackMax = TimeSpan.FromSeconds(5);
 
     // Both are null in a lease that a test has constructed.
     private QueueBinding? _binding;
@@ -112,6 +113,9 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
 
     /// <inheritdoc cref="LeasedMessage.IsAlone"/>
     internal bool IsAlone { get; private set; }
+
+    /// <summary>The bytes of the payload and the headers.</summary>
+    internal int Bytes => Payload.Length + _encodedHeaders.Length;
 
     /// <summary>Whether a command that ends the lease has been sent.</summary>
     internal bool IsSettled => State != LeaseState.Held;
@@ -221,6 +225,13 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     internal QueueOperation Nack(TimeSpan delay) =>
         QueueOperation.Nack(_binding?.Id ?? default, _token, QueueFailures.LongMilliseconds(delay, "a message's delay"));
 
+    /// <summary>The operation that gives back a message which no handler has seen.</summary>
+    internal QueueOperation Return() =>
+        QueueOperation.Nack(Binding.Id, _token, delayMilliseconds: 0, givesBack: true) with
+        {
+            KeepsPlace = true,
+        };
+
     /// <summary>Cancels <see cref="Lost"/>. Its callbacks run on another thread.</summary>
     internal void Interrupt() => _ = LostSource.CancelAsync();
 
@@ -264,7 +275,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
         }
 
         var back = QueueOperation.Nack(Binding.Id, _token, delayMilliseconds: 0, givesBack: !isTry);
-        using var limit = new CancellationTokenSource(s_giveBackMax);
+        using var limit = new CancellationTokenSource(GiveBackMax);
         try
         {
             await Binding.Commands.ExecuteAsync(QueueCommand.Transact(back), limit.Token).ConfigureAwait(false);

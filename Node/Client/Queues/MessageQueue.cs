@@ -484,14 +484,15 @@ public sealed class MessageQueue : IMessageQueue
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 await source.FillAsync(cancellationToken).ConfigureAwait(false);
-                if (source.Waiting.Count == 0)
-                {
-                    await RestAsync(cancellationToken).ConfigureAwait(false);
-                }
-
                 while (source.Waiting.TryTake(out var lease))
                 {
                     yield return lease;
+                }
+
+                if (source.ShouldRest)
+                {
+                    cancellationToken.ThrowIfCancellationRequested();
+                    await RestAsync(cancellationToken).ConfigureAwait(false);
                 }
             }
         }
@@ -515,7 +516,7 @@ public sealed class MessageQueue : IMessageQueue
     {
         if (options.IdempotencyKey is not null)
         {
-            return Publishing.SendOnceAsync(this, payload, options, stop);
+            return Publishing.SendOnceAsync(this, payload, owner, options, stop);
         }
 
         try

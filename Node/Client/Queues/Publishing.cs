@@ -103,13 +103,20 @@ internal static class Publishing
         }
     }
 
-    /// <summary>Publishes one message with an idempotency key.</summary>
+    /// <summary>Publishes one message with an idempotency key. Then it returns the payload's buffer, if there is one, to its pool.</summary>
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
     public static async ValueTask<PublishResult> SendOnceAsync(
         MessageQueue queue,
         ReadOnlyMemory<byte> payload,
+        PooledBuffer? owner,
         PublishOptions options,
         CancellationToken stop
-    ) => (await SendOnceAsync(queue, [payload], options, hasResults: true, stop).ConfigureAwait(false))[0];
+    )
+    {
+        var results = await SendOnceAsync(queue, [payload], options, hasResults: true, stop).ConfigureAwait(false);
+        owner?.Return();
+        return results[0];
+    }
 
     private static ValueTask<IReadOnlyList<PublishResult>> SendOnceAsync(
         MessageQueue queue,

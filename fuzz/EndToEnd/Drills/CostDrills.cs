@@ -65,7 +65,7 @@ internal static class CostDrills
         }
     }
 
-    private static void Require(Drill drill, string what, double count, double limit)
+    public static void Require(Drill drill, string what, double count, double limit)
     {
         var text = FormattableString.Invariant($"{count:0.000} {what}; the limit is {limit}");
         drill.Cluster.Log(text);

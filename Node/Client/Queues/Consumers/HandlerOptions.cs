@@ -12,11 +12,19 @@ public sealed record HandlerOptions
     /// <summary>The number of messages that are handled at the same time, 1 to 1,024.</summary>
     public int Concurrency { get; init; } = 1;
 
-    /// <summary>The number of further messages that are leased and wait in this process, 0 to 1,024.</summary>
+    /// <summary>
+    /// A fixed number of further messages that are leased and wait in this process, 0 to 1,024. Unless you set it, the consumer chooses
+    /// the number from the speed of its handlers, and this property reads as 8.
+    /// </summary>
     /// <remarks>
-    /// If all handlers are busy and none returns for <see cref="Visibility"/>, the prefetched messages go back to the queue.
+    /// With a fixed number, the prefetched messages go back to the queue only if all handlers are busy and none returns for
+    /// <see cref="Visibility"/>.
     /// </remarks>
-    public int Prefetch { get; init; } = 8;
+    public int Prefetch
+    {
+        get => FixedPrefetch ?? PrefetchWindow.UnreturnableMax;
+        init => FixedPrefetch = value;
+    }
 
     /// <inheritdoc cref="ConsumeOptions.Visibility"/>
     public TimeSpan Visibility { get; init; } = ConsumeOptions.Default.Visibility;
@@ -49,6 +57,12 @@ public sealed record HandlerOptions
     /// callback throws, the consumer drains and ends with that exception.
     /// </summary>
     public Action<WetwareException>? OnError { get; init; }
+
+    /// <summary>The prefetch that the user has set; null for a <see cref="PrefetchWindow"/>.</summary>
+    internal int? FixedPrefetch { get; private init; }
+
+    /// <summary>Whether prefetched messages wait with their partitions, and not in the handler pool.</summary>
+    internal bool IsPartitioned { get; init; }
 
     /// <summary>When cancelled, stops the wait for running handlers before the drain timeout.</summary>
     internal CancellationToken DrainLimit { get; init; }

@@ -27,7 +27,7 @@ internal sealed class HandlerPool : IDisposable
     private readonly Stack<HandlerSlot> _free = new();
 
     /// <summary>
-    /// The slots whose messages wait for a handler. Invariant: it is empty unless the maximum number of handlers is running.
+    /// The slots whose messages wait for a handler. Invariant: it is empty unless all handlers are running, or the consumer stops.
     /// </summary>
     private readonly Queue<HandlerSlot> _waiting = new();
     private readonly AsyncAutoResetEvent _changed = new();
@@ -35,9 +35,20 @@ internal sealed class HandlerPool : IDisposable
     private readonly SessionOwner? _owner;
     private readonly CancellationToken _asked;
     private readonly ITimer _sweeper;
+    private readonly ITimer _patience;
+    private readonly PrefetchWindow _window;
+    private readonly long _origin = TimeProvider.System.GetTimestamp();
     private ExceptionDispatchInfo? _fault;
     private int _running;
     private int _hung;
+
+    /// <summary>The bytes of the messages whose leases have not ended.</summary>
+    private long _heldBytes;
+
+    /// <summary>The bytes of the buffers of the free slots. Invariant: at most <see cref="PrefetchWindow.BytesMax"/>.</summary>
+    private long _spareBytes;
+
+    private bool _isPatienceArmed;
 
     /// <summary>Written under the lock. Invariant: it is <see cref="Progress.Moving"/> unless all handlers are running.</summary>
     private volatile Progress _progress;
@@ -64,6 +75,8 @@ internal sealed class HandlerPool : IDisposable
         Guard = new(Fail);
         Guard.Register(_changed.Set, Stopping);
         var period = Math.Min(options.Visibility.Ticks / 4, (options.Timeout?.Ticks / 8) ?? long.MaxValue);
+        _window = new(options.Concurrency, PrefetchWindow.OverlappedLatencies);
+        _patience = Guard.CreateTimer(TimeProvider.System, OnPatienceOver);
         _sweeper = Guard.CreateTimer(TimeProvider.System, Sweep);
         _sweeper.Change(new(period), new(period));
         options.Observe?.Invoke(this);
@@ -112,8 +125,18 @@ internal sealed class HandlerPool : IDisposable
     /// <summary>Whether no handler can start, because too many handlers run on past their timeouts.</summary>
     public bool IsStuck => Volatile.Read(ref _hung) >= HungMax + Options.Concurrency;
 
-    /// <summary>The maximum number of messages that are being handled or are prefetched.</summary>
-    public int Capacity => Options.Concurrency + Options.Prefetch;
+    /// <summary>Leases for the pool; null between two feeds, and for partitions.</summary>
+    public LeaseFeed? Feed { get; set; }
+
+    /// <summary>Whether the consumer never holds two messages.</summary>
+    public bool IsSerial =>
+        Options is { Concurrency: 1, FixedPrefetch: 0 } or { Concurrency: 1, FixedPrefetch: not null, IsPartitioned: true };
+
+    /// <inheritdoc cref="PrefetchWindow.CanReturn"/>
+    public bool CanReturn => _window.CanReturn;
+
+    /// <summary>Whether the prefetched messages have waited too long. There is no room until <see cref="ReturnWaitingAsync"/>.</summary>
+    public bool HasSurplus { get; private set; }
 
     /// <summary>The number of messages whose leases have not ended.</summary>
     public int Held
@@ -128,27 +151,8 @@ internal sealed class HandlerPool : IDisposable
     }
 
     /// <summary>
-    /// The number of messages to lease now. It is 0 while more than half of the prefetch limit is still waiting, so that leases come in
-    /// batches.
-    /// </summary>
-    public int Room
-    {
-        get
-        {
-            lock (_gate)
-            {
-                // Also limit all held messages, including those whose ack is in flight, to twice the capacity. With a capacity of 1, the
-                // ack must finish before the next lease.
-                var unacked = (Capacity == 1 ? 1 : 2 * Capacity) - (_all.Count - _free.Count);
-                var room = Math.Min(Capacity - _running - _waiting.Count, unacked);
-                return IsStalled || _waiting.Count > Options.Prefetch / 2 ? 0 : Math.Clamp(room, 0, QueueLimits.LeaseCountMax);
-            }
-        }
-    }
-
-    /// <summary>
     /// Whether a message that must be leased alone could start at once: a handler is free, and no other such message is held. A message
-    /// must be leased alone if an earlier lease on it has expired, because the message may have crashed its consumer.
+    /// must be leased alone if earlier leases on it have expired, because the message may have crashed its consumer.
     /// </summary>
     public bool CanStartAlone
     {
@@ -161,12 +165,30 @@ internal sealed class HandlerPool : IDisposable
         }
     }
 
+    private TimeSpan Now => TimeProvider.System.GetElapsedTime(_origin);
+
+    /// <summary>
+    /// The number of messages to lease now, beside the <c>asked</c> ones of the lease commands in flight. It is 0 while more than half of
+    /// the window is filled, so that leases come in batches.
+    /// </summary>
+    public int RoomBeside(int asked)
+    {
+        lock (_gate)
+        {
+            var prefetch = Options.IsPartitioned ? 0 : Options.FixedPrefetch ?? _window.SizeAt(_heldBytes);
+            var filled = _running + _waiting.Count + asked - Options.Concurrency;
+            var room = Math.Min(prefetch - filled, HeldMax(prefetch) - (_all.Count - _free.Count) - asked);
+            return IsStalled || HasSurplus || filled > prefetch / 2 ? 0 : Math.Clamp(room, 0, QueueLimits.LeaseCountMax);
+        }
+    }
+
     public void Dispose()
     {
         lock (_gate)
         {
             _isClosed = true;
             _sweeper.Dispose();
+            _patience.Dispose();
             _stop.Dispose();
             while (_free.TryPop(out var slot))
             {
@@ -175,15 +197,24 @@ internal sealed class HandlerPool : IDisposable
         }
     }
 
-    /// <summary>
-    /// Schedules a message for a handler. The message's bytes are copied, so they need to be valid only during this call.
-    /// </summary>
-    public void Add(LeaseSource source, in LeasedMessage message)
+    /// <summary>Schedules the messages of a reply for handlers. Their bytes are copied.</summary>
+    public void Add(LeaseSource source, LeasedBatch reply)
     {
         lock (_gate)
         {
-            var slot = TakeSlot();
-            Start(slot, slot.Copy(source, message));
+            var now = Now;
+            _window.Leased(reply.Latency, reply.Hint);
+            foreach (var message in reply.Messages)
+            {
+                var slot = TakeSlot();
+                Schedule(slot, slot.Copy(source, message), now);
+            }
+
+            if (!_isPatienceArmed && _waiting.Count > 0 && Options.FixedPrefetch is null && CanReturn)
+            {
+                _isPatienceArmed = true;
+                _patience.Change(_window.Patience, Timeout.InfiniteTimeSpan);
+            }
         }
     }
 
@@ -192,12 +223,40 @@ internal sealed class HandlerPool : IDisposable
     {
         lock (_gate)
         {
-            Start(TakeSlot(), lease);
+            Schedule(TakeSlot(), lease, Now);
         }
     }
 
     /// <summary>Completes when there may be more room, or the consumer stops.</summary>
     public ValueTask ChangedAsync() => _changed.WaitAsync();
+
+    /// <summary>Completes <see cref="ChangedAsync"/>.</summary>
+    public void Signal() => _changed.Set();
+
+    /// <summary>Gives back the messages that wait for a handler, and closes the window.</summary>
+    public async Task ReturnWaitingAsync(TimeSpan patience)
+    {
+        HandlerSlot[] slots;
+        lock (_gate)
+        {
+            slots = [.. _waiting];
+            _waiting.Clear();
+            _window.Close();
+            HasSurplus = false;
+        }
+
+        await ReturnAsync(Array.ConvertAll(slots, static slot => slot.Lease!), patience).ConfigureAwait(false);
+        foreach (var slot in slots)
+        {
+            if (!Free(slot))
+            {
+                slot.Start();
+            }
+        }
+    }
+
+    /// <inheritdoc cref="LeaseReturn"/>
+    public Task ReturnAsync(Lease[] leases, TimeSpan patience) => LeaseReturn.SendAsync(leases, CanReturn, patience);
 
     /// <summary>Waits until all leases have ended.</summary>
     /// <returns>False if the time is over first, or the token is cancelled.</returns>
@@ -220,19 +279,13 @@ internal sealed class HandlerPool : IDisposable
     public async Task DrainAsync()
     {
         await _stop.CancelAsync().ConfigureAwait(false);
-        lock (_gate)
-        {
-            for (; _waiting.TryDequeue(out var slot); _running++)
-            {
-                slot.Start();
-            }
-        }
-
+        var returning = ReturnWaitingAsync(Lease.GiveBackMax);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(Options.DrainLimit, _owner?.Ended ?? default);
         if (!await WaitIdleAsync(Options.DrainTimeout, limit.Token).ConfigureAwait(false))
         {
             Leases().ForEach(static lease => lease.Interrupt());
             await WaitIdleAsync(s_interruptMax, CancellationToken.None).ConfigureAwait(false);
+            await returning.ConfigureAwait(false);
             foreach (var lease in Leases())
             {
                 lease.Abandon();
@@ -270,24 +323,28 @@ internal sealed class HandlerPool : IDisposable
     }
 
     /// <summary>Called when a handler has returned. The next handler starts without waiting for the message's ack.</summary>
-    public void OnHandled()
+    public void OnHandled(HandlerSlot slot)
     {
         lock (_gate)
         {
-            PassPlace();
+            PassPlace(slot);
         }
 
-        _changed.Set();
+        // A feed learns of the room from the ack, so that its lease can share the ack's log entry.
+        if (Feed is null)
+        {
+            _changed.Set();
+        }
     }
 
     /// <summary>Called when a handler finally returns, after its attempt was already failed for exceeding the timeout.</summary>
-    public void OnHungReturned()
+    public void OnHungReturned(HandlerSlot slot)
     {
         lock (_gate)
         {
             if (_hung-- > HungMax)
             {
-                PassPlace();
+                PassPlace(slot);
             }
         }
 
@@ -300,6 +357,13 @@ internal sealed class HandlerPool : IDisposable
     {
         lock (_gate)
         {
+            _heldBytes -= slot.Lease!.Bytes;
+            if (_spareBytes + slot.SpareBytes > PrefetchWindow.BytesMax)
+            {
+                slot.Detach();
+            }
+
+            _spareBytes += slot.SpareBytes;
             slot.Lease = null;
             _free.Push(slot);
             _changed.Set();
@@ -316,11 +380,52 @@ internal sealed class HandlerPool : IDisposable
         }
     }
 
-    private void PassPlace()
+    /// <summary>The most messages whose leases have not ended, which includes those whose acks are in flight.</summary>
+    private int HeldMax(int prefetch)
     {
+        if (IsSerial)
+        {
+            return 1;
+        }
+
+        // A window that has just shrunk must not wait for the acks of its earlier messages.
+        var isOpen = Options.FixedPrefetch is null && _heldBytes < PrefetchWindow.BytesMax;
+        return 2 * (Options.Concurrency + (isOpen ? QueueLimits.LeaseCountMax : prefetch));
+    }
+
+    private void PassPlace(HandlerSlot ended)
+    {
+        var now = Now;
         _progress = Progress.Moving;
-        _running -= _waiting.TryDequeue(out var next) ? 0 : 1;
-        next?.Start();
+        _running--;
+        _window.Finish(now, ended.Since);
+        if (!IsStopping && _waiting.TryDequeue(out var next))
+        {
+            Run(next, now);
+        }
+    }
+
+    private void OnPatienceOver()
+    {
+        lock (_gate)
+        {
+            _isPatienceArmed = false;
+            if (_isClosed || !_waiting.TryPeek(out var oldest))
+            {
+                return;
+            }
+
+            if (oldest.Since + _window.Patience - Now is { TotalMilliseconds: >= 1 } left)
+            {
+                _isPatienceArmed = true;
+                _patience.Change(left, Timeout.InfiniteTimeSpan);
+                return;
+            }
+
+            HasSurplus = true;
+        }
+
+        _changed.Set();
     }
 
     private void Sweep()
@@ -339,10 +444,7 @@ internal sealed class HandlerPool : IDisposable
             }
 
             UpdateProgress();
-            while (IsStalled && _waiting.TryDequeue(out var slot))
-            {
-                slot.GiveBack();
-            }
+            HasSurplus |= IsStalled && _waiting.Count > 0;
         }
 
         foreach (var slot in hung)
@@ -357,7 +459,7 @@ internal sealed class HandlerPool : IDisposable
     {
         if (_running < Options.Concurrency)
         {
-            Invariant.Check(_progress == Progress.Moving && _waiting.Count == 0);
+            Invariant.Check(_progress == Progress.Moving && (_waiting.Count == 0 || IsStopping));
         }
         else if (_progress == Progress.Moving)
         {
@@ -378,10 +480,11 @@ internal sealed class HandlerPool : IDisposable
             if (_all[i].CheckTimeout(timeout, grace))
             {
                 hung.Add(_all[i]);
+                _heldBytes -= _all[i].Lease!.Bytes;
                 _all.RemoveAt(i);
                 if (++_hung <= HungMax)
                 {
-                    PassPlace();
+                    PassPlace(hung[^1]);
                 }
             }
         }
@@ -394,22 +497,32 @@ internal sealed class HandlerPool : IDisposable
             _all.Add(slot = new(this));
         }
 
+        _spareBytes -= slot.SpareBytes;
         return slot;
     }
 
-    private void Start(HandlerSlot slot, Lease lease)
+    private void Schedule(HandlerSlot slot, Lease lease, TimeSpan now)
     {
         Invariant.Check(slot.Lease is null && !_isClosed);
         slot.Lease = lease;
-        if (_running < Options.Concurrency)
+        slot.Since = now;
+        _heldBytes += lease.Bytes;
+        if (_running < Options.Concurrency && !IsStopping)
         {
-            _running++;
-            slot.Start();
+            Run(slot, now);
         }
         else
         {
             _waiting.Enqueue(slot);
         }
+    }
+
+    private void Run(HandlerSlot slot, TimeSpan now)
+    {
+        _running++;
+        _window.Start(now);
+        slot.Since = now;
+        slot.Start();
     }
 
     private List<Lease> Leases()

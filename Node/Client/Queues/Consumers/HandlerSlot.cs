@@ -15,7 +15,6 @@ internal sealed class HandlerSlot
     private Lease? _reusable;
     private byte[] _buffer = [];
     private volatile int _version;
-    private bool _isGivenBack;
 
     // These two fields are used only with a timeout. An atomic exchange of the phase decides the race between a handler that returns and
     // the pool's periodic check, which abandons overdue handlers.
@@ -38,6 +37,12 @@ internal sealed class HandlerSlot
 
     /// <summary>The lease of the slot's message; null while the slot is free.</summary>
     public Lease? Lease { get; set; }
+
+    /// <summary>When the message began to wait for a handler, and then when it got one, by the pool's clock. Guarded by the pool's lock.</summary>
+    public TimeSpan Since { get; set; }
+
+    /// <summary>The bytes that the slot keeps for its next message.</summary>
+    public int SpareBytes => _buffer.Length;
 
     /// <summary>
     /// A counter that changes when a handler returns, so that a <c>QueueMessage</c> can detect that it is used after its handler has
@@ -74,13 +79,6 @@ internal sealed class HandlerSlot
 
     /// <summary>Starts to handle the slot's message. If the slot has no message, its loop ends.</summary>
     public void Start() => _started.Set();
-
-    /// <summary>Returns the slot's message to the queue without calling the handler.</summary>
-    public void GiveBack()
-    {
-        _isGivenBack = true;
-        Start();
-    }
 
     /// <summary>Interrupts a handler at its timeout. Must be called under the pool's lock.</summary>
     /// <returns>
@@ -126,7 +124,7 @@ internal sealed class HandlerSlot
                 return;
             }
 
-            var isHandled = !_isGivenBack && !_pool.IsStopping && !lease.IsLost;
+            var isHandled = !_pool.IsStopping && !lease.IsLost;
             var phase = Phase.Idle;
             Exception? failure = null;
             if (isHandled)
@@ -151,28 +149,19 @@ internal sealed class HandlerSlot
                 telemetry.End(failure);
                 if (phase == Phase.Hung)
                 {
-                    _pool.OnHungReturned();
+                    _pool.OnHungReturned(this);
                     return;
                 }
 
                 _version++;
             }
 
-            if (!_isGivenBack)
-            {
-                _pool.OnHandled();
-            }
-
-            _isGivenBack = false;
+            _pool.OnHandled(this);
             try
             {
-                var ending =
-                    !isHandled ? lease.ReleaseAsync()
-                    : failure is not null && phase == Phase.Overdue ? TimeOutAsync(lease, failure)
-                    : failure is not null ? FailAsync(lease, failure)
-                    : lease.IsSettled ? default
-                    : lease.AckPooledAsync(CancellationToken.None);
-                await ending.ConfigureAwait(false);
+                await (isHandled ? SettleAsync(lease, phase, failure) : new(_pool.ReturnAsync([lease], Lease.GiveBackMax))).ConfigureAwait(
+                    false
+                );
             }
             catch (Exception unsettled)
             {
@@ -181,6 +170,22 @@ internal sealed class HandlerSlot
 
             lease.Abandon();
         } while (_pool.Free(this));
+    }
+
+    private ValueTask SettleAsync(Lease lease, Phase phase, Exception? failure)
+    {
+        if (failure is null && !lease.IsSettled)
+        {
+            return _pool.Feed?.AckAsync(lease) ?? lease.AckPooledAsync(CancellationToken.None);
+        }
+
+        if (failure is null)
+        {
+            return default;
+        }
+
+        _pool.Signal();
+        return phase == Phase.Overdue ? TimeOutAsync(lease, failure) : FailAsync(lease, failure);
     }
 
     private ValueTask TimeOutAsync(Lease lease, Exception? failure) =>

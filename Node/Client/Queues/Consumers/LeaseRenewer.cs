@@ -37,6 +37,17 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
     /// <summary>Receives an exception that the timer's callback has thrown. All leases are then lost.</summary>
     public Action<Exception> Report { get; init; } = Guard.Report;
 
+    public bool HasLeases
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _leases.Count > 0;
+            }
+        }
+    }
+
     /// <summary>Starts to extend a lease that has just been granted.</summary>
     public void Add(LeaseToken token, ILeaseHolder holder, CancellationTokenSource? lost = null)
     {

@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Runtime.CompilerServices;
 using Wetware.Core;
 using Wetware.Core.Threading;
@@ -24,7 +25,19 @@ internal sealed class LeaseSource(MessageQueue queue, ConsumeOptions options) : 
     public LeaseRenewer Renewer { get; private set; } = null!;
 
     /// <summary>What <see cref="FillAsync"/> has leased.</summary>
-    public PrefetchedLeases Waiting { get; } = new(options.Visibility);
+    public PrefetchedLeases Waiting { get; } = new(options);
+
+    /// <summary>
+    /// Whether to wait for a message before the next <see cref="FillAsync"/>: the last one has found none, or only the queue's last.
+    /// </summary>
+    public bool ShouldRest => _batch.Messages.Count == 0 || _batch is { Messages.Count: 1, Hint: LeaseHint.Drained };
+
+    /// <summary>Rounds a window down to three significant bits, so that a window that keeps changing needs few cached commands.</summary>
+    public static int Round(int count)
+    {
+        var dropped = Math.Max(0, BitOperations.Log2((uint)count) - 2);
+        return count >> dropped << dropped;
+    }
 
     /// <summary>Stops leasing. Leases that are still held stay valid, and continue to be renewed.</summary>
     public void Dispose()
@@ -51,15 +64,17 @@ internal sealed class LeaseSource(MessageQueue queue, ConsumeOptions options) : 
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
     public async ValueTask FillAsync(CancellationToken cancellationToken)
     {
-        var reply = await LeaseAsync(options.NextCount, options.Sharing, cancellationToken).ConfigureAwait(false);
-        for (var i = 0; i < reply.Messages.Count; i++)
+        // A lease that overtook the returned messages would break their order.
+        await Waiting.Returning.WaitAsync(cancellationToken).ConfigureAwait(false);
+        var count = Math.Clamp(options.Wanted?.Invoke() ?? ulong.MaxValue, 1, (ulong)Waiting.NextCount);
+        var sharing = options.Sharing;
+        if (options.FixedPrefetch is null && sharing == LeaseSharing.Batch)
         {
-            var message = reply.Messages[i];
-            Waiting.Add(
-                new Lease(Binding, Renewer, message with { Payload = message.Payload.ToArray(), Headers = message.Headers.ToArray() })
-            );
+            sharing = Renewer?.HasLeases == true ? LeaseSharing.Idle : LeaseSharing.Window;
         }
 
+        var reply = await LeaseAsync((int)count, sharing, cancellationToken).ConfigureAwait(false);
+        Waiting.Add(Binding, Renewer, reply);
         for (var i = 0; i < reply.Damaged.Count; i++)
         {
             ConsumerErrors.Report(options.OnDamaged ?? options.OnError, Binding.Commands.Session.Owner, reply.Damaged[i]);
@@ -77,6 +92,7 @@ internal sealed class LeaseSource(MessageQueue queue, ConsumeOptions options) : 
             try
             {
                 _batch.Clear();
+                var started = TimeProvider.System.GetTimestamp();
                 var lease = CommandFor(count, sharing);
                 var command = PooledCommand.Of(lease);
                 var status = await Binding.Commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
@@ -88,6 +104,7 @@ internal sealed class LeaseSource(MessageQueue queue, ConsumeOptions options) : 
                     );
                 }
 
+                _batch.Latency = TimeProvider.System.GetElapsedTime(started);
                 return _batch;
             }
             catch (WetwareException failure) when (IncarnationException.HasCaused(failure))
@@ -108,7 +125,12 @@ internal sealed class LeaseSource(MessageQueue queue, ConsumeOptions options) : 
         if (!_commands.TryGetValue((count, sharing), out var command))
         {
             var visibility = QueueFailures.Milliseconds(options.Visibility, "a lease's visibility");
-            _commands[(count, sharing)] = command = QueueCommand.Lease(id, count, visibility) with { Sharing = sharing };
+            _commands[(count, sharing)] = command = QueueCommand.Lease(id, count, visibility) with
+            {
+                Sharing = sharing,
+                ReportsBacklog = true,
+                JoinsAcks = options.JoinsAcks,
+            };
         }
 
         return command;

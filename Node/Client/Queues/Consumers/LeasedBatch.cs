@@ -1,3 +1,4 @@
+using System.Numerics;
 using Wetware.Core;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
@@ -18,8 +19,26 @@ internal sealed class LeasedBatch
     /// <inheritdoc cref="QueueReply.Damaged"/>
     public IReadOnlyList<WetwareException> Damaged { get; private set; } = [];
 
-    /// <inheritdoc cref="QueueReply.NeedsIdleConsumer"/>
-    public bool NeedsIdleConsumer { get; private set; }
+    public LeaseHint Hint { get; private set; }
+
+    /// <summary>The time from the command to its messages.</summary>
+    public TimeSpan Latency { get; set; }
+
+    /// <summary>About how many messages like these fit into one reply, rounded up to a power of two.</summary>
+    public int Fitting
+    {
+        get
+        {
+            var bytes = 0L;
+            foreach (var message in Messages)
+            {
+                bytes += message.Payload.Length + message.Headers.Length;
+            }
+
+            var count = bytes == 0 ? QueueLimits.LeaseCountMax : (long)QueueLimits.LeaseBytesMax * Messages.Count / bytes;
+            return (int)BitOperations.RoundUpToPowerOf2((uint)Math.Clamp(count, 1, QueueLimits.LeaseCountMax));
+        }
+    }
 
     /// <summary>Reads the reply to a command that has succeeded, and owns the command from now on.</summary>
     /// <returns>False if the reply omits the payload of a message, which must then be fetched separately.</returns>
@@ -29,7 +48,8 @@ internal sealed class LeasedBatch
         _command = command;
         using var message = new ScratchReader(command.Reply);
         var wire = message.GetRoot<Wire.Reply.Reader>();
-        NeedsIdleConsumer = wire.Failed == QueueReply.NeedsIdleMark;
+        var hint = (LeaseHint)wire.Failed;
+        Hint = hint is LeaseHint.NeedsIdleConsumer or LeaseHint.Backlog or LeaseHint.Drained ? hint : LeaseHint.None;
         for (var i = 0; i < Math.Min(command.Messages, QueueLimits.LeaseCountMax); i++)
         {
             Messages.Add(QueueCodec.Borrow(wire.Messages[i]));
@@ -51,6 +71,6 @@ internal sealed class LeasedBatch
     {
         Messages.Clear();
         _command?.Return();
-        (_command, Damaged, NeedsIdleConsumer) = (null, [], false);
+        (_command, Damaged, Hint) = (null, [], LeaseHint.None);
     }
 }

@@ -1,19 +1,25 @@
 using System.Diagnostics.CodeAnalysis;
 using Wetware.Core.Threading;
+using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
 
 /// <summary>
-/// The leases that a consumer has prefetched but not yet yielded. They go back to their queue if the consumer takes none for a while. Safe
-/// for concurrent use.
+/// The leases that a loop has prefetched but not yet taken. They go back to their queue if they wait too long. Safe for concurrent use.
 /// </summary>
-/// <param name="patience">How long the consumer may go without taking a lease before the leases are returned.</param>
-internal sealed class PrefetchedLeases(TimeSpan patience) : IDisposable
+internal sealed class PrefetchedLeases(ConsumeOptions options) : IDisposable
 {
     private readonly Lock _gate = new();
     private readonly Queue<Lease> _leases = new();
+    private readonly PrefetchWindow _window = new(concurrency: 1, PrefetchWindow.SerialLatencies);
+    private readonly long _origin = TimeProvider.System.GetTimestamp();
     private ITimer? _timer;
-    private long _usedAt;
+
+    /// <summary>When the leases go back.</summary>
+    private TimeSpan _deadline;
+
+    /// <summary>When the loop took the lease that it is working on; null if it has asked for the next one since.</summary>
+    private TimeSpan? _takenAt;
 
     public int Count
     {
@@ -26,32 +32,70 @@ internal sealed class PrefetchedLeases(TimeSpan patience) : IDisposable
         }
     }
 
-    public void Add(Lease lease)
+    /// <summary>The number of messages to lease when none is left. The limit on the bytes of one lease is within the window's.</summary>
+    public int NextCount
     {
-        lock (_gate)
+        get
         {
-            _leases.Enqueue(lease);
-            _usedAt = TimeProvider.System.GetTimestamp();
-            if (_timer is null)
+            lock (_gate)
             {
-                // Do not capture the caller's execution context, which could keep a lease alive.
-                using var flow = ExecutionContext.SuppressFlow();
-                _timer = Guard.Unowned.CreateTimer(TimeProvider.System, OnTimer);
-                _timer.Change(patience, Timeout.InfiniteTimeSpan);
+                return options.FixedPrefetch ?? LeaseSource.Round(Math.Min(1 + _window.SizeAt(heldBytes: 0), QueueLimits.LeaseCountMax));
             }
         }
     }
 
-    /// <summary>Hands out the next lease that is not lost.</summary>
+    /// <summary>Completes when the leases that have waited too long are back in their queue.</summary>
+    public Task Returning { get; private set; } = Task.CompletedTask;
+
+    private TimeSpan Now => TimeProvider.System.GetElapsedTime(_origin);
+
+    /// <summary>Whether leases wait only for the window's patience. Otherwise, they stay while the loop takes one in each visibility timeout.</summary>
+    private bool IsImpatient => options.FixedPrefetch is null && _window.CanReturn;
+
+    /// <summary>Adds copies of the messages of a reply.</summary>
+    public void Add(QueueBinding binding, LeaseRenewer renewer, LeasedBatch reply)
+    {
+        lock (_gate)
+        {
+            _window.Leased(reply.Latency, reply.Hint);
+            foreach (var message in reply.Messages)
+            {
+                _leases.Enqueue(
+                    new(binding, renewer, message with { Payload = message.Payload.ToArray(), Headers = message.Headers.ToArray() })
+                );
+            }
+
+            // The window's patience starts when the loop takes its first lease, so that a starved loop still gets one of each reply.
+            if (_leases.Count > 0)
+            {
+                Arm(options.Visibility);
+            }
+        }
+    }
+
+    /// <summary>Hands out the next lease that is not lost. The time until the next call counts as the work on that lease.</summary>
     public bool TryTake([NotNullWhen(true)] out Lease? lease)
     {
         lock (_gate)
         {
-            _usedAt = TimeProvider.System.GetTimestamp();
+            var now = Now;
+            if (_takenAt is { } takenAt)
+            {
+                _window.Finish(now, takenAt);
+                _takenAt = null;
+            }
+            else if (IsImpatient && _leases.Count > 1)
+            {
+                Arm(_window.Patience);
+            }
+
+            _deadline = IsImpatient ? _deadline : now + options.Visibility;
             while (_leases.TryDequeue(out lease))
             {
                 if (!lease.IsLost)
                 {
+                    _window.Start(now);
+                    _takenAt = now;
                     return true;
                 }
             }
@@ -61,17 +105,15 @@ internal sealed class PrefetchedLeases(TimeSpan patience) : IDisposable
     }
 
     /// <summary>Returns all prefetched messages to their queue, without counting an attempt.</summary>
-    public Task ReleaseAsync()
+    public async Task ReleaseAsync()
     {
-        Lease[] all;
         lock (_gate)
         {
-            all = [.. _leases];
-            _leases.Clear();
             Dispose();
+            Return(Lease.GiveBackMax);
         }
 
-        return Task.WhenAll(all.Select(static lease => lease.ReleaseAsync().AsTask()));
+        await Returning.WaitAsync(Lease.GiveBackMax).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <summary>Stops the timer until the next lease is added.</summary>
@@ -84,17 +126,40 @@ internal sealed class PrefetchedLeases(TimeSpan patience) : IDisposable
         }
     }
 
+    private void Arm(TimeSpan patience)
+    {
+        if (_timer is null)
+        {
+            // Do not capture the caller's execution context, which could keep a lease alive.
+            using var flow = ExecutionContext.SuppressFlow();
+            _timer = Guard.Unowned.CreateTimer(TimeProvider.System, OnTimer);
+        }
+
+        _deadline = Now + patience;
+        _timer.Change(patience, Timeout.InfiniteTimeSpan);
+    }
+
     private void OnTimer()
     {
         lock (_gate)
         {
-            if (patience - TimeProvider.System.GetElapsedTime(_usedAt) is { TotalMilliseconds: >= 1 } left)
+            if (_deadline - Now is { TotalMilliseconds: >= 1 } left)
             {
                 _timer?.Change(left, Timeout.InfiniteTimeSpan);
                 return;
             }
-        }
 
-        _ = ReleaseAsync();
+            Return(options.Visibility);
+        }
+    }
+
+    private void Return(TimeSpan patience)
+    {
+        if (_leases.Count > 0)
+        {
+            Returning = LeaseReturn.SendAsync([.. _leases], _window.CanReturn, patience);
+            _leases.Clear();
+            _window.Close();
+        }
     }
 }

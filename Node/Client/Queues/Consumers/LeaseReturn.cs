@@ -1,0 +1,44 @@
+using Wetware.Core;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Client;
+
+/// <summary>Gives back prefetched messages, which no handler has seen. They use no attempt, and stay in their order.</summary>
+internal static class LeaseReturn
+{
+    /// <summary>Ends the leases of one queue. Does not throw: a lease that could not be ended is no longer renewed, and expires.</summary>
+    /// <param name="leases">The leases, the oldest first.</param>
+    /// <param name="keepsPlace">Whether the cluster puts each at the front of the queue. Otherwise, each goes to the end.</param>
+    /// <param name="patience">How long to try.</param>
+    public static async Task SendAsync(IReadOnlyList<Lease> leases, bool keepsPlace, TimeSpan patience)
+    {
+        foreach (var lease in leases)
+        {
+            lease.BeginSettling(LeaseState.Released);
+        }
+
+        var held = (keepsPlace ? leases.Reverse() : leases).Where(static lease => !lease.IsLost).ToArray();
+        if (held.Length == 0)
+        {
+            return;
+        }
+
+        var commands = held[0].Binding.Commands;
+        var all = Array.ConvertAll(held, lease => lease.Return() with { KeepsPlace = keepsPlace });
+        using var limit = new CancellationTokenSource(patience);
+        try
+        {
+            if (await ExecuteAsync(all).ConfigureAwait(false) is { Status: QueueStatus.LeaseLost } && all.Length > 1)
+            {
+                await Task.WhenAll(all.Select(one => ExecuteAsync([one]))).ConfigureAwait(false);
+            }
+        }
+        catch (Exception failure) when (failure is WetwareException or OperationCanceledException or ObjectDisposedException)
+        {
+            // The consumer's next command meets the same failure, and reports it.
+        }
+
+        Task<QueueReply> ExecuteAsync(QueueOperation[] operations) =>
+            commands.ExecuteAsync(QueueCommand.Transact(operations), limit.Token).AsTask();
+    }
+}
