@@ -7,9 +7,11 @@ using Wetware.Client;
 var builder = WebApplication.CreateBuilder(args);
 
 var wetware = builder.AddWetware();
+
+// A handler waits for a commit, as a request does. So it keeps up only if as many handlers as requests can run at a time.
 wetware
     .AddQueue<Order>("orders", new() { AttemptsMax = 10, DeadLetters = "failed-orders" })
-    .AddHandler<OrderHandler>(new() { Concurrency = 16, Timeout = TimeSpan.FromMinutes(1) });
+    .AddHandler<OrderHandler>(new() { Concurrency = 1024, Timeout = TimeSpan.FromMinutes(1) });
 wetware.AddMachine<Sales>("sales");
 
 var telemetry = builder
