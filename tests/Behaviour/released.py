@@ -25,6 +25,8 @@ COMMITS = {"0.6.3": "bb7d0cee", "0.7.0": "bebc1ca4"}
 LEFT_OUT = {"Architecture.Tests", "Fuzz.Tests", "WolverineServers.Tests", "Outbox"}
 # These samples end by themselves. Pages and tests run others.
 SELF_CONTAINED = {"Embed", "Machine"}
+# These helpers of many tests only read a node's internal state, so this build supplies them.
+ADAPTERS = ["Warnings.cs", "NodeNotes.cs"]
 OUTPUT = "bin/Release/net10.0"
 ONLY_LOOPBACK = ["unshare", "--net", *(["--map-root-user"] if os.getuid() else []), "sh", "-ec", 'ip link set lo up; exec "$@"', "sh"]
 SECONDS_MAX = 1800
@@ -49,7 +51,7 @@ class Result:
 
 def run(command: Sequence[str | Path], folder: Path) -> str | None:
     """Returns the output of a command that has failed."""
-    limited = ["timeout", str(SECONDS_MAX), *command]
+    limited = ["timeout", "--foreground", str(SECONDS_MAX), *command]
     ended = subprocess.run(limited, cwd=folder, stdin=subprocess.DEVNULL, capture_output=True, text=True, errors="replace")
     return f"{ended.stdout}{ended.stderr}exit code {ended.returncode}" if ended.returncode else None
 
@@ -71,6 +73,8 @@ class Release:
             project.write_text(re.sub(r'(<ProjectReference Include=")(\.\./){2,}(?=[A-Z])', rf"\1{ROOT}/", project.read_text()))
         for name in ("Directory.Packages.props", ".ci/page"):
             shutil.copy2(ROOT / name, self.tree / name)
+        for name in ADAPTERS:
+            shutil.copy2(next(ROOT.glob(f"tests/Host.Tests/**/{name}")), next(self.tree.glob(f"tests/Host.Tests/**/{name}")))
         if not (self.tree / "Cli/bin").is_symlink():
             (self.tree / "Cli/bin").symlink_to(ROOT / "Cli/bin")
 
@@ -180,7 +184,7 @@ class Release:
             cases = [one for one in ran if f"{one.get('type')}.{one.get('method')}".endswith(f".{test.name}")]
             failures = [f"{one.get('name')}: {one.findtext('failure/message')}" for one in cases if one.get("result") == "Fail"]
             if not cases:
-                failures = ["it has not run", *(error for error in errors if error.startswith(f"{test.file.name}:"))]
+                failures = ["it has not run", *(error for error in errors if error.startswith(f"{test.file.name}:"))][:3]
             yield Result(
                 test.name, "\n".join(failures) or None, is_skipped=not failures and all(one.get("result") != "Pass" for one in cases)
             )
