@@ -75,7 +75,7 @@ internal static class ConsumerDrills
         var worker = drill.Cluster.StartHost("worker", async (_, stop) =>
         {
             await using var client = await drill.ConnectAsync(drill.Pick(drill.Nodes));
-            var own = await client.Session.Queues.FindAsync(queue.Name);
+            var own = await client.Session.Queues.FindAsync(queue.Name, stop);
             await own.ProcessAsync(HandleAsync, s_readme with { Visibility = TimeSpan.FromSeconds(2) }, stop);
         });
         await Expect.UntilAsync(5, () => running == s_readme.Concurrency);

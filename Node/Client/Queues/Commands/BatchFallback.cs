@@ -61,7 +61,7 @@ internal sealed class BatchFallback(QueueSender sender)
                     or FailureReason.NotFound
                     or FailureReason.TooLarge
                     or FailureReason.Exhausted
-                    or FailureReason.Invalid
+                    or FailureReason.Invalid,
             }
         )
         {

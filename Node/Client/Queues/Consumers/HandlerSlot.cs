@@ -159,9 +159,14 @@ internal sealed class HandlerSlot
             _pool.OnHandled(this);
             try
             {
-                await (isHandled ? SettleAsync(lease, phase, failure) : new(_pool.ReturnAsync([lease], Lease.GiveBackMax))).ConfigureAwait(
-                    false
-                );
+                if (isHandled)
+                {
+                    await SettleAsync(lease, phase, failure).ConfigureAwait(false);
+                }
+                else
+                {
+                    await _pool.ReturnAsync([lease], Lease.GiveBackMax).ConfigureAwait(false);
+                }
             }
             catch (Exception unsettled)
             {

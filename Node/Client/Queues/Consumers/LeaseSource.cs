@@ -74,7 +74,7 @@ internal sealed class LeaseSource(MessageQueue queue, ConsumeOptions options) : 
         }
 
         var reply = await LeaseAsync((int)count, sharing, cancellationToken).ConfigureAwait(false);
-        Waiting.Add(Binding, Renewer, reply);
+        Waiting.Add(Binding, Renewer!, reply);
         for (var i = 0; i < reply.Damaged.Count; i++)
         {
             ConsumerErrors.Report(options.OnDamaged ?? options.OnError, Binding.Commands.Session.Owner, reply.Damaged[i]);
