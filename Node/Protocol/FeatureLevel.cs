@@ -118,6 +118,9 @@ internal static class FeatureLevel
     /// <summary>If a state machine sets an invalid timer, or produces an invalid message or reply, only that command fails.</summary>
     public const int RejectedEffects = ClusterLevel.Eighth;
 
+    /// <summary>A JSON machine reads and saves its values whole, and its replicas compare members instead of bytes.</summary>
+    public const int WholeValues = ClusterLevel.Ninth;
+
     /// <summary>Leaders pause together, so that a backup of several groups shows one consistent moment.</summary>
     public const int BackupCuts = ClusterLevel.Eighth;
 

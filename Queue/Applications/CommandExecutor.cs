@@ -22,7 +22,10 @@ internal sealed class CommandExecutor(IReplicatedMachine machine, MachineEffects
         }
         else if (tag.Key != UInt128.Zero && Find(tag.Key, tag.Alias) is { Exists: true } first)
         {
-            var isRepeat = first.Command == StateHash.Of(command);
+            var isRepeat =
+                tag.Fingerprint == 0
+                    ? first.Command == StateHash.Of(command)
+                    : CommandFingerprint.CanBeRepeat(first.Command, tag.Fingerprint);
             var status = first.Status + (tag.MarksReplay ? CommandTag.ReplayMark : 0);
             MachineRequest.WriteItem(reply, isRepeat ? first.Reply : default, isRepeat ? status : MachineStatus.KeyReused);
         }
@@ -106,7 +109,7 @@ internal sealed class CommandExecutor(IReplicatedMachine machine, MachineEffects
         {
             Key = tag.Key,
             Alias = tag.Alias,
-            Command = StateHash.Of(command),
+            Command = tag.Fingerprint == 0 ? StateHash.Of(command) : tag.Fingerprint,
             Expiry = effects.Clock + (1_000UL * tag.KeySeconds),
             Status = status,
             Reply = result,

@@ -47,10 +47,16 @@ internal static class CommandValidation
             return;
         }
 
+        var codec = (validator as IObjectMachine)?.Codec;
+        var whole = level >= FeatureLevel.WholeValues ? codec : null;
+        validator = whole?.WholeValidator ?? validator;
         var keySeconds = (uint)Math.Ceiling(build.IdempotencyKeyLifetime.TotalSeconds);
         for (var i = 0; i < MachineLimits.BatchCommandsMax && CommandTag.TryRead(header.Kind, ref items, out var tag, out var command); i++)
         {
+            command = codec is not null && whole is null ? codec.ToEarlierFormat(command) : command;
             var needed = FindNeeded(validator, build, command, tag.Version, out var failure);
+            var hasFingerprint = tag.Key != UInt128.Zero && failure is null && tag.Version <= build.Version;
+            tag = tag with { ReadsWhole = whole is not null, Fingerprint = hasFingerprint ? whole?.FingerprintOf(command) ?? 0 : 0 };
             if (failure is not null)
             {
                 command = MachineText.Encode($"its serializer cannot read it: {MachineText.Describe(failure)}", ReasonCharsMax);
@@ -71,6 +77,7 @@ internal static class CommandValidation
     {
         var kind = MachineRequest.Read(request).Kind;
         var items = request[MachineRequest.Bytes..];
+        validator = validator is IObjectMachine { Codec: { IsWhole: true } codec } ? codec.WholeValidator : validator;
         var verdicts = new List<byte>();
         while (verdicts.Count < MachineLimits.BatchCommandsMax && CommandTag.TryRead(kind, ref items, out var tag, out var command))
         {

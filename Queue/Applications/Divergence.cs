@@ -10,4 +10,10 @@ namespace Wetware.Queue.Applications;
 /// </param>
 /// <param name="Entry">The first entry at which the difference is known.</param>
 /// <param name="Finding">A human-readable description of the difference.</param>
-internal sealed record Divergence(bool IsOutvoted, LogIndex Entry, string Finding);
+internal sealed record Divergence(bool IsOutvoted, LogIndex Entry, string Finding)
+{
+    /// <summary>
+    /// Whether the members of replies or messages differed. Later checkpoints do not cover those, so they cannot clear it.
+    /// </summary>
+    public bool IsLasting { get; init; }
+}

@@ -76,6 +76,7 @@ public sealed class MachineCore
         Records = records;
         _registration = registration;
         _machine = registration.Create();
+        Codec = (_machine as IObjectMachine)?.Codec;
         _executor = new(_machine, _effects, _keys, records);
     }
 
@@ -140,6 +141,9 @@ public sealed class MachineCore
     /// </summary>
     internal ReplicaComparison? Comparison { get; private set; }
 
+    /// <summary>Null unless Wetware serializes the values of the machine.</summary>
+    internal IObjectCodec? Codec { get; }
+
     /// <summary>How this replica differs from other replicas; null while no difference is known. Not replicated.</summary>
     internal Divergence? Divergence => Comparison is null ? _leaderMismatch : Comparison.Divergence;
 
@@ -200,9 +204,14 @@ public sealed class MachineCore
         _sessions.Expire(Clock);
         _keys.Expire(Clock);
         Records.Expire(Clock);
-        if (_onRefusal == RefusalPolicy.StopMachine && EnablesRejectedEffects(entry))
+        if (_onRefusal == RefusalPolicy.StopMachine && LevelShownBy(entry) >= FeatureLevel.RejectedEffects)
         {
             EnableRejectedEffects();
+        }
+
+        if (Codec is { IsWhole: false } && LevelShownBy(entry) >= FeatureLevel.WholeValues)
+        {
+            Codec.IsWhole = true;
         }
 
         try
@@ -328,6 +337,10 @@ public sealed class MachineCore
         }
     }
 
+    /// <summary>Returns the entry that records the state before the first command; null if the machine needs none.</summary>
+    internal byte[]? NewInitialState() =>
+        Commands == 0 && Codec?.SaveInitialState() is { } state ? MachineRequests.InitialState(Version, Checksum).Encode(state) : null;
+
     /// <summary>Reads a snapshot into a new replica.</summary>
     /// <param name="snapshot">The snapshot.</param>
     /// <param name="digest">
@@ -342,7 +355,15 @@ public sealed class MachineCore
         Invariant.Check(Applied == LogIndex.Zero);
         try
         {
+            var isOfThisBuild = digest is not null;
             digest = RestoreOwn(snapshot) ?? digest;
+            if (!isOfThisBuild && Codec is { HasOwnDigest: false })
+            {
+                // The digest changes with the types, so the codec judges by the members whether data is lost.
+                Codec.Load(snapshot, digest);
+                return;
+            }
+
             _machine.Load(observed?.Invoke(snapshot) ?? snapshot, Version);
             if (digest is { } saved && _machine.Digest() is { } loaded && loaded != saved)
             {
@@ -362,21 +383,22 @@ public sealed class MachineCore
     internal static MachineStoppedException CannotLoad(MachineRegistration registration, string why, Exception? inner = null) =>
         new($"machine '{registration.Name}' cannot load its snapshot: {why}", inner) { Kind = ConditionKind.MachineSnapshotInvalid };
 
-    private static bool EnablesRejectedEffects(ReadOnlySpan<byte> entry)
+    /// <summary>A level that the cluster had reached when an entry was proposed; 0 if the entry does not show one.</summary>
+    private static uint LevelShownBy(ReadOnlySpan<byte> entry)
     {
         if (!MachineRequest.IsIn(entry))
         {
-            return false;
+            return 0;
         }
 
         var request = MachineRequest.Read(entry);
         var body = entry[MachineRequest.Bytes..];
         return request.Kind switch
         {
-            MachineRequestKind.Tick or MachineRequestKind.Switch or MachineRequestKind.Checkpoint => request.Level()
-                >= FeatureLevel.RejectedEffects,
-            MachineRequestKind.Admitted => CommandTag.TryRead(request.Kind, ref body, out var tag, out _) && tag.RejectsBadEffects,
-            _ => false,
+            MachineRequestKind.Tick or MachineRequestKind.Switch or MachineRequestKind.Checkpoint => request.Level(),
+            MachineRequestKind.Admitted when CommandTag.TryRead(request.Kind, ref body, out var tag, out _) && tag.RejectsBadEffects =>
+                (uint)(tag.ReadsWhole ? FeatureLevel.WholeValues : FeatureLevel.RejectedEffects),
+            _ => 0,
         };
     }
 
@@ -501,7 +523,15 @@ public sealed class MachineCore
                 Compare(request.ComparedIndex(), request.Digest());
                 break;
             case MachineRequestKind.Checkpoint:
-                StartComparison().Begin(Applied, request.VoterCount(), Checksum, _machine.Digest());
+                BeginCheckpoint(request);
+                break;
+            case MachineRequestKind.InitialState:
+                // The entry is out of date if a command, a timer or a switch has come between.
+                if (Commands == 0 && request == MachineRequests.InitialState(Version, Checksum))
+                {
+                    Codec?.AdoptInitialState(body);
+                }
+
                 break;
             case MachineRequestKind.Report:
                 Comparison?.TakeReport(request.ComparedIndex(), request.Voter(), body);
@@ -516,6 +546,18 @@ public sealed class MachineCore
         }
 
         return Reply(MachineStatus.Ok);
+    }
+
+    private void BeginCheckpoint(MachineRequest request)
+    {
+        var members = Codec is { IsWhole: true } ? Codec.TakeDigests() : null;
+        if (members is not null && request.Kind == MachineRequestKind.Accept)
+        {
+            members = Array.FindAll(members, static one => !one.IsOfResults);
+        }
+
+        var digest = Codec is { IsWhole: true, HasOwnDigest: false } ? null : _machine.Digest();
+        StartComparison().Begin(Applied, request.VoterCount(), Checksum, digest, members);
     }
 
     private ReadOnlySpan<byte> Execute(MachineRequest request, ReadOnlySpan<byte> commands)

@@ -132,11 +132,13 @@ internal sealed class MachineEffects : MachineContext
         _commandVersion = tag.Version;
         _isValidated = tag.IsValidated;
         _rejectsBadReplies = tag.RejectsBadEffects;
+        ReadsWhole = tag.ReadsWhole;
     }
 
     public void EndCommand(MachineStatus status, ReadOnlySpan<byte> reply)
     {
-        Checksum += StateHash.Mix(Commands, StateHash.Of(reply) + (ulong)status);
+        Checksum += StateHash.Mix(Commands, StateHash.Of(HashesBytes ? reply : default) + (ulong)status);
+        HashesBytes = true;
         _commandVersion = 1;
     }
 
@@ -316,7 +318,7 @@ internal sealed class MachineEffects : MachineContext
             throw Refuse(new ArgumentException(Rule, nameof(queue)), Rule);
         }
 
-        Checksum += StateHash.Mix(HashOf(queue) + NextMessage, StateHash.Of(payload));
+        Checksum += StateHash.Mix(HashOf(queue) + NextMessage, StateHash.Of(HashesBytes ? payload : default));
         Checksum += options.Length > 0 ? StateHash.Mix(NextMessage, StateHash.Of(options)) : 0;
         Add(queue, payload.ToArray(), options);
     }

@@ -10,20 +10,26 @@ namespace Wetware.Queue.Applications;
 /// that replays the log is also compared with the builds that wrote it. Not replicated.
 /// </summary>
 /// <remarks>
-/// The body of a report has the checksum, a byte that says whether there is a digest, the digest, and a trail: two bytes of the checksum
-/// after each of the last entries before the checkpoint. The trail locates the first entry that differs.
+/// The body of a report has the checksum, a byte of flags, the digest, optionally a <see cref="MemberReport"/>, and a trail: two bytes of the
+/// checksum after each of the last entries before the checkpoint. The trail locates the first entry that differs.
 /// </remarks>
 internal sealed class ReplicaComparison
 {
     /// <summary>The maximum number of entries in a trail. If more lie between two checkpoints, the older half is forgotten.</summary>
     private const int TrailMax = 16_384;
 
+    /// <summary>The most members that a finding names.</summary>
+    private const int PathsMax = 5;
+
     private const int HeadBytes = 17;
+    private const byte DigestFlag = 1;
+    private const byte MembersFlag = 2;
 
     private readonly Dictionary<NodeId, Result> _reports = [];
     private List<(LogIndex Index, ushort Checksum)> _trail = [];
     private List<(LogIndex Index, ushort Checksum)> _nextTrail = [];
     private Result _own;
+    private MemberDigest[] _members = [];
     private ulong _voters;
     private Divergence? _dispute;
 
@@ -68,7 +74,7 @@ internal sealed class ReplicaComparison
         _nextTrail.Add((index, (ushort)checksum));
     }
 
-    public void Begin(LogIndex checkpoint, ulong voters, ulong checksum, ulong? digest)
+    public void Begin(LogIndex checkpoint, ulong voters, ulong checksum, ulong? digest, MemberDigest[]? members = null)
     {
         // The checkpoint entry may have fired timers, so the trail includes it.
         Add(checkpoint, checksum);
@@ -82,7 +88,8 @@ internal sealed class ReplicaComparison
         _reports.Clear();
         _dispute = null;
         _voters = voters;
-        _own = new(checksum, digest);
+        _members = members ?? [];
+        _own = new(checksum, digest, members is null ? null : MemberReport.Index(members));
         Checkpoint = checkpoint;
     }
 
@@ -97,15 +104,22 @@ internal sealed class ReplicaComparison
             return null;
         }
 
-        var entry = new byte[MachineRequest.Bytes + HeadBytes + (sizeof(ushort) * _trail.Count)];
+        var trailAt = HeadBytes + MemberReport.BytesOf(_own.Members);
+        var entry = new byte[MachineRequest.Bytes + trailAt + (sizeof(ushort) * _trail.Count)];
         MachineRequests.Report(Checkpoint, self).Write(entry);
         var body = entry.AsSpan(MachineRequest.Bytes);
         BinaryPrimitives.WriteUInt64LittleEndian(body, _own.Checksum);
-        body[8] = _own.Digest is null ? (byte)0 : (byte)1;
+        body[8] = _own.Digest is null ? (byte)0 : DigestFlag;
         BinaryPrimitives.WriteUInt64LittleEndian(body[9..], _own.Digest ?? 0);
+        if (_own.Members is { } members)
+        {
+            body[8] |= MembersFlag;
+            MemberReport.Write(body[HeadBytes..], members);
+        }
+
         for (var i = 0; i < _trail.Count; i++)
         {
-            BinaryPrimitives.WriteUInt16LittleEndian(body[(HeadBytes + (sizeof(ushort) * i))..], _trail[i].Checksum);
+            BinaryPrimitives.WriteUInt16LittleEndian(body[(trailAt + (sizeof(ushort) * i))..], _trail[i].Checksum);
         }
 
         return entry;
@@ -118,22 +132,24 @@ internal sealed class ReplicaComparison
             return;
         }
 
+        var rest = body[HeadBytes..];
         var theirs = new Result(
             BinaryPrimitives.ReadUInt64LittleEndian(body),
-            body[8] == 0 ? null : BinaryPrimitives.ReadUInt64LittleEndian(body[9..])
+            (body[8] & DigestFlag) == 0 ? null : BinaryPrimitives.ReadUInt64LittleEndian(body[9..]),
+            (body[8] & MembersFlag) == 0 ? null : MemberReport.Read(ref rest)
         );
         if (!_reports.TryAdd(voter, theirs) || Decided == Checkpoint)
         {
             return;
         }
 
-        _dispute = theirs.Matches(_own) ? _dispute : Locate(voter, theirs, body[HeadBytes..]);
+        _dispute = theirs.Matches(_own) ? _dispute : Locate(voter, theirs, rest);
         // Once checksums differ, they differ at every later checkpoint. Only the first finding can name the entry where it began, so it is
         // kept.
         var finding = IsAccepted ? _dispute : Divergence ?? _dispute;
         if (HasMajority(_own))
         {
-            Decide(null);
+            Decide(Divergence is { IsOutvoted: true, IsLasting: true } && !IsAccepted ? Divergence : null);
         }
         else if (!theirs.Matches(_own) && HasMajority(theirs))
         {
@@ -156,6 +172,19 @@ internal sealed class ReplicaComparison
 
     private Divergence Locate(NodeId voter, Result theirs, ReadOnlySpan<byte> trail)
     {
+        if (theirs.Checksum == _own.Checksum && Array.FindAll(_members, one => _own.DiffersIn(one.Id, theirs)) is [_, ..] different)
+        {
+            var paths = string.Join(", ", different.Select(static one => one.Path).Take(PathsMax));
+            return new(
+                IsOutvoted: false,
+                Checkpoint,
+                $"digest mismatch: at index {Checkpoint}, member {voter} reported other values of {paths}"
+            )
+            {
+                IsLasting = Array.Exists(different, static one => one.IsOfResults),
+            };
+        }
+
         if (theirs.Checksum == _own.Checksum)
         {
             return new(
@@ -182,12 +211,24 @@ internal sealed class ReplicaComparison
         );
     }
 
-    private readonly record struct Result(ulong Checksum, ulong? Digest)
+    private readonly record struct Result(ulong Checksum, ulong? Digest, Dictionary<ulong, ulong>? Members)
     {
         /// <summary>
         /// Whether two results agree. Digests are compared only if both have one, because a new build can add or remove the digest.
         /// </summary>
-        public bool Matches(Result other) =>
-            Checksum == other.Checksum && (Digest is null || other.Digest is null || Digest == other.Digest);
+        public bool Matches(Result other)
+        {
+            var own = this;
+            return Checksum == other.Checksum
+                && (Digest is null || other.Digest is null || Digest == other.Digest)
+                && (Members is null || !Members.Keys.Any(id => own.DiffersIn(id, other)));
+        }
+
+        /// <summary>A member is compared only if both builds have it.</summary>
+        public bool DiffersIn(ulong id, Result other) =>
+            Members is not null
+            && other.Members is not null
+            && Members.TryGetValue(id, out var own)
+            && other.Members.GetValueOrDefault(id, own) != own;
     }
 }

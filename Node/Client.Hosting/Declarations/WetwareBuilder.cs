@@ -69,10 +69,14 @@ public sealed class WetwareBuilder(IServiceCollection services)
 
         // Resolve the reconciler through the typed handle, so that a type without JSON metadata fails the start.
         Services.AddSingleton<IHostedService>(provider => provider.GetRequiredKeyedService<DeclaredQueue<T>>(name).Reconciler);
+        if (serializer is null)
+        {
+            ReviewTypes($"queue '{name}'", typeof(T));
+        }
+
         return new(Services, name, SerializerOf);
 
-        IPayloadSerializer<T> SerializerOf(IServiceProvider provider) =>
-            serializer ?? new JsonPayloadSerializer<T>(JsonOf(provider).TypeOf<T>());
+        IPayloadSerializer<T> SerializerOf(IServiceProvider provider) => serializer ?? JsonOf(provider).SerializerOf<T>();
     }
 
     /// <summary>
@@ -106,10 +110,20 @@ public sealed class WetwareBuilder(IServiceCollection services)
         ArgumentException.ThrowIfNullOrEmpty(name);
         Services.AddClientsOf(name, provider => JsonOf(provider).ContractOf<TCommand, TQuery, TReply>(name));
         StartCheck.Add(Services, provider => provider.GetRequiredKeyedService<RemoteMachine<TCommand, TQuery, TReply>>(name));
+        ReviewTypes($"machine '{name}'", typeof(TCommand), typeof(TQuery), typeof(TReply));
         return this;
     }
 
     internal static PayloadJson JsonOf(IServiceProvider provider) => provider.GetService<PayloadJson>() ?? PayloadJson.Default;
+
+    /// <summary>Warns about the members that may lose data, or fails the start of a strict host.</summary>
+    internal static void ReportRisks(IServiceProvider provider, string part, IEnumerable<string> risks)
+    {
+        foreach (var risk in risks.Distinct(StringComparer.Ordinal))
+        {
+            StartCheck.Suspect(provider, $"{part} may lose data: {risk}");
+        }
+    }
 
     private static string OnlyName(IServiceProvider provider, Type type)
     {
@@ -120,6 +134,9 @@ public sealed class WetwareBuilder(IServiceCollection services)
                 $"the queues '{string.Join("', '", names)}' have the same type; choose one with [FromKeyedServices(\"{names[0]}\")]"
             );
     }
+
+    private void ReviewTypes(string part, params Type[] types) =>
+        StartCheck.Add(Services, provider => ReportRisks(provider, part, types.SelectMany(type => JsonOf(provider).FindRisks(type))));
 
     private string? FindProblem(string name, QueueOptions options) =>
         Services.Any(one => one.ServiceType == typeof(Declared) && ((Declared)one.ImplementationInstance!).Name == name)

@@ -1,7 +1,5 @@
 using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
-using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.Client;
@@ -18,12 +16,11 @@ public abstract class JsonMachine<TState, TCommand, TQuery, TReply>
         ITypedMachine<RemoteMachine<TCommand, TQuery, TReply>, IRemoteMachine<TCommand, TQuery, TReply>>
     where TState : new()
 {
-    private Codec? _codec;
+    private JsonMachineCodec<TState, TCommand, TQuery, TReply>? _codec;
     private MachineContext? _context;
 
     /// <summary>
-    /// All of the machine's state. The machine fails to start if the state has a field that JSON would not restore, or if the machine's
-    /// class has a mutable field outside this property.
+    /// All of the machine's state. The machine fails to start if its class has a mutable field outside this property.
     /// </summary>
     public TState State { get; protected set; } = new();
 
@@ -33,7 +30,12 @@ public abstract class JsonMachine<TState, TCommand, TQuery, TReply>
 
     string? ITypedMachine<RemoteMachine<TCommand, TQuery, TReply>, IRemoteMachine<TCommand, TQuery, TReply>>.ContractName => null;
 
-    private Codec Json => _codec ??= new(this, PayloadJson.Default);
+    IObjectCodec? IObjectMachine.Codec => Json.Types.Whole is null ? null : Json;
+
+    /// <summary>Whether a derived class overrides <see cref="Digest"/>.</summary>
+    internal bool HasOwnDigest => new Func<ulong?>(Digest).Method.DeclaringType != typeof(JsonMachine<TState, TCommand, TQuery, TReply>);
+
+    private JsonMachineCodec<TState, TCommand, TQuery, TReply> Json => _codec ??= new(this, PayloadJson.Default);
 
     /// <summary>Applies a command in a context, such as that of a test.</summary>
     public TReply Apply(MachineContext context, TCommand command)
@@ -46,19 +48,19 @@ public abstract class JsonMachine<TState, TCommand, TQuery, TReply>
     public abstract TReply Query(TQuery query);
 
     /// <summary>
-    /// Hashes the JSON of the state, without properties that have default values, and regardless of the order of items. Hashing takes as
-    /// long as a snapshot, so a machine with a large state should keep a hash of its own, or return null.
+    /// Hashes the members of the state, regardless of the order of items. Hashing takes about as long as a snapshot, so a machine with a
+    /// large state should keep a hash of its own, or return null.
     /// </summary>
-    public virtual ulong? Digest() => JsonDigest.Of(State, Json.State) - Json.InitialDigest;
+    public virtual ulong? Digest() => Json.Digest();
 
     void IReplicatedMachine.Apply(MachineContext context, ReadOnlySpan<byte> command, IBufferWriter<byte> reply) =>
         Json.Apply(context, command, reply);
 
     void IReplicatedMachine.Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) => Json.Query(query, answer);
 
-    void IReplicatedMachine.Save(Stream output, int version) => Json.Save(output, version);
+    void IReplicatedMachine.Save(Stream output, int version) => Json.Save(output);
 
-    void IReplicatedMachine.Load(Stream input, int version) => Json.Load(input, version);
+    void IReplicatedMachine.Load(Stream input, int version) => Json.Load(input, digest: null);
 
     void IReplicatedMachine.OnTimer(MachineContext context, string timer)
     {
@@ -72,14 +74,23 @@ public abstract class JsonMachine<TState, TCommand, TQuery, TReply>
         OnVersion(former);
     }
 
-    int ICommandValidator.Validate(ReadOnlySpan<byte> command, int version) => VersionOf(Json.Contract.Read(command, version));
+    int ICommandValidator.Validate(ReadOnlySpan<byte> command, int version) => Json.EarlierValidator.Validate(command, version);
 
     void IJsonMachine.Use(PayloadJson json) => _codec = new(this, json);
+
+    IEnumerable<string> IJsonMachine.FindRisks() =>
+        new[] { typeof(TCommand), typeof(TQuery), typeof(TReply) }
+            .SelectMany(type => Json.Types.FindRisks(type))
+            .Concat(Json.Types.FindRisks(typeof(TState), isState: true));
 
     RemoteMachine<TCommand, TQuery, TReply> ITypedMachine<
         RemoteMachine<TCommand, TQuery, TReply>,
         IRemoteMachine<TCommand, TQuery, TReply>
     >.ClientOf(RemoteMachine machine) => new(machine, Json.Contract);
+
+    internal void Restore(TState state) => State = state;
+
+    internal int VersionNeededBy(TCommand command) => VersionOf(command);
 
     /// <summary>Applies a committed command, and returns its reply. It must be deterministic.</summary>
     protected abstract TReply Apply(TCommand command);
@@ -101,8 +112,7 @@ public abstract class JsonMachine<TState, TCommand, TQuery, TReply>
 
     /// <summary>Publishes a value as JSON, exactly once.</summary>
     /// <inheritdoc cref="MachinePublishing.Publish{T}" path="/exception"/>
-    protected void Publish<T>(string queue, T value, PublishOptions options = default) =>
-        Context.Publish(queue, value, new JsonPayloadSerializer<T>(Json.Types.TypeOf<T>()), options);
+    protected void Publish<T>(string queue, T value, PublishOptions options = default) => Json.Publish(Context, queue, value, options);
 
     /// <summary>A scope that sets the machine's context while one log entry is applied, and clears it on disposal.</summary>
     private readonly ref struct Entry
@@ -116,48 +126,5 @@ public abstract class JsonMachine<TState, TCommand, TQuery, TReply>
         }
 
         public void Dispose() => _machine._context = null;
-    }
-
-    /// <summary>Converts between the bytes of the node and the values of the machine.</summary>
-    private sealed class Codec : ReplicatedMachine<TCommand, TQuery, TReply>
-    {
-        private readonly JsonMachine<TState, TCommand, TQuery, TReply> _machine;
-
-        public Codec(JsonMachine<TState, TCommand, TQuery, TReply> machine, PayloadJson types)
-            : this(machine, types, types.ContractOf<TCommand, TQuery, TReply>(name: "")) { }
-
-        private Codec(
-            JsonMachine<TState, TCommand, TQuery, TReply> machine,
-            PayloadJson types,
-            MachineContract<TCommand, TQuery, TReply> contract
-        )
-            : base(contract)
-        {
-            _machine = machine;
-            Types = types;
-            Contract = contract;
-            State = types.TypeOf<TState>();
-            JsonStateCheck.Run(machine.GetType(), State);
-            InitialDigest = JsonDigest.Of(new TState(), State);
-        }
-
-        public PayloadJson Types { get; }
-
-        public MachineContract<TCommand, TQuery, TReply> Contract { get; }
-
-        public JsonTypeInfo<TState> State { get; }
-
-        /// <summary>
-        /// The digest of the initial state. It is subtracted, so that a new property with an initial value does not change the digest.
-        /// </summary>
-        public ulong InitialDigest { get; }
-
-        public override TReply Apply(MachineContext context, TCommand command) => _machine.Apply(context, command);
-
-        public override TReply Query(TQuery query) => _machine.Query(query);
-
-        public override void Save(Stream output, int version) => JsonSerializer.Serialize(output, _machine.State, State);
-
-        public override void Load(Stream input, int version) => _machine.State = JsonSerializer.Deserialize(input, State)!;
     }
 }

@@ -3,13 +3,13 @@ using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Wetware.Client.Serialization;
 
 namespace Wetware.Client;
 
 /// <summary>
-/// Finds the fields of a <see cref="JsonMachine{TState, TCommand, TQuery, TReply}"/> that a snapshot would lose. Without this check, the
-/// loss would show only after the first snapshot, long after the rollout. The check reads only declarations, so it cannot see into
-/// converters or hand-written accessors.
+/// Finds the fields of a <see cref="JsonMachine{TState, TCommand, TQuery, TReply}"/> that are outside its state, or that an unchanged
+/// contract of System.Text.Json does not restore. It reads only declarations, so it cannot see into converters or hand-written accessors.
 /// </summary>
 [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = Trimmed)]
 [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = Trimmed)]
@@ -17,11 +17,10 @@ internal static class JsonStateCheck
 {
     private const string Trimmed = "A member without metadata is not checked.";
     private const string Exemption = "If it holds no state, mark it with [JsonIgnore]";
-    private const string BackingSuffix = ">k__BackingField";
-    private const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+    private const BindingFlags Declared = Declarations.Declared;
 
-    /// <exception cref="InvalidOperationException">The machine or its state has such a field.</exception>
-    public static void Run(Type machine, JsonTypeInfo state)
+    /// <exception cref="InvalidOperationException">The machine has a field that can change.</exception>
+    public static void RefuseOutsideState(Type machine, Type state)
     {
         var injected = machine
             .GetConstructors(Declared)
@@ -32,27 +31,25 @@ internal static class JsonStateCheck
         if (outside is not null)
         {
             throw new InvalidOperationException(
-                $"{NameOf(outside)} is outside the machine's State, so a snapshot would lose it; move it into {state.Type.Name}. {Exemption}"
+                $"{NameOf(outside)} is outside the machine's State, so a snapshot would lose it; move it into {state.Name}. {Exemption}"
             );
         }
-
-        Check(state, seen: []);
     }
 
-    private static void Check(JsonTypeInfo type, HashSet<Type> seen)
+    /// <summary>Describes the first field that the contract does not restore; null if there is none.</summary>
+    public static string? FindLost(JsonTypeInfo type, HashSet<Type>? seen = null)
     {
+        seen ??= [];
         if (!seen.Add(type.Type))
         {
-            return;
+            return null;
         }
 
         var restored = type.Properties.Where(property => IsRestored(type, property)).ToArray();
         if (type.Kind == JsonTypeInfoKind.Object && FindLost(type.Type, restored) is { } lost)
         {
-            throw new InvalidOperationException(
-                $"JSON does not restore {NameOf(lost)}, so a snapshot would lose it; "
-                    + $"make it a public property with a public setter, or give a private setter [JsonInclude]. {Exemption}"
-            );
+            return $"JSON does not restore {NameOf(lost)}, so a snapshot would lose it; "
+                + $"make it a public property with a public setter, or give a private setter [JsonInclude]. {Exemption}";
         }
 
         Type?[] parts =
@@ -63,11 +60,13 @@ internal static class JsonStateCheck
         ];
         foreach (var part in parts.OfType<Type>())
         {
-            if (type.Options.TryGetTypeInfo(Nullable.GetUnderlyingType(part) ?? part, out var inner))
+            if (type.Options.TryGetTypeInfo(Nullable.GetUnderlyingType(part) ?? part, out var inner) && FindLost(inner, seen) is { } found)
             {
-                Check(inner, seen);
+                return found;
             }
         }
+
+        return null;
     }
 
     private static FieldInfo? FindLost(Type type, JsonPropertyInfo[] restored)
@@ -83,7 +82,7 @@ internal static class JsonStateCheck
         var hasArguments = Array.Exists(type.GetConstructors(Declared), static one => one.GetParameters().Length > 0);
         return Array.Find(fields, field =>
             !names.Contains(MemberOf(field), StringComparer.Ordinal)
-            && (IsBacking(field) || !hasAccessors)
+            && (Declarations.IsBacking(field) || !hasAccessors)
             && (!field.IsInitOnly || hasArguments || !(field.FieldType.IsValueType || field.FieldType == typeof(string)))
         );
     }
@@ -112,27 +111,12 @@ internal static class JsonStateCheck
         );
 
     /// <summary>The fields that the application has declared in a type and its bases, and has not marked as ignored.</summary>
-    private static IEnumerable<FieldInfo> FieldsOf(Type type, BindingFlags flags)
-    {
-        for (var level = type; level is not null && IsOfApplication(level); level = level.BaseType)
-        {
-            foreach (var field in level.GetFields(flags))
-            {
-                var member = IsBacking(field) ? level.GetProperty(MemberOf(field), flags) : (MemberInfo)field;
-                if (member is not null && member.GetCustomAttribute<JsonIgnoreAttribute>()?.Condition != JsonIgnoreCondition.Always)
-                {
-                    yield return field;
-                }
-            }
-        }
-    }
+    private static IEnumerable<FieldInfo> FieldsOf(Type type, BindingFlags flags) =>
+        Declarations
+            .FieldsOf(type, flags)
+            .Where(static field => Declarations.DeclarationOf(field) is { } member && !Declarations.IsIgnored(member));
 
-    private static bool IsOfApplication(Type type) =>
-        type.Assembly != typeof(JsonStateCheck).Assembly && !$"{type.Namespace}.".StartsWith("System.", StringComparison.Ordinal);
-
-    private static bool IsBacking(FieldInfo field) => field.Name.EndsWith(BackingSuffix, StringComparison.Ordinal);
-
-    private static string MemberOf(FieldInfo field) => IsBacking(field) ? field.Name[1..^BackingSuffix.Length] : field.Name;
+    private static string MemberOf(FieldInfo field) => Declarations.IsBacking(field) ? Declarations.NameOf(field) : field.Name;
 
     private static string NameOf(FieldInfo field) => $"{field.DeclaringType!.Name}.{MemberOf(field)}";
 }

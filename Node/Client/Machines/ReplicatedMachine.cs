@@ -1,4 +1,5 @@
 using System.Buffers;
+using Wetware.Client.Serialization;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.Client;
@@ -76,7 +77,8 @@ public abstract class ReplicatedMachine<TCommand, TQuery, TReply>(MachineContrac
         {
             // Serializing can fail, for example, because JSON has no NaN. The text of the exception is left out, because it can differ
             // between replicas.
-            context.RejectReply($"it took effect, but its reply cannot be serialized ({failure.GetType().Name})");
+            var why = context.ReadsWhole ? MessageJson.Explain(failure) : failure.GetType().Name;
+            context.RejectReply($"it took effect, but its reply cannot be serialized ({why})");
         }
     }
 

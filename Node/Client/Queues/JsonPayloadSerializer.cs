@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Wetware.Client.Serialization;
 
 namespace Wetware.Client;
 
@@ -19,15 +20,28 @@ public sealed class JsonPayloadSerializer<T>(JsonTypeInfo<T> type) : IPayloadSer
 
     internal bool AllowsNull { get; init; }
 
+    /// <summary>Null if the application has made this serializer, or its options.</summary>
+    internal MessageJson? Whole { get; init; }
+
     /// <inheritdoc/>
-    public void Serialize(T value, IBufferWriter<byte> output) => JsonWriterSlot.Serialize(value, type, output);
+    public void Serialize(T value, IBufferWriter<byte> output)
+    {
+        if (Whole is null)
+        {
+            JsonWriterSlot.Serialize(value, type, output);
+        }
+        else
+        {
+            Whole.Write(value, output);
+        }
+    }
 
     /// <inheritdoc/>
     public T Deserialize(ReadOnlySpan<byte> payload)
     {
         try
         {
-            var value = JsonSerializer.Deserialize(payload, type);
+            var value = JsonSerializer.Deserialize(Whole is null ? payload : Whole.Translate(payload), type);
             return AllowsNull ? value! : value ?? throw new FormatException("the payload is the JSON value null");
         }
         catch (Exception failure) when (failure is JsonException or NotSupportedException)
@@ -41,8 +55,12 @@ public sealed class JsonPayloadSerializer<T>(JsonTypeInfo<T> type) : IPayloadSer
         (IPayloadSerializer<TResult>?)
             _replies?.GetOrAdd(
                 typeof(TResult),
-                static (result, options) =>
-                    new JsonPayloadSerializer<TResult>((JsonTypeInfo<TResult>)options.GetTypeInfo(result)) { AllowsNull = true },
-                type.Options
+                static (result, source) =>
+                    new JsonPayloadSerializer<TResult>((JsonTypeInfo<TResult>)source.Options.GetTypeInfo(result))
+                    {
+                        AllowsNull = true,
+                        Whole = source.Whole?.For(result),
+                    },
+                (type.Options, Whole)
             );
 }

@@ -1,7 +1,9 @@
+using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Wetware.Client.Serialization;
 
 namespace Wetware.Client;
 
@@ -11,6 +13,7 @@ internal sealed class PayloadJson
     private const string Reflects = "It is used only if the application has left reflection on.";
 
     private readonly JsonSerializerOptions _options;
+    private readonly ConcurrentDictionary<Type, MessageJson> _messages = new();
 
     /// <summary>Takes the application's options as they are.</summary>
     public PayloadJson(JsonSerializerOptions options)
@@ -23,9 +26,16 @@ internal sealed class PayloadJson
     /// <summary>The default settings. They find types by reflection, unless the application has disabled reflection for JSON.</summary>
     public static PayloadJson Default { get; } = Strict(new(), DefaultTypes());
 
+    /// <summary>The contracts that keep values whole; null with the application's own options.</summary>
+    public Contracts? Whole { get; private init; }
+
     /// <summary>Reads and writes like <see cref="Default"/>, but with the types and the further settings of a context.</summary>
     public static PayloadJson Of(JsonSerializerContext context) => Strict(new(context.Options), context);
 
+    /// <summary>
+    /// Returns the contract of the application's own options, or else that of release 0.7. Old logs and snapshots are read with it, so it
+    /// must never change.
+    /// </summary>
     /// <exception cref="InvalidOperationException">The type is unknown.</exception>
     public JsonTypeInfo<T> TypeOf<T>() =>
         _options.TryGetTypeInfo(typeof(T), out var type)
@@ -36,12 +46,22 @@ internal sealed class PayloadJson
 
     /// <inheritdoc cref="TypeOf" path="/exception"/>
     public MachineContract<TCommand, TQuery, TReply> ContractOf<TCommand, TQuery, TReply>(string name) =>
-        new(
-            name,
-            new JsonPayloadSerializer<TCommand>(TypeOf<TCommand>()),
-            new JsonPayloadSerializer<TQuery>(TypeOf<TQuery>()),
-            new JsonPayloadSerializer<TReply>(TypeOf<TReply>()) { AllowsNull = true }
-        );
+        new(name, SerializerOf<TCommand>(), SerializerOf<TQuery>(), SerializerOf<TReply>(allowsNull: true));
+
+    /// <inheritdoc cref="TypeOf" path="/exception"/>
+    public JsonPayloadSerializer<T> SerializerOf<T>(bool allowsNull = false)
+    {
+        var earlier = TypeOf<T>();
+        var whole = MessagesOf(typeof(T));
+        return new((JsonTypeInfo<T>?)whole?.Info ?? earlier) { AllowsNull = allowsNull, Whole = whole };
+    }
+
+    public MessageJson? MessagesOf(Type type) =>
+        Whole is null ? null : _messages.GetOrAdd(type, static (type, whole) => new(whole, type), Whole);
+
+    /// <inheritdoc cref="TypeReview.FindRisks"/>
+    public IEnumerable<string> FindRisks(Type type, bool isState = false) =>
+        Whole is null ? [] : TypeReview.FindRisks(Whole.Shapes.Of(type), isState);
 
     /// <summary>
     /// Sets options that avoid silent data loss. With the defaults of System.Text.Json, a name in different casing, a public field or a
@@ -53,7 +73,9 @@ internal sealed class PayloadJson
         options.RespectNullableAnnotations = true;
         options.IncludeFields = true;
         options.TypeInfoResolver = types.WithAddedModifier(FillCollections).WithAddedModifier(RequireReferences);
-        return new(options);
+
+        // A context seldom lists subclasses and the types of private fields. Reflection adds them, unless the application has disabled it.
+        return new(options) { Whole = new(options, JsonTypeInfoResolver.Combine(types, DefaultTypes()), RequireReferences) };
     }
 
     /// <summary>

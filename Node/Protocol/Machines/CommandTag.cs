@@ -7,7 +7,8 @@ namespace Wetware.Protocol.Machines;
 /// The metadata of a state machine's command in <see cref="MachineRequestKind.ExecuteTagged"/> and
 /// <see cref="MachineRequestKind.Admitted"/>. Each encoded command starts with a byte of flags: whether the fields of this tag precede the
 /// command (in little-endian order), <see cref="IsValidated"/>, <see cref="MarksReplay"/>, <see cref="RejectsBadEffects"/>,
-/// <see cref="UsesRecordLog"/>, and whether the fields end with an <see cref="Alias"/>.
+/// <see cref="UsesRecordLog"/>, <see cref="ReadsWhole"/>, and whether the fields end with an <see cref="Alias"/> and a
+/// <see cref="Fingerprint"/>.
 /// </summary>
 /// <param name="Version">The version of the machine for which the client has written the command.</param>
 /// <param name="Needed">
@@ -32,6 +33,8 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
     private const int AliasFlag = 8;
     private const int RejectsBadEffectsFlag = 16;
     private const int RecordLogFlag = 32;
+    private const int ReadsWholeFlag = 64;
+    private const int FingerprintFlag = 128;
     private const int AliasBytes = 16;
 
     /// <summary>The default tag: version 1, and no idempotency key.</summary>
@@ -61,6 +64,12 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
     /// <summary>Whether the record of its idempotency key goes to disk instead of memory. Set from cluster level 9 on.</summary>
     public bool UsesRecordLog { get; init; }
 
+    /// <inheritdoc cref="MachineContext.ReadsWhole"/>
+    public bool ReadsWhole { get; init; }
+
+    /// <summary>The <see cref="CommandFingerprint"/> of a command with an idempotency key; 0 if its bytes are compared instead.</summary>
+    public ulong Fingerprint { get; init; }
+
     public bool HasFields => Version != 1 || Needed != 1 || Key != UInt128.Zero;
 
     /// <summary>Reads the first command of a request's body, and advances past it. Returns false if no well-formed one is left.</summary>
@@ -81,7 +90,8 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
         if ((flags & HasFieldsFlag) != 0)
         {
             var hasAlias = (flags & AliasFlag) != 0;
-            var fieldBytes = FieldBytes + (hasAlias ? AliasBytes : 0);
+            var hasFingerprint = (flags & FingerprintFlag) != 0;
+            var fieldBytes = FieldBytes + (hasAlias ? AliasBytes : 0) + (hasFingerprint ? sizeof(ulong) : 0);
             if (command.Length < fieldBytes)
             {
                 return false;
@@ -97,6 +107,7 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
                 MarksReplay = (flags & MarksReplayFlag) != 0,
                 UsesRecordLog = (flags & RecordLogFlag) != 0,
                 Alias = hasAlias ? BinaryPrimitives.ReadUInt128LittleEndian(command[FieldBytes..]) : UInt128.Zero,
+                Fingerprint = hasFingerprint ? BinaryPrimitives.ReadUInt64LittleEndian(command[(fieldBytes - sizeof(ulong))..]) : 0,
             };
             command = command[fieldBytes..];
         }
@@ -109,6 +120,11 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
         if ((flags & RejectsBadEffectsFlag) != 0)
         {
             tag = tag with { RejectsBadEffects = true };
+        }
+
+        if ((flags & ReadsWholeFlag) != 0)
+        {
+            tag = tag with { ReadsWhole = true };
         }
 
         return tag.Version > 0 && command.Length <= MachineLimits.CommandBytesMax;
@@ -132,10 +148,12 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
     public void Write(IBufferWriter<byte> output, ReadOnlySpan<byte> command)
     {
         var hasAlias = Key != UInt128.Zero && Alias != UInt128.Zero;
-        var fieldBytes = (HasFields ? FieldBytes : 0) + (hasAlias ? AliasBytes : 0);
+        var hasFingerprint = Key != UInt128.Zero && Fingerprint != 0;
+        var fieldBytes = (HasFields ? FieldBytes : 0) + (hasAlias ? AliasBytes : 0) + (hasFingerprint ? sizeof(ulong) : 0);
         var item = output.GetSpan(MachineRequest.ItemBytes + fieldBytes + command.Length);
         item[0] = (byte)((fieldBytes > 0 ? HasFieldsFlag : 0) | (IsValidated ? ValidatedFlag : 0) | (MarksReplay ? MarksReplayFlag : 0));
         item[0] |= (byte)((RejectsBadEffects ? RejectsBadEffectsFlag : 0) | (UsesRecordLog && Key != UInt128.Zero ? RecordLogFlag : 0));
+        item[0] |= (byte)(ReadsWhole ? ReadsWholeFlag : 0);
         BinaryPrimitives.WriteInt32LittleEndian(item[1..], fieldBytes + command.Length);
         var body = item[MachineRequest.ItemBytes..];
         if (fieldBytes > 0)
@@ -150,6 +168,12 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
         {
             item[0] |= AliasFlag;
             BinaryPrimitives.WriteUInt128LittleEndian(body[FieldBytes..], Alias);
+        }
+
+        if (hasFingerprint)
+        {
+            item[0] |= FingerprintFlag;
+            BinaryPrimitives.WriteUInt64LittleEndian(body[(fieldBytes - sizeof(ulong))..], Fingerprint);
         }
 
         command.CopyTo(body[fieldBytes..]);

@@ -47,6 +47,14 @@ public abstract class MachineContext
     /// </summary>
     internal virtual bool RejectsBadReplies => false;
 
+    /// <summary>Whether the command was validated by <see cref="IObjectCodec.WholeValidator"/>, and must be read in the same way.</summary>
+    internal bool ReadsWhole { get; set; }
+
+    /// <summary>
+    /// Whether the bytes of the next reply or message enter the checksum. An <see cref="IObjectCodec"/> hashes members instead.
+    /// </summary>
+    internal bool HashesBytes { get; set; } = true;
+
     /// <summary>
     /// Asks for one call of <see cref="IReplicatedMachine.OnTimer"/> at or after a time. Replaces a timer with this name.
     /// </summary>

@@ -87,4 +87,10 @@ public enum MachineRequestKind
     /// for the queue state.
     /// </summary>
     SetDate = 16,
+
+    /// <summary>
+    /// Has the state of a JSON machine before its first command, so that a build with other initial values replays to the same state. The
+    /// Session field holds the machine's version, and Number its checksum.
+    /// </summary>
+    InitialState = 17,
 }

@@ -47,6 +47,10 @@ internal static class MachineRequests
     /// <summary>Records what the members' system clocks show, in Unix milliseconds.</summary>
     public static MachineRequest SetDate(ulong date) => new(MachineRequestKind.SetDate, Number: date);
 
+    /// <summary>Carries the state that a machine without commands had at a version and a checksum.</summary>
+    public static MachineRequest InitialState(int version, ulong checksum) =>
+        new(MachineRequestKind.InitialState, (ulong)version, checksum);
+
     /// <summary>In a tick, a switch or a checkpoint: the cluster level that its proposer knew; 0 if it names none.</summary>
     public static uint Level(this in MachineRequest request) => request.Account;
 

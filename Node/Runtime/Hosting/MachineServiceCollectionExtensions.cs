@@ -86,7 +86,7 @@ public static class MachineServiceCollectionExtensions
 
             if (hasTrial)
             {
-                RequireContractName(registration);
+                CheckInstance(registration, provider);
             }
         }
     }
@@ -104,11 +104,13 @@ public static class MachineServiceCollectionExtensions
         return machine;
     }
 
-    private static void RequireContractName(MachineRegistration registration)
+    private static void CheckInstance(MachineRegistration registration, IServiceProvider provider)
     {
         var machine = registration.Create();
         var name = (machine as ITypedMachine<object, object>)?.ContractName;
+        string[] risks = [.. (machine as IJsonMachine)?.FindRisks() ?? []];
         _ = MachineInstance.Dispose(machine);
+        WetwareBuilder.ReportRisks(provider, $"machine '{registration.Name}'", risks);
         if (name is not null && name != registration.Name)
         {
             throw new InvalidOperationException(

@@ -59,7 +59,12 @@ internal sealed class MachineWorkload<TInput, TOutput> : IWorkload, INarrator
 
     public IReadOnlyList<Operation<TInput, TOutput>> History => _recorder.ToHistory();
 
-    private bool IsUpgraded => _begun >= _scenario.CallsBeforeUpgrade;
+    private bool IsUpgraded => HasObjects || _begun >= _scenario.CallsBeforeUpgrade;
+
+    /// <summary>A JSON machine runs as in a new cluster from the start, because lower levels do not keep its values whole.</summary>
+    private bool HasObjects => Journal.Reference.Machine is IObjectMachine { Codec: not null };
+
+    private int Level => HasObjects ? FeatureLevel.WholeValues : FeatureLevel.MachineChecksums;
 
     public IReplicatedState NewMachine() => new MachineReplica(Journal);
 
@@ -164,7 +169,7 @@ internal sealed class MachineWorkload<TInput, TOutput> : IWorkload, INarrator
             : new MachineRequest(MachineRequestKind.Published, Number: core.Unpublished.LastOrDefault().Number + 1).Encode();
         return payload is null ? null : new(payload);
 
-        byte[] Switch(int version) => MachineRequests.Switch(version, IsUpgraded ? FeatureLevel.MachineChecksums : 0).Encode(name);
+        byte[] Switch(int version) => MachineRequests.Switch(version, IsUpgraded ? Level : 0).Encode(name);
     }
 
     private Request? Call(int number)
@@ -196,7 +201,13 @@ internal sealed class MachineWorkload<TInput, TOutput> : IWorkload, INarrator
             if (IsUpgraded)
             {
                 body.ResetWrittenCount();
-                CommandValidation.WriteEntry(Journal.Reference.Machine as ICommandValidator, _machine.Registration, payload, body);
+                CommandValidation.WriteEntry(
+                    Journal.Reference.Machine as ICommandValidator,
+                    _machine.Registration,
+                    payload,
+                    body,
+                    level: Level
+                );
                 payload = body.WrittenSpan.ToArray();
             }
         }

@@ -142,7 +142,7 @@ public sealed class ReplayTests : IMessageTransport
         var put = Headed(Encode(QueueCommand.Transact(QueueOperation.Put("key"u8.ToArray(), new byte[100_000]))), time: 1);
         for (var last = group.Status.Applied; last.Value <= 400; last = last.Next)
         {
-            var append = new Message
+            var append = new Raft.Message
             {
                 Type = MessageType.MsgApp,
                 From = s_leader,
@@ -187,12 +187,12 @@ public sealed class ReplayTests : IMessageTransport
         return SendOutcome.Gone;
     }
 
-    void IMessageTransport.CarrySnapshot(GroupId group, in Message message) => Assert.Fail("no member needs a snapshot");
+    void IMessageTransport.CarrySnapshot(GroupId group, in Raft.Message message) => Assert.Fail("no member needs a snapshot");
 
     private static RaftEvent Heartbeat(ulong term = 1) =>
         RaftEvent.Of(
             s_group,
-            new Message
+            new Raft.Message
             {
                 Type = MessageType.MsgHeartbeat,
                 From = s_leader,

@@ -77,9 +77,17 @@ public sealed partial class WiringTests : IDisposable
         await FailsAsync($"Static.s_count {Outside}", static wetware => wetware.AddMachine<Static>("m"));
         await FailsAsync($"Forgetful._count {Outside}", static wetware => wetware.AddMachine<Forgetful>("m"));
         await FailsAsync($"Listing._all {Outside}", static wetware => wetware.AddMachine<Listing>("m"));
-        await FailsAsync("JSON does not restore Guarded.Count", static wetware => wetware.AddMachine<Of<Guarded>>("m"));
-        await FailsAsync("JSON does not restore Hidden._count", static wetware => wetware.AddMachine<Of<List<Hidden>>>("m"));
-        await FailsAsync("JSON does not restore Nested.Inner", static wetware => wetware.AddMachine<Of<Dictionary<int, Nested>>>("m"));
+    }
+
+    [Fact]
+    public async Task The_options_of_the_application_would_lose_a_field()
+    {
+        var own = System.Text.Json.JsonSerializerOptions.Default;
+        await FailsAsync("JSON does not restore Guarded.Count", wetware => wetware.UseJson(own).AddMachine<Of<Guarded>>("m"));
+        await FailsAsync("JSON does not restore Hidden._count", wetware => wetware.UseJson(own).AddMachine<Of<List<Hidden>>>("m"));
+        await FailsAsync("JSON does not restore Nested.Inner", wetware =>
+            wetware.UseJson(own).AddMachine<Of<Dictionary<int, Nested>>>("m")
+        );
     }
 
     [Fact]

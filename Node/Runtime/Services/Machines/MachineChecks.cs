@@ -179,7 +179,9 @@ internal sealed class MachineChecks : IDisposable
             var isNew = runner.CallAsync(core => core.Commands == 0 && core.Version == runner.Registration.Version);
             if (await isNew.WaitAsync(stop).ConfigureAwait(false))
             {
-                return true;
+                var initial = await runner.CallAsync(static core => core.NewInitialState()).WaitAsync(stop).ConfigureAwait(false);
+                return initial is null
+                    || await ProposeAsync(initial, stop).ConfigureAwait(false) is { Kind: OutcomeKind.Committed or OutcomeKind.Refused };
             }
 
             if (!await CheckpointAsync(stop).ConfigureAwait(false))

@@ -42,7 +42,10 @@ internal sealed class MachineConditions(RaftGroup group, MachineSlot slot)
         progress.Divergence switch
         {
             null => null,
-            { IsOutvoted: true } outvoted => New(ConditionKind.MachineDiverged, $"{outvoted.Finding} (machine '{slot.Name}')") with
+            { IsOutvoted: true } outvoted => New(
+                ConditionKind.MachineDiverged,
+                $"{outvoted.Finding} (machine '{slot.Name}'); its code has changed, or is not deterministic"
+            ) with
             {
                 Remedy =
                     "roll back, and make the change under a new version; if this node then still differs, restart it with an empty data folder; "
@@ -55,6 +58,11 @@ internal sealed class MachineConditions(RaftGroup group, MachineSlot slot)
     private HealthCondition? OfSnapshots(MachineRunner runner) =>
         runner.Saver switch
         {
+            // Only a warning: all replicas have the same state, so an error would take every copy out of service for one value.
+            { Fault: { IsOfValue: true } loss } => Warn(loss.Kind, loss.Message) with
+            {
+                Remedy = "change the type as the message says; until then, the log keeps all commands, and grows",
+            },
             { Fault: { } fault } => New(fault),
             { IsUnverified: true } => Warn(
                 ConditionKind.MachineSnapshotInvalid,

@@ -45,4 +45,13 @@ internal static class Limits
     /// How long a stopping node waits until a machine is disposed of. Then the node stops without waiting for the machine's thread.
     /// </summary>
     public static readonly TimeSpan DisposalTimeout = TimeSpan.FromSeconds(2);
+
+    /// <summary>The state of a JSON machine is checked after each of this many first commands: about as many as a test sends.</summary>
+    public const ulong ReviewedCommands = 64;
+
+    /// <summary>A state with more bytes is checked only at its snapshots, because commands wait for the check.</summary>
+    public const int ReviewedBytesMax = 1 << 20;
+
+    /// <summary>A snapshot with more bytes is verified only by its digest, because the comparison would look like a hung machine.</summary>
+    public const int ComparedBytesMax = 32 << 20;
 }

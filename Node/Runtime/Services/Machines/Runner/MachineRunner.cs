@@ -269,6 +269,7 @@ internal sealed class MachineRunner : IMachineState
             while (_mailbox.Take() is { } batch)
             {
                 Work(core, batch);
+                Saver.Review(core);
                 _files.EndWrites();
                 Publish(core);
                 _changed(this);

@@ -21,6 +21,7 @@ internal sealed class MachineSaver(MachineRegistration registration, Action fail
 {
     private long _written;
     private long _lastBytes;
+    private ulong _nextReview;
 
     /// <summary>Why the last snapshot has failed, if the application is at fault; otherwise null.</summary>
     public MachineFault? Fault { get; private set; }
@@ -44,6 +45,39 @@ internal sealed class MachineSaver(MachineRegistration registration, Action fail
             room = Math.Min(room, memory.HighMemoryLoadThresholdBytes - memory.MemoryLoadBytes);
             return Math.Min(registration.VerifiedSnapshotBytesMax, Math.Max(Limits.VerifierBufferBytes, room / Limits.LoadedBytesPerByte));
         }
+    }
+
+    /// <summary>
+    /// Checks a small state after each of the first commands, and then whenever their number has doubled. So a loss shows during
+    /// development, and not only at the first snapshot. Called on the machine's thread.
+    /// </summary>
+    public void Review(MachineCore core)
+    {
+        if (core.Codec is not null && core.Commands > 0 && core.Commands >= _nextReview)
+        {
+            _nextReview = core.Commands < Limits.ReviewedCommands ? core.Commands + 1 : 2 * core.Commands;
+            _ = FindLoss(core, Limits.ReviewedBytesMax);
+        }
+    }
+
+    /// <summary>
+    /// Compares the objects of the state with their reloaded copies, and records a loss as the <see cref="Fault"/>. Called on the machine's
+    /// thread. If the state has grown too large for that, an earlier finding stands.
+    /// </summary>
+    public string? FindLoss(MachineCore core, int bytesMax = Limits.ComparedBytesMax)
+    {
+        if (core.Codec is not { } codec || !codec.TryVerify((int)Math.Min(bytesMax, VerifiedBytesMax), out var loss))
+        {
+            return Fault is { IsOfValue: true } earlier ? earlier.Message : null;
+        }
+
+        if (loss is null)
+        {
+            return null;
+        }
+
+        var message = $"machine '{registration.Name}' takes no snapshot, because {loss}";
+        return Fail(new(ConditionKind.MachineSnapshotInvalid, message) { IsOfValue = true }, cause: null).Message;
     }
 
     /// <summary>Writes the first section of a <see cref="StoredMachine"/>, and returns its size.</summary>

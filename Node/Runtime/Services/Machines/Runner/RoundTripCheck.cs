@@ -29,6 +29,7 @@ internal static class RoundTripCheck
         core.Restore(snapshot, digest, state => new Observed(state, stored));
         if (
             !stored.IsJson
+            || core.Codec is { IsWhole: true }
             || HasDigest(core.Machine)
             || TrySave(core) is not { IsJson: true } loaded
             || stored.FindLoss(loaded) is not { } lost

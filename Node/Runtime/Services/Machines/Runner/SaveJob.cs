@@ -33,6 +33,11 @@ internal sealed class SaveJob(MachineSaver saver, Action<long, long> saved) : IM
             Fail($"a replica that differs from the others saves no state: {divergence.Finding}");
         }
 
+        if (!_reached.Task.IsCompleted && saver.FindLoss(core) is { } loss)
+        {
+            Fail(loss);
+        }
+
         if (_reached.Task.IsCompleted)
         {
             return;

@@ -1,5 +1,4 @@
-using System.Buffers;
-using Wetware.Core.Files;
+using Wetware.Client.Serialization;
 using Wetware.Protocol.Machines;
 using Wetware.Queue.Applications;
 
@@ -230,26 +229,5 @@ internal sealed class SharedStateCheck
 
         public bool Matches(State? other) =>
             other is not null && Digest == other.Digest && IsLarge == other.IsLarge && Saved.AsSpan().SequenceEqual(other.Saved);
-    }
-
-    private sealed class BoundedStream(int bytesMax) : SequentialStream(FileAccess.Write)
-    {
-        public ArrayBufferWriter<byte> Bytes { get; } = new();
-
-        public bool HasOverflowed { get; private set; }
-
-        public override long Length => Bytes.WrittenCount;
-
-        public override long Position
-        {
-            get => Length;
-            set => throw new NotSupportedException();
-        }
-
-        public override void Write(ReadOnlySpan<byte> buffer)
-        {
-            HasOverflowed |= Length + buffer.Length > bytesMax;
-            Bytes.Write(HasOverflowed ? throw new IOException("the state is too large to be compared") : buffer);
-        }
     }
 }

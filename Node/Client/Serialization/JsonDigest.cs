@@ -1,8 +1,8 @@
-using System.Buffers;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
-namespace Wetware.Client;
+namespace Wetware.Client.Serialization;
 
 /// <summary>Hashes a value by its JSON. Snapshots store the result, so it must never change.</summary>
 /// <remarks>
@@ -11,13 +11,60 @@ namespace Wetware.Client;
 /// </remarks>
 internal static class JsonDigest
 {
-    public static ulong Of<T>(T value, JsonTypeInfo<T> type)
+    public static ulong Of<T>(T value, JsonTypeInfo type)
     {
-        var json = new ArrayBufferWriter<byte>();
-        JsonWriterSlot.Serialize(value, type, json);
-        var reader = new Utf8JsonReader(json.WrittenSpan, new JsonReaderOptions { MaxDepth = type.Options.MaxDepth });
+        var slot = JsonWriterSlot.Rent();
+        var reader = new Utf8JsonReader(slot.Write(value, type), new JsonReaderOptions { MaxDepth = type.Options.MaxDepth });
         reader.Read();
-        return Read(ref reader);
+        var hash = Read(ref reader);
+        slot.Return();
+        return hash;
+    }
+
+    /// <summary>Hashes a command. The order of its items counts, but not that of its members, and not the names of its enums.</summary>
+    public static ulong OfCommand(ReadOnlySpan<byte> json)
+    {
+        // The command is valid under the application's settings, which can be more lenient than the defaults.
+        var reader = new Utf8JsonReader(
+            json,
+            new()
+            {
+                MaxDepth = int.MaxValue,
+                AllowTrailingCommas = true,
+                CommentHandling = JsonCommentHandling.Skip,
+            }
+        );
+        reader.Read();
+        return ReadCommand(ref reader);
+    }
+
+    public static ulong Hash(string text) => Hash(MemoryMarshal.AsBytes(text.AsSpan()));
+
+    private static ulong ReadCommand(ref Utf8JsonReader reader)
+    {
+        var kind = reader.TokenType;
+        if (kind is not (JsonTokenType.StartObject or JsonTokenType.StartArray))
+        {
+            return Mix(Hash(reader.ValueSpan) + (ulong)kind);
+        }
+
+        var sum = (ulong)kind;
+        while (reader.Read() && reader.TokenType is not (JsonTokenType.EndObject or JsonTokenType.EndArray))
+        {
+            if (kind == JsonTokenType.StartArray)
+            {
+                sum = Mix(sum + ReadCommand(ref reader));
+                continue;
+            }
+
+            var isData = !reader.ValueSpan.SequenceEqual("ww:enums"u8);
+            var name = Hash(reader.ValueSpan);
+            reader.Read();
+            var value = ReadCommand(ref reader);
+            sum += isData ? Mix(name + value) : 0;
+        }
+
+        return sum;
     }
 
     /// <returns>Zero for a default value.</returns>
@@ -78,7 +125,7 @@ internal static class JsonDigest
     }
 
     /// <summary>The finalizer of SplitMix64.</summary>
-    private static ulong Mix(ulong value)
+    public static ulong Mix(ulong value)
     {
         value = (value ^ (value >> 30)) * 0xbf58476d1ce4e5b9;
         value = (value ^ (value >> 27)) * 0x94d049bb133111eb;

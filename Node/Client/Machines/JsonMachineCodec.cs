@@ -1,0 +1,200 @@
+using System.Buffers;
+using Wetware.Client.Serialization;
+using Wetware.Protocol.Machines;
+
+namespace Wetware.Client;
+
+/// <summary>
+/// Converts between the bytes of the node and the values of a <see cref="JsonMachine{TState, TCommand, TQuery, TReply}"/>.
+/// </summary>
+/// <remarks>
+/// Each command is read in the way in which it was validated. Say a command from before the upgrade has an amount with a private setter,
+/// which was read as 0. A replay must read 0 again, or the replica would differ from those that have a snapshot.
+/// </remarks>
+internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObjectCodec
+    where TState : new()
+{
+    private readonly JsonMachine<TState, TCommand, TQuery, TReply> _machine;
+    private readonly JsonMachineState<TState> _state;
+    private readonly MemberHasher _results = new(isResult: true);
+    private readonly Calls _earlier;
+    private readonly Calls _whole;
+    private readonly MessageJson? _commands;
+    private readonly ulong _commandSchema;
+
+    // False after a load: other replicas have also hashed the results between the last checkpoint and the snapshot.
+    private bool _hasAllResults = true;
+
+    /// <exception cref="InvalidOperationException">A type has no metadata, or a snapshot would certainly lose a field.</exception>
+    public JsonMachineCodec(JsonMachine<TState, TCommand, TQuery, TReply> machine, PayloadJson types)
+    {
+        _machine = machine;
+        Types = types;
+        Contract = types.ContractOf<TCommand, TQuery, TReply>(name: "");
+        JsonStateCheck.RefuseOutsideState(machine.GetType(), typeof(TState));
+        _state = new(types);
+        _whole = new(this, Contract);
+        _earlier = new(
+            this,
+            Contract with
+            {
+                Commands = new JsonPayloadSerializer<TCommand>(types.TypeOf<TCommand>()),
+                Replies = new JsonPayloadSerializer<TReply>(types.TypeOf<TReply>()),
+            }
+        );
+        _commands = types.MessagesOf(typeof(TCommand));
+        _commandSchema = types.Whole is { } whole ? TypeReview.SchemaOf(whole.Shapes.Of(typeof(TCommand)), isState: false) : 0;
+    }
+
+    public PayloadJson Types { get; }
+
+    public MachineContract<TCommand, TQuery, TReply> Contract { get; }
+
+    public bool IsWhole
+    {
+        get => _state.IsWhole;
+        set => _state.IsWhole = value;
+    }
+
+    public bool HasOwnDigest => _machine.HasOwnDigest;
+
+    public ICommandValidator EarlierValidator => _earlier;
+
+    public ICommandValidator WholeValidator => _whole;
+
+    public void Apply(MachineContext context, ReadOnlySpan<byte> command, IBufferWriter<byte> reply) =>
+        (context.ReadsWhole ? _whole : _earlier).Apply(context, command, reply);
+
+    public void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) => _whole.Query(query, answer);
+
+    public void Publish<T>(MachineContext context, string queue, T value, PublishOptions options)
+    {
+        if (!IsWhole)
+        {
+            context.Publish(queue, value, new JsonPayloadSerializer<T>(Types.TypeOf<T>()), options);
+            return;
+        }
+
+        // A type without metadata is a fault of this build, and not of the value, so it is not turned into a replicated result.
+        var serializer = Types.SerializerOf<T>();
+        var payload = new ArrayBufferWriter<byte>();
+        try
+        {
+            serializer.Serialize(value, payload);
+        }
+        catch (Exception failure) when (failure is not OutOfMemoryException)
+        {
+            throw context.RefuseOptions($"its message cannot be serialized ({MessageJson.Explain(failure)})");
+        }
+
+        try
+        {
+            context.HashesBytes = !TryHash("message", value, context.CommandNumber);
+            context.Publish(queue, payload.WrittenSpan, options);
+        }
+        finally
+        {
+            context.HashesBytes = true;
+        }
+    }
+
+    public ulong? Digest() => _state.DigestOf(_machine.State);
+
+    public void Save(Stream output) => _state.Save(output, _machine.State);
+
+    public void Load(Stream input, ulong? digest)
+    {
+        _machine.Restore(_state.Load(input, digest));
+        _hasAllResults = false;
+    }
+
+    public ReadOnlySpan<byte> ToEarlierFormat(ReadOnlySpan<byte> command) => MessageJson.WithoutEnums(command);
+
+    public ulong FingerprintOf(ReadOnlySpan<byte> command) =>
+        CommandFingerprint.Of(JsonDigest.Mix(_commandSchema), JsonDigest.OfCommand(_commands!.Translate(command)));
+
+    public MemberDigest[] TakeDigests()
+    {
+        var results = _results.Take();
+        MemberDigest[] all = [.. _hasAllResults ? results : [], .. HasOwnDigest ? [] : _state.HashMembers(_machine.State) ?? []];
+        _hasAllResults = true;
+        return all;
+    }
+
+    public bool TryVerify(int bytesMax, out string? loss) => _state.TryVerify(_machine.State, bytesMax, out loss);
+
+    public byte[]? SaveInitialState()
+    {
+        if (!IsWhole || !TryVerify(MachineLimits.CommandBytesMax, out var loss) || loss is not null)
+        {
+            return null;
+        }
+
+        using var saved = new MemoryStream();
+        Save(saved);
+        return saved.ToArray();
+    }
+
+    public void AdoptInitialState(ReadOnlySpan<byte> saved)
+    {
+        if (saved.SequenceEqual(SaveInitialState()))
+        {
+            return;
+        }
+
+        // A build whose types cannot read that state starts from its own. The checkpoints show whether that changes a result.
+        using var input = new MemoryStream(saved.ToArray());
+        if (Declarations.Try<object>(() => _state.Load(input, digest: null)) is TState state)
+        {
+            _machine.Restore(state);
+        }
+    }
+
+    /// <summary>
+    /// Hashes a result by its members, and returns true, unless its bytes are the same in every build, like those of a number.
+    /// </summary>
+    private bool TryHash<T>(string root, T value, ulong place)
+    {
+        var shape = Types.Whole!.Shapes.Of(typeof(T) == typeof(object) && value is not null ? value.GetType() : typeof(T));
+        if (shape is { Kind: ShapeKind.Leaf or ShapeKind.Opaque, Type.IsEnum: false })
+        {
+            return false;
+        }
+
+        _hasAllResults &= _results.TryAdd(root, shape, value, place);
+        return true;
+    }
+
+    /// <summary>Applies commands and answers queries with one set of serializers.</summary>
+    private sealed class Calls : ReplicatedMachine<TCommand, TQuery, TReply>, ICommandValidator
+    {
+        private readonly JsonMachineCodec<TState, TCommand, TQuery, TReply> _codec;
+        private readonly IPayloadSerializer<TCommand> _commands;
+
+        public Calls(JsonMachineCodec<TState, TCommand, TQuery, TReply> codec, MachineContract<TCommand, TQuery, TReply> contract)
+            : base(contract)
+        {
+            _codec = codec;
+            _commands = contract.Commands;
+        }
+
+        public int Validate(ReadOnlySpan<byte> command, int version) => _codec._machine.VersionNeededBy(_commands.Deserialize(command));
+
+        public override TReply Apply(MachineContext context, TCommand command)
+        {
+            var reply = _codec._machine.Apply(context, command);
+            if (_codec.IsWhole)
+            {
+                context.HashesBytes = !_codec.TryHash("reply", reply, context.CommandNumber);
+            }
+
+            return reply;
+        }
+
+        public override TReply Query(TQuery query) => _codec._machine.Query(query);
+
+        public override void Save(Stream output, int version) => _codec.Save(output);
+
+        public override void Load(Stream input, int version) => _codec.Load(input, digest: null);
+    }
+}

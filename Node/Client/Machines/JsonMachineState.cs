@@ -1,0 +1,147 @@
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Wetware.Client.Serialization;
+using Wetware.Core.Files;
+using Wetware.Protocol;
+using Wetware.Protocol.Machines;
+
+namespace Wetware.Client;
+
+/// <summary>
+/// Saves, loads and hashes the state of a <see cref="JsonMachine{TState, TCommand, TQuery, TReply}"/>. Below
+/// <see cref="FeatureLevel.WholeValues"/>, it does so exactly like release 0.7, even where that loses data, so that replicas of both agree.
+/// </summary>
+internal sealed class JsonMachineState<TState>
+    where TState : new()
+{
+    private readonly JsonTypeInfo<TState> _earlier;
+    private readonly StateJson? _whole;
+    private readonly MemberHasher _hasher = new(isResult: false);
+
+    // Why release 0.7 refuses this type; null if it accepts it.
+    private readonly string? _earlierRefusal;
+
+    // The digests of a new state. They are subtracted, so that a new machine has the digest 0 in both formats.
+    private readonly ulong? _earlierInitial;
+    private ulong? _wholeInitial;
+
+    /// <exception cref="InvalidOperationException">With the application's own options, JSON does not restore a field.</exception>
+    public JsonMachineState(PayloadJson types)
+    {
+        _earlier = types.TypeOf<TState>();
+        _whole = types.Whole is { } contracts ? new(contracts, typeof(TState)) : null;
+        _earlierRefusal = JsonStateCheck.FindLost(_earlier);
+        if (_earlierRefusal is not null && _whole is null)
+        {
+            throw new InvalidOperationException(_earlierRefusal);
+        }
+
+        _earlierInitial = EarlierHashOf(new());
+    }
+
+    /// <inheritdoc cref="IObjectCodec.IsWhole"/>
+    public bool IsWhole { get; set; }
+
+    public ulong? DigestOf(TState state) =>
+        IsWhole ? WholeHashOf(state) - (_wholeInitial ??= WholeHashOf(new()) ?? 0) : EarlierHashOf(state) - _earlierInitial;
+
+    /// <summary>Returns null if a getter or a converter throws. The verification of the state reports that.</summary>
+    public MemberDigest[]? HashMembers(TState state)
+    {
+        var isComplete = _hasher.TryAdd("State", _whole!.Shape, state, place: 0);
+        var digests = _hasher.Take();
+        return isComplete ? digests : null;
+    }
+
+    public void Save(Stream output, TState state)
+    {
+        // A node saves no state with a refusal below the level. A test that calls Save gets the only format that has it whole.
+        if (IsWhole || _earlierRefusal is not null)
+        {
+            _whole!.Save(output, state);
+        }
+        else
+        {
+            JsonSerializer.Serialize(output, state, _earlier);
+        }
+    }
+
+    /// <param name="input">A snapshot in either format.</param>
+    /// <param name="digest">Its digest, if that should decide whether the types have changed since an earlier format was saved.</param>
+    public TState Load(Stream input, ulong? digest)
+    {
+        var first = input.ReadByte();
+        if (first == StateJson.Mark)
+        {
+            IsWhole = true;
+            var whole = _whole ?? throw new InvalidDataException("it was saved without UseJson(options), and only loads without them");
+            return (TState)whole.Load(input)!;
+        }
+
+        using var json = new PrefixedStream(first, input);
+        if (_earlierRefusal is not null)
+        {
+            return (TState)_whole!.Migrate(json)!;
+        }
+
+        if (digest is null)
+        {
+            return JsonSerializer.Deserialize(json, _earlier)!;
+        }
+
+        using var copy = new MemoryStream();
+        json.CopyTo(copy);
+        copy.Position = 0;
+        var state = Declarations.Try<object>(() => JsonSerializer.Deserialize(copy, _earlier));
+        copy.Position = 0;
+        return state is TState same && DigestOf(same) == digest ? same : (TState)_whole!.Migrate(copy)!;
+    }
+
+    /// <inheritdoc cref="IObjectCodec.TryVerify" path="/summary"/>
+    public bool TryVerify(TState state, int bytesMax, out string? loss)
+    {
+        if (IsWhole)
+        {
+            return _whole!.TryVerify(state, bytesMax, out loss);
+        }
+
+        loss = _earlierRefusal is null
+            ? null
+            : $"below cluster level {FeatureLevel.WholeValues}, {_earlierRefusal}. Or run 'ww upgrade finalize'";
+        return true;
+    }
+
+    private ulong? WholeHashOf(TState state) =>
+        HashMembers(state)?.Aggregate(0UL, static (sum, member) => sum + JsonDigest.Mix(member.Id + member.Hash));
+
+    private ulong? EarlierHashOf(TState state)
+    {
+        try
+        {
+            return JsonDigest.Of(state, _earlier);
+        }
+        catch (Exception failure) when (failure is not OutOfMemoryException)
+        {
+            // A value such as NaN must not stop the machine. Its snapshot fails in the same way, and reports it.
+            return null;
+        }
+    }
+
+    /// <summary>A stream with its first byte put back.</summary>
+    private sealed class PrefixedStream(int first, Stream rest) : SequentialStream(FileAccess.Read)
+    {
+        private int _first = first;
+
+        public override int Read(Span<byte> buffer)
+        {
+            if (_first < 0 || buffer.IsEmpty)
+            {
+                return rest.Read(buffer);
+            }
+
+            buffer[0] = (byte)_first;
+            _first = -1;
+            return 1;
+        }
+    }
+}

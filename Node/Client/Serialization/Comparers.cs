@@ -1,0 +1,125 @@
+using System.Collections;
+
+namespace Wetware.Client.Serialization;
+
+/// <summary>Keeps the comparers of dictionaries and sets, which JSON does not have.</summary>
+/// <remarks>
+/// A collection gets the comparer of its member's initial value. If it has another one of the comparers below, the JSON names that beside
+/// the member. For <c>ByTenant["a"] = new(StringComparer.OrdinalIgnoreCase)</c>, it has <c>"ByTenant:comparer": "/OrdinalIgnoreCase"</c>,
+/// with a part for each depth.
+/// </remarks>
+internal static class Comparers
+{
+    public const string Suffix = ":comparer";
+
+    private static readonly (string Name, StringComparer? Comparer)[] s_named =
+    [
+        ("Default", null),
+        (nameof(StringComparer.Ordinal), StringComparer.Ordinal),
+        (nameof(StringComparer.OrdinalIgnoreCase), StringComparer.OrdinalIgnoreCase),
+        (nameof(StringComparer.InvariantCulture), StringComparer.InvariantCulture),
+        (nameof(StringComparer.InvariantCultureIgnoreCase), StringComparer.InvariantCultureIgnoreCase),
+    ];
+
+    /// <summary>Whether a member of this type can hold a collection with a comparer.</summary>
+    public static bool CanHave(Shape shape) =>
+        shape.Kind == ShapeKind.Dictionary
+        || shape.ComparerProperty is not null
+        || Declarations.Is(shape.Type, typeof(ISet<>), typeof(IReadOnlySet<>), typeof(ICollection<>));
+
+    /// <summary>Returns the comparer of a collection; null if it has none, or one that acts like the default.</summary>
+    public static object? Of(Shape declared, object? items)
+    {
+        var property = items is null ? null : declared.Of(items.GetType()).ComparerProperty;
+        if (property?.GetValue(items) is not { } comparer)
+        {
+            return null;
+        }
+
+        var type = comparer.GetType();
+        var isDefault =
+            comparer is StringComparer
+                ? comparer.Equals(StringComparer.Ordinal) && property.PropertyType == typeof(IEqualityComparer<string>)
+                : type.Assembly == typeof(object).Assembly
+                    && type.Name is not ("ComparisonComparer`1" or "DelegateEqualityComparer`1")
+                    && !type.IsAssignableTo(typeof(ReferenceEqualityComparer));
+        return isDefault ? null : comparer;
+    }
+
+    /// <summary>Whether two comparers act alike. Those of the application are taken to, if they have the same type.</summary>
+    public static bool AreAlike(object? one, object? other) =>
+        one is StringComparer ? one.Equals(other) : one?.GetType() == other?.GetType();
+
+    /// <summary>Names the comparers that a reader would not get from the initial value; null if there are none.</summary>
+    public static string? Describe(Shape shape, object? items, object? initial)
+    {
+        if (items is null || !shape.HasItems)
+        {
+            return null;
+        }
+
+        var comparer = Of(shape, items);
+        var own = AreAlike(comparer, initial) ? null : NameOf(comparer);
+        var first = shape.Item.HasItems ? EntriesOf(items).FirstOrDefault().Value : null;
+        return Describe(shape.Item, first, initial: null) is { } inner ? $"{own}/{inner}" : own;
+    }
+
+    /// <summary>Returns a collection with the comparers that <see cref="Describe"/> has named.</summary>
+    public static object? Apply(Shape shape, object? items, string names)
+    {
+        if (items is null || !shape.HasItems)
+        {
+            return items;
+        }
+
+        var parts = names.Split('/', 2);
+        foreach (var (key, value) in parts.Length > 1 && Items.IsFillable(items) ? EntriesOf(items).ToArray() : [])
+        {
+            if (items is IList list)
+            {
+                list[(int)key] = Apply(shape.Item, value, parts[1]);
+            }
+            else
+            {
+                ((IDictionary)items)[key] = Apply(shape.Item, value, parts[1]);
+            }
+        }
+
+        var named = Array.Find(s_named, one => one.Name == parts[0]);
+        return named.Name is null ? items : Declarations.Try(() => Items.Convert(items, items.GetType(), named.Comparer)) ?? items;
+    }
+
+    /// <summary>
+    /// Returns the items in a collection like a member's initial value. They stay as they are if that would merge some, as a comparer that
+    /// ignores case does with "a" and "A".
+    /// </summary>
+    public static object Adopt(Shape shape, object items, object? initial)
+    {
+        var comparer = Of(shape, initial);
+        if (
+            initial is null
+            || shape.Of(initial.GetType()).ComparerProperty is null
+            || (comparer is null && initial.GetType() == items.GetType())
+        )
+        {
+            return items;
+        }
+
+        return TryConvert(items, initial.GetType(), comparer) is { } adopted && Items.Count(adopted) == Items.Count(items)
+            ? adopted
+            : items;
+    }
+
+    private static object? TryConvert(object items, Type type, object? comparer) =>
+        Declarations.Try(() => Items.Convert(items, type, comparer));
+
+    private static string? NameOf(object? comparer) => Array.Find(s_named, one => Equals(one.Comparer, comparer)).Name;
+
+    private static IEnumerable<(object Key, object? Value)> EntriesOf(object items) =>
+        items switch
+        {
+            IDictionary => Items.EntriesOf(items),
+            IList list => list.Cast<object?>().Select(static (item, index) => ((object)index, item)),
+            _ => [],
+        };
+}

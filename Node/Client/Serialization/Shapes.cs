@@ -1,0 +1,25 @@
+using System.Collections.Concurrent;
+using System.Reflection;
+using System.Text.Json;
+
+namespace Wetware.Client.Serialization;
+
+/// <summary>The shapes of all types, under one application's JSON settings. Safe for concurrent use.</summary>
+/// <param name="options">Gives the contracts as System.Text.Json makes them.</param>
+internal sealed class Shapes(JsonSerializerOptions options)
+{
+    private readonly ConcurrentDictionary<Type, Shape> _shapes = new();
+    private readonly ConcurrentDictionary<Assembly, Type[]> _classes = new();
+
+    public JsonSerializerOptions Options => options;
+
+    /// <summary>Returns the shape of a type. A nullable value type has the shape of its underlying type.</summary>
+    public Shape Of(Type type) =>
+        _shapes.GetOrAdd(type, static (type, all) => Nullable.GetUnderlyingType(type) is { } inner ? all.Of(inner) : new(type, all), this);
+
+    /// <summary>
+    /// The types that derive from a type in its own assembly. Other assemblies are left out, because processes differ in which they load.
+    /// </summary>
+    public IEnumerable<Shape> DerivedFrom(Type type) =>
+        _classes.GetOrAdd(type.Assembly, Declarations.ClassesOf).Where(one => one != type && one.IsAssignableTo(type)).Select(Of);
+}

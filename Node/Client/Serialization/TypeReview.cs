@@ -1,0 +1,97 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text.Json.Serialization;
+
+namespace Wetware.Client.Serialization;
+
+/// <summary>What the declarations alone say about a type, before any value is known.</summary>
+internal static class TypeReview
+{
+    /// <summary>
+    /// Whether each value of exactly these types comes back from a message, so that none needs a round trip as its proof.
+    /// </summary>
+    public static bool IsPlain(Shape root) => root.Reachable(isState: false).TrueForAll(IsPlainPart);
+
+    /// <summary>A hash that changes with the names and types of the members, and with the numbers of the enums.</summary>
+    public static ulong SchemaOf(Shape root, bool isState)
+    {
+        var all = root.Reachable(isState);
+        var members =
+            from shape in all
+            from member in isState ? shape.Stored : shape.Members
+            select $"{shape.Name}.{member.Name}:{member.StoredType}";
+        return JsonDigest.Hash(string.Join(' ', members.Order(StringComparer.Ordinal).Append(EnumNames.Describe(EnumNames.Among(all)))));
+    }
+
+    /// <summary>Describes the members that may lose data, depending on their values and on what they are for.</summary>
+    public static IEnumerable<string> FindRisks(Shape root, bool isState) =>
+        from shape in root.Reachable(isState)
+        where shape.Kind == ShapeKind.Object && !shape.Type.IsAbstract
+        from member in shape.Members
+        let risk = FindRisk(shape, member, isState)
+        where risk is not null
+        select $"{shape.Name}.{member.SourceName} {risk}. If it holds no data, mark it with [JsonIgnore]";
+
+    private static string? FindRisk(Shape owner, Member member, bool isState)
+    {
+        if (member.Role == MemberRole.Computed || member.HasConverter || member.Property is { IsExtensionData: true })
+        {
+            return null;
+        }
+
+        var isRestored = (isState ? owner.Stored : owner.Sent).Contains(member);
+        if (member.Role == MemberRole.Hidden)
+        {
+            return isRestored || MayBeRebuilt(owner, member)
+                ? null
+                : "is not in the JSON; give it a public property of a type that JSON supports";
+        }
+
+        var shape = owner.Of(member.Type);
+        return (shape.HasItems ? shape.Item : shape) switch
+        {
+            _ when !isRestored && Declarations.IsTool(member.Type) => null,
+            { Kind: ShapeKind.Any } => "has the type object, so it comes back as a JsonElement; declare its real type, or JsonElement",
+            { IsReadable: false } item => $"has the type {item.Name}, which JSON cannot read; use another type, or add a JsonConverter",
+            _ => null,
+        };
+    }
+
+    private static bool MayBeRebuilt(Shape owner, Member hidden) =>
+        hidden.IsNamedAsCache
+        || owner.SetsHiddenFields
+        || (!hidden.Field!.IsInitOnly && Declarations.DefaultOf(hidden.Type) is null && owner.InitialValueOf(hidden) is null);
+
+    private static bool IsPlainPart(Shape shape) =>
+        shape.Kind switch
+        {
+            ShapeKind.Leaf or ShapeKind.Any => true,
+            ShapeKind.Opaque => false,
+            ShapeKind.Object => Array.TrueForAll(shape.Derived, static one => one.TypeDiscriminator is not null)
+                && shape.Info!.PolymorphismOptions
+                    is null
+                        or { UnknownDerivedTypeHandling: JsonUnknownDerivedTypeHandling.FailSerialization }
+                && (
+                    shape.Type.IsAbstract
+                        ? shape.IsReadable
+                        : shape.IsCreatable && Array.TrueForAll(shape.Members, one => IsPlain(shape, one))
+                ),
+            _ => shape.IsCreatable && !Declarations.IsOfApplication(shape.Type) && !IsOrderFragile(shape),
+        };
+
+    private static bool IsOrderFragile(Shape shape) =>
+        shape.Name.Contains("Stack", StringComparison.Ordinal) || shape.Name.Contains("Sorted", StringComparison.Ordinal);
+
+    private static bool IsPlain(Shape owner, Member member) =>
+        member switch
+        {
+            { Role: MemberRole.Computed } => RuntimeFeature.IsDynamicCodeSupported,
+            { Property.ObjectCreationHandling: JsonObjectCreationHandling.Populate } => false,
+
+            // A hand-written constructor can change its argument. That of a positional record sets a public init property.
+            { Property.AssociatedParameter: not null, Setter: not { IsPublic: true } } => member.Property.AttributeProvider
+                is not MemberInfo
+                || !Declarations.IsOfApplication(owner.Type),
+            _ => member.IsAutomatic && owner.Sent.Contains(member),
+        };
+}

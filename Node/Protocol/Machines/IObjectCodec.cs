@@ -1,0 +1,46 @@
+namespace Wetware.Protocol.Machines;
+
+/// <summary>
+/// The serialization of a machine whose state and commands are objects that Wetware converts. It lets a replica compare members instead of
+/// bytes, which differ between builds.
+/// </summary>
+internal interface IObjectCodec
+{
+    /// <summary>
+    /// Whether the log has reached <see cref="FeatureLevel.WholeValues"/>. Replicated: a snapshot has it, and it never becomes false again.
+    /// </summary>
+    bool IsWhole { get; set; }
+
+    /// <summary>Whether the application computes the digest itself.</summary>
+    bool HasOwnDigest { get; }
+
+    /// <summary>Validates the commands that will be read whole. Safe for concurrent use.</summary>
+    ICommandValidator WholeValidator { get; }
+
+    /// <summary>Returns a command as a client below that level would have written it. Safe for concurrent use.</summary>
+    ReadOnlySpan<byte> ToEarlierFormat(ReadOnlySpan<byte> command);
+
+    /// <summary>Returns the <see cref="CommandFingerprint"/> of a valid command. Safe for concurrent use.</summary>
+    ulong FingerprintOf(ReadOnlySpan<byte> command);
+
+    /// <summary>Loads a snapshot that a build with other types may have saved, with this digest.</summary>
+    void Load(Stream input, ulong? digest);
+
+    /// <summary>Hashes the members of the state, and those of the replies and messages since the last call.</summary>
+    MemberDigest[] TakeDigests();
+
+    /// <summary>
+    /// Compares the state with a reloaded copy. Returns false if its snapshot would exceed a size, so that nothing is known.
+    /// </summary>
+    /// <param name="bytesMax">That size.</param>
+    /// <param name="loss">What a snapshot would lose, and the remedy; null if nothing.</param>
+    bool TryVerify(int bytesMax, out string? loss);
+
+    /// <summary>
+    /// Returns the state for <see cref="AdoptInitialState"/>; null if it is too large for a log entry, or cannot be saved whole.
+    /// </summary>
+    byte[]? SaveInitialState();
+
+    /// <summary>Takes the initial values of the build that has started the machine.</summary>
+    void AdoptInitialState(ReadOnlySpan<byte> saved);
+}

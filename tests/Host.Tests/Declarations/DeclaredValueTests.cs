@@ -1,0 +1,59 @@
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Host.Tests.Values;
+using static Wetware.Host.Tests.Declarations.Copies;
+
+namespace Wetware.Host.Tests.Declarations;
+
+/// <summary>How a host refuses and reports the values that JSON would damage.</summary>
+[Simulated]
+public sealed class DeclaredValueTests
+{
+    [Fact]
+    public async Task A_state_that_would_be_lost_is_reported_at_once_and_the_machine_goes_on()
+    {
+        await using var copies = new Copies();
+        var host = await copies.StartReadyAsync(static wetware => wetware.AddMachine<Tally>("tally"));
+        var tally = host.Services.GetRequiredService<IRemoteMachine<PrivateSet, int, decimal>>();
+        Assert.Equal(40, await tally.ExecuteAsync(PrivateSet.Of(40), Stop));
+        await UntilAsync(host, HealthStatus.Degraded, "Box.Value would come back");
+        Assert.Equal(47, await tally.ExecuteAsync(PrivateSet.Of(7), Stop));
+    }
+
+    [Fact]
+    public async Task A_risky_type_fails_only_a_strict_start_and_a_damaged_value_fails_its_call()
+    {
+        await using var copies = new Copies();
+        var host = await copies.StartReadyAsync(static wetware => wetware.AddQueue<Cents>("q"));
+        var queue = host.Services.GetRequiredService<IMessageQueue<Cents>>();
+        await queue.PublishAsync(Cents.Of(0), default, Stop);
+        var refusal = await Assert.ThrowsAsync<WetwareException>(async () => await queue.PublishAsync(Cents.Of(5), default, Stop));
+        Assert.StartsWith("Cents.Euros", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(1UL, (await copies.Queues.DescribeAsync("q", Stop)).Stats.Accepted);
+
+        var recurring = copies.StartAsync(static wetware => wetware.AddQueue<Cents>("q").AddRecurring("r", "@daily", Cents.Of(5)));
+        Assert.Equal(refusal.Message, (await Assert.ThrowsAsync<WetwareException>(() => recurring)).Message);
+
+        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
+        builder.Configuration.AddInMemoryCollection([new("Wetware:Strict", "true"), new("Wetware:Join", $"{copies.Node.Addresses[0]}")]);
+        builder.AddWetwareClient().AddQueue<Cents>("q");
+        using var strict = builder.Build();
+        var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => strict.StartAsync(Stop));
+        Assert.Contains("Cents._cents", failure.Message, StringComparison.Ordinal);
+    }
+
+    private sealed class Tally : JsonMachine<Box<System.Numerics.BigInteger>, PrivateSet, int, decimal>
+    {
+        public override decimal Query(int query) => (decimal)State.Value;
+
+        protected override decimal Apply(PrivateSet command)
+        {
+            State.Value += (int)command.Amount;
+            return Query(0);
+        }
+    }
+}

@@ -1,0 +1,100 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.Text;
+using Wetware.Client;
+using Wetware.Protocol;
+using Wetware.Protocol.Machines;
+using Wetware.Queue.Applications;
+
+namespace Wetware.Host.Tests.Values;
+
+/// <summary>The only voter of a JSON machine, with its log. Another build can take over from the log or from a snapshot.</summary>
+internal sealed class Replica
+{
+    private readonly MachineRegistration _build;
+    private List<byte[]> _log = [];
+    private ulong _session;
+
+    private Replica(Func<IReplicatedMachine> create, int level)
+    {
+        _build = new("m", create);
+        Core = new(_build);
+        Level = level;
+    }
+
+    public MachineCore Core { get; private set; }
+
+    public int Level { get; set; }
+
+    public IObjectCodec Codec => ((IObjectMachine)Core.Machine).Codec!;
+
+    public string? Loss => Codec.TryVerify(int.MaxValue, out var loss) ? loss : "too large";
+
+    public static Replica Start(Func<IReplicatedMachine> create, int level = FeatureLevel.WholeValues)
+    {
+        var replica = new Replica(create, level);
+        replica.Apply(MachineRequests.Switch(1, level).Encode());
+        if (replica.Core.NewInitialState() is { } initial)
+        {
+            replica.Apply(initial);
+        }
+
+        replica._session = BinaryPrimitives.ReadUInt64LittleEndian(replica.Apply(MachineRequests.OpenSession(7).Encode()).AsSpan(1));
+        return replica;
+    }
+
+    public static byte[] Write<T>(T value, PayloadJson? json = null)
+    {
+        var bytes = new ArrayBufferWriter<byte>();
+        (json ?? PayloadJson.Default).SerializerOf<T>().Serialize(value, bytes);
+        return bytes.WrittenSpan.ToArray();
+    }
+
+    public static T Read<T>(ReadOnlySpan<byte> bytes, PayloadJson? json = null) =>
+        (json ?? PayloadJson.Default).SerializerOf<T>().Deserialize(bytes);
+
+    /// <exception cref="InvalidOperationException">The command has failed.</exception>
+    public byte[] Execute(byte[] command, uint key = 0)
+    {
+        var body = new ArrayBufferWriter<byte>();
+        (CommandTag.Plain with { Key = key }).Write(body, command);
+        var request = new MachineRequest(MachineRequestKind.ExecuteTagged, _session, (ulong)_log.Count).Encode(body.WrittenSpan);
+        body.ResetWrittenCount();
+        CommandValidation.WriteEntry((ICommandValidator)Core.Machine, _build, request, body, level: Level);
+        ReadOnlySpan<byte> items = Apply(body.WrittenSpan.ToArray()).AsSpan(1);
+        Assert.True(MachineRequest.TryReadItem(ref items, out var reply, out var status));
+        return status == MachineStatus.Ok
+            ? reply.ToArray()
+            : throw new InvalidOperationException($"{status}: {Encoding.UTF8.GetString(reply)}");
+    }
+
+    /// <summary>Records this build's hashes in the log.</summary>
+    public void Checkpoint()
+    {
+        Apply(MachineRequests.Checkpoint(voters: 1, Level).Encode());
+        Apply(Core.Comparison!.NewReport(new(1))!);
+    }
+
+    public byte[] Apply(byte[] entry)
+    {
+        _log.Add(entry);
+        return Core.Apply(new((ulong)_log.Count), 1_000, entry).ToArray();
+    }
+
+    public Replica Replay(Func<IReplicatedMachine>? create = null)
+    {
+        var next = new Replica(create ?? _build.Create, Level) { _session = _session };
+        _log.ForEach(entry => next.Apply(entry));
+        return next;
+    }
+
+    public Replica Reload(Func<IReplicatedMachine>? create = null)
+    {
+        using var snapshot = new MemoryStream();
+        Core.Capture(out _)(snapshot);
+        snapshot.Position = 0;
+        var next = new Replica(create ?? _build.Create, Level) { _session = _session, _log = [.. _log] };
+        next.Core = MachineCore.Load(next._build, snapshot);
+        return next;
+    }
+}

@@ -1,0 +1,210 @@
+using System.Buffers;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Wetware.Client;
+using Wetware.Protocol;
+using Wetware.Protocol.Machines;
+using Wetware.Queue.Applications;
+using static Wetware.Host.Tests.Values.ChangeTableTests;
+
+namespace Wetware.Host.Tests.Values;
+
+/// <summary>The rules beside the two tables: old data, shared objects, and the changes that must be noticed.</summary>
+public sealed class WholeValueTests
+{
+    private static readonly byte[] s_zero = "0"u8.ToArray();
+
+    [Fact]
+    public void A_command_from_before_the_level_replays_as_it_was_read_then()
+    {
+        var replica = Replica.Start(static () => new Echo<PrivateSet, decimal>(static one => one.Amount), ClusterLevel.Eighth);
+        var command = Replica.Write(PrivateSet.Of(40));
+        Assert.Equal(0, Replica.Read<decimal>(replica.Execute(command)));
+        replica.Checkpoint();
+        Assert.Equal("""{"Value":0}""", Saved(replica));
+
+        replica.Level = ClusterLevel.Ninth;
+        Assert.Equal(40, Replica.Read<decimal>(replica.Execute(command)));
+        replica.Checkpoint();
+        var again = replica.Replay();
+        Assert.Equal([0, 40], again.Core.Unpublished.Select(static one => Replica.Read<int>(one.Payload.Span)));
+        Assert.Empty(again.Core.Mismatch);
+    }
+
+    [Fact]
+    public void The_formats_and_hashes_never_change()
+    {
+        var command = Replica.Write(new Colored(Color.Blue, null));
+        Assert.Equal("""{"One":2,"Other":null,"ww:enums":"Color:Red,Green,Blue"}""", Encoding.UTF8.GetString(command));
+        Assert.Equal("""{"$type":"Circle","Radius":1}""", Encoding.UTF8.GetString(Replica.Write<Figure>(new Circle(1))));
+
+        var replica = Holding(new Basket("é") { Lines = { 1 } });
+        Assert.Equal("""{"Value":{"S":"\u00E9","Lines":[1]},"Self":null}""", Saved(replica).Split('\n')[1]);
+        Assert.Equal(
+            (1328535023054589601UL, 17665955788241306233UL),
+            (replica.Core.Machine.Digest()!.Value, replica.Codec.FingerprintOf(command))
+        );
+    }
+
+    [Theory]
+    [InlineData(ClusterLevel.Eighth)]
+    [InlineData(ClusterLevel.Ninth)]
+    public void A_retry_of_an_earlier_client_is_a_repeat_and_another_command_is_not(int level)
+    {
+        var replica = Replica.Start(static () => new Echo<Colored, int>(static _ => 1), level);
+        replica.Execute("""{"One":2,"Other":null}"""u8.ToArray(), key: 1);
+        replica.Execute(Replica.Write(new Colored(Color.Blue, null)), key: 1);
+        Assert.Equal(1UL, replica.Core.Commands);
+        Says<InvalidOperationException>("KeyReused", () => replica.Execute(Replica.Write(new Colored(Color.Red, null)), key: 1));
+    }
+
+    [Fact]
+    public void A_plain_record_allocates_no_more_than_with_an_unchanged_contract()
+    {
+        var json = PayloadJson.Default;
+        Assert.InRange(Allocated(json.SerializerOf<Colored>()), 0, Allocated(new(json.TypeOf<Colored>())));
+
+        static long Allocated(JsonPayloadSerializer<Colored> serializer)
+        {
+            var bytes = new ArrayBufferWriter<byte>();
+            return Enumerable
+                .Range(0, 20)
+                .Min(_ =>
+                {
+                    var before = GC.GetAllocatedBytesForCurrentThread();
+                    bytes.ResetWrittenCount();
+                    serializer.Serialize(new(Color.Red, null), bytes);
+                    serializer.Deserialize(bytes.WrittenSpan);
+                    return GC.GetAllocatedBytesForCurrentThread() - before;
+                });
+        }
+    }
+
+    [Fact]
+    public void A_name_on_the_wire_loads_only_a_subclass() =>
+        Says<FormatException>("Plain", static () => Replica.Read<Figure>("""{"$type":"Plain"}"""u8));
+
+    [Fact]
+    public void A_build_refuses_an_enum_member_that_it_would_misread()
+    {
+        var message = Replica.Write(new Box<Inserts.Status> { Value = Inserts.Status.Cancelled });
+        Says<FormatException>("no Status.Cancelled", () => Replica.Read<Box<Before.Status>>(message));
+    }
+
+    [Fact]
+    public void The_options_of_the_application_stay_as_they_are()
+    {
+        var own = new PayloadJson(JsonSerializerOptions.Web);
+        Assert.Equal("""{"to":"a"}""", Encoding.UTF8.GetString(Replica.Write<Notice>(new Text("a", 1), own)));
+    }
+
+    [Fact]
+    public void One_object_in_two_indexes_stays_one_and_survives_the_removal_of_the_first()
+    {
+        var account = new Text("ann", 9);
+        var replica = Holding(new TwoIndexes(new() { [1] = account }, new() { ["$ref"] = account }));
+        Assert.Null(replica.Loss);
+        var loaded = ReloadAs<TwoIndexes>(replica);
+        Assert.Same(loaded.ById[1], loaded.ByName["$ref"]);
+        Assert.Equal(account, ReloadAs<OneIndex>(replica).ByName["$ref"]);
+    }
+
+    [Theory]
+    [InlineData(ClusterLevel.Eighth)]
+    [InlineData(ClusterLevel.Ninth)]
+    public void A_rename_is_refused_with_both_names_and_its_remedies_work(int level)
+    {
+        var replica = Holding(new First("a", 2), level);
+        Says<MachineStoppedException>("Renamed.Count is gone and Renamed.Total is new", () => ReloadAs<Renamed>(replica));
+        Assert.Equal(2, ReloadAs<KeepsName>(replica).Total);
+        Assert.Equal(0, ReloadAs<Replaced>(replica).Total);
+        Assert.Equal(4, ReloadAs<AddsComputed>(replica).Twice);
+    }
+
+    [Fact]
+    public void An_edit_of_Apply_is_found_beside_a_change_of_the_type()
+    {
+        var replica = Holding(new First("a", 2));
+        replica.Checkpoint();
+        var edited = replica.Replay(static () => new Echo<int, AddsMember>(static _ => new("a", 3, 1)));
+        Assert.Contains("State.Value.Count", edited.Core.Mismatch, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Another_reply_stays_a_difference_until_it_is_accepted()
+    {
+        var replica = Replica.Start(static () => new Echo<int, Key>(static n => new(n), publishes: false));
+        foreach (var number in new[] { 1, 0 })
+        {
+            replica.Execute(Replica.Write(number));
+            replica.Checkpoint();
+        }
+
+        var edited = replica.Replay(static () => new Echo<int, Key>(static n => new(2 * n), publishes: false));
+        Assert.Contains("reply.N", edited.Core.Mismatch, StringComparison.Ordinal);
+        edited.Apply(MachineRequests.Accept(voters: 1).Encode());
+        edited.Checkpoint();
+        Assert.Empty(edited.Core.Mismatch);
+    }
+
+    [Fact]
+    public void A_running_machine_keeps_its_initial_values_with_and_without_a_snapshot()
+    {
+        var replica = Replica.Start(static () => new Limited(100));
+        replica.Execute(s_zero);
+        replica.Checkpoint();
+        Assert.All([replica.Replay(static () => new Limited(200)), replica.Reload(static () => new Limited(200))], static next =>
+            Assert.Equal(("", 100), (next.Core.Mismatch, Replica.Read<int>(next.Execute(s_zero))))
+        );
+    }
+
+    [Fact]
+    public void Only_a_member_that_may_lose_data_is_a_risk()
+    {
+        Assert.StartsWith("Cents._cents", Assert.Single(PayloadJson.Default.FindRisks(typeof(List<Cents>))), StringComparison.Ordinal);
+        Assert.Empty(PayloadJson.Default.FindRisks(typeof(Cents), isState: true));
+        Assert.Empty(PayloadJson.Default.FindRisks(typeof((Cached, Lazily, Ignores, Tools, OverField, Accessors, Figure))));
+    }
+
+    private static void Says<TException>(string words, Func<object> call)
+        where TException : Exception => Assert.Contains(words, Assert.Throws<TException>(call).Message, StringComparison.Ordinal);
+
+    private static Replica Holding<T>(T value, int level = ClusterLevel.Ninth)
+    {
+        var replica = Replica.Start(() => new Echo<int, T>(_ => value), level);
+        replica.Execute(s_zero);
+        return replica;
+    }
+
+    private static T ReloadAs<T>(Replica replica) =>
+        ((Echo<int, T>)replica.Reload(static () => new Echo<int, T>(static _ => default!)).Core.Machine).State.Value!;
+
+    private static string Saved(Replica replica)
+    {
+        using var saved = new MemoryStream();
+        replica.Core.Machine.Save(saved, 1);
+        return Encoding.UTF8.GetString(saved.ToArray());
+    }
+
+    private sealed record TwoIndexes(Dictionary<int, Notice> ById, Dictionary<string, Notice> ByName);
+
+    private sealed record OneIndex(Dictionary<string, Notice> ByName);
+
+    private sealed record Renamed(string Name, int Total);
+
+    private sealed record Replaced(string Name, int Total)
+    {
+        [JsonIgnore]
+        public int Count { get; init; }
+    }
+
+    private sealed class Limited : JsonMachine<Box<int>, int, int, int>
+    {
+        public Limited(int limit) => State.Value = limit;
+
+        public override int Query(int query) => State.Value;
+
+        protected override int Apply(int command) => State.Value;
+    }
+}
