@@ -66,9 +66,9 @@ internal sealed class QueueListener(QueueEndpoint endpoint, IReceiver receiver, 
             return default;
         }
 
-        if (KeepAsync(delivery) is { } kept)
+        if (FindRequeue(delivery) is { } requeue)
         {
-            return new(kept);
+            return new(delivery.SettleAsync(requeue));
         }
 
         if (delivery.FailedSend is { } failure)
@@ -86,9 +86,9 @@ internal sealed class QueueListener(QueueEndpoint endpoint, IReceiver receiver, 
 
     public Task MoveToErrorsAsync(Envelope envelope, Exception exception)
     {
-        if (envelope is Delivery { IsCompleted: false } delivery && KeepAsync(delivery) is { } kept)
+        if (envelope is Delivery { IsCompleted: false } delivery && FindRequeue(delivery) is { } requeue)
         {
-            return kept;
+            return delivery.SettleAsync(requeue);
         }
 
         if (exception is OperationCanceledException && settings.Cancellation.IsCancellationRequested)
@@ -130,14 +130,15 @@ internal sealed class QueueListener(QueueEndpoint endpoint, IReceiver receiver, 
     }
 
     /// <summary>
-    /// Leaves a message in its queue, if its handler could not finish for a reason that is not the message's fault; otherwise returns null.
+    /// Returns how to leave a message in its queue, if its handler could not finish for a reason that is not the message's fault; otherwise
+    /// null. The consumer answers an exception with a nack and a backoff.
     /// </summary>
-    private Task? KeepAsync(Delivery delivery)
+    private Func<QueueMessage, ValueTask>? FindRequeue(Delivery delivery)
     {
         // From here on, Wolverine cancels handlers, and drops their sends without an error.
         if (settings.Cancellation.IsCancellationRequested)
         {
-            return delivery.SettleAsync(static leased => leased.Lease.ReleaseAsync());
+            return static leased => leased.Lease.ReleaseAsync();
         }
 
         var mayPass =
@@ -145,9 +146,7 @@ internal sealed class QueueListener(QueueEndpoint endpoint, IReceiver receiver, 
             is WetwareException { Reason: not (FailureReason.TooLarge or FailureReason.Invalid) }
                 or ObjectDisposedException;
         return delivery.FailedSend is { } failure && (mayPass || endpoint.DeadLetters is null)
-            ? delivery.SettleAsync(_ =>
-                throw new InvalidOperationException($"a message of the handler was not stored: {failure.Message}", failure)
-            )
+            ? _ => throw new InvalidOperationException($"a message of the handler was not stored: {failure.Message}", failure)
             : null;
     }
 
@@ -253,7 +252,11 @@ internal sealed class QueueListener(QueueEndpoint endpoint, IReceiver receiver, 
         await receiver.ReceivedAsync(this, delivery).ConfigureAwait(false);
         if (!delivery.Settled.IsCompleted && endpoint.Mode == EndpointMode.Inline)
         {
-            await (KeepAsync(delivery) ?? Task.CompletedTask).ConfigureAwait(false);
+            if (FindRequeue(delivery) is { } requeue)
+            {
+                await delivery.SettleAsync(requeue).ConfigureAwait(false);
+            }
+
             await delivery
                 .SettleAsync(static _ => throw new InvalidOperationException("Wolverine has neither completed nor deferred the message"))
                 .ConfigureAwait(false);
