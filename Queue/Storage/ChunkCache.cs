@@ -29,6 +29,9 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     /// <summary>The memory limit in bytes, above which chunks are evicted.</summary>
     public long BytesMax { get; set; } = options.CacheBytes;
 
+    /// <summary>Whether writes fail, and more chunks lack a file than background writes explain. A snapshot writes those too.</summary>
+    public bool IsBackedUp => _isFailing && InMemory().Where(static chunk => !chunk.IsStored).Skip(Limits.EarlyWritesMax).Any();
+
     /// <inheritdoc cref="PayloadOptions.Damaged"/>
     public Action? Damaged => options.Damaged;
 

@@ -117,10 +117,10 @@ internal sealed class ColdStore(PayloadOptions options) : IBlockStore, IDisposab
                 start += bytes;
             }
         }
-        catch (IOException)
+        catch (IOException failure)
         {
-            // The chunk is marked as damaged. The replica can continue until a command needs one of its blocks.
-            _payloads.Suspect(chunk, isDamaged: true);
+            // The replica can continue until a command needs one of the chunk's blocks.
+            _payloads.NoteFailedRead(chunk, failure);
         }
     }
 

@@ -150,7 +150,7 @@ internal sealed class FrozenPayloads
         {
             source.Read(position + start, _window.AsSpan(0, bytes));
         }
-        catch (IOException)
+        catch (IOException failure) when (!UncheckedReadException.HasCaused(failure))
         {
             if (_chunks.Items[chunk].MarkDamaged())
             {

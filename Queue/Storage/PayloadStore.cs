@@ -257,9 +257,9 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
                 }
             }
         }
-        catch (IOException)
+        catch (IOException failure)
         {
-            Suspect(chunk, isDamaged: true);
+            NoteFailedRead(chunk, failure);
         }
 
         // This also handles a damaged record: reading the whole chunk makes its file check its checksum and report the damage.
@@ -277,7 +277,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
     public Chunk? PrefetchSparse() =>
         FindSparse(Limits.SparseChunks * 3 / 4) is { } chunk && _cache.Prefetch(chunk, 0, chunk.Used, ReadKind.Chunk) ? chunk : null;
 
-    /// <summary>Brings a chunk into memory. Returns false if its file is damaged.</summary>
+    /// <summary>Brings a chunk into memory. Returns false if its file is damaged, or cannot be read now.</summary>
     public bool TryLoad(Chunk chunk)
     {
         try
@@ -287,12 +287,21 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
                 _cache.Load(chunk, _filling);
             }
         }
-        catch (IOException)
+        catch (IOException failure)
         {
-            Suspect(chunk, isDamaged: true);
+            NoteFailedRead(chunk, failure);
         }
 
         return chunk.Bytes is not null;
+    }
+
+    /// <summary>Marks a chunk as damaged, unless the failure of its read says nothing about its bytes.</summary>
+    public void NoteFailedRead(Chunk chunk, IOException failure)
+    {
+        if (!UncheckedReadException.HasCaused(failure))
+        {
+            Suspect(chunk, isDamaged: true);
+        }
     }
 
     /// <summary>Lets the next <see cref="DamageSearch"/> look at a chunk.</summary>
@@ -311,7 +320,8 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
 
     /// <summary>
     /// Finds a chunk to compact. The last few chunks that keep an old snapshot on the disk come first. Otherwise, once a third of all
-    /// record bytes is freed, it is the chunk with the most freed bytes. Null if there is none, and while a frozen copy exists.
+    /// record bytes is freed, it is the chunk with the most freed bytes. Null if there is none, while a frozen copy exists, and
+    /// while earlier copies cannot be written.
     /// </summary>
     public Chunk? FindSparse(int slackChunks = Limits.SparseChunks)
     {
@@ -326,6 +336,12 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         }
 
         if (IsFrozen || _recordBytes <= (BytesStored * 3 / 2) + (slackChunks * (long)options.ChunkBytes))
+        {
+            return null;
+        }
+
+        // The last snapshot keeps the old files, so on a full disk each copy would stay in memory.
+        if (IsLarge && _cache.IsBackedUp)
         {
             return null;
         }

@@ -56,6 +56,40 @@ public sealed class DamageTests : IDisposable
     }
 
     [Fact]
+    public void An_error_of_the_system_marks_no_file_as_damaged()
+    {
+        var first = Repair.FindStored(0)!.Number;
+        _disk.Files.ForEach(static file => file.Error = new UncheckedReadException(new("too many open files")));
+        Assert.Equal(Payload(0), _damaged.Ask(QueueQuery.Scan(_jobs, 0, 1)).Entries.Single().Payload.ToArray());
+        Assert.Equal((first, 0), (Repair.FindStored(0)!.Number, Repair.Count));
+        Assert.False(Repair.Search());
+    }
+
+    [Fact]
+    public void Compaction_stops_copying_while_no_file_can_be_written()
+    {
+        var disk = new Disk();
+        using var machine = new QueueMachine(new PayloadOptions(0, () => new Files(disk)) { ChunkBytes = 4096, CopiedBytesMax = 0 });
+        var replica = new Replica(machine);
+        var kept = replica.Do(QueueCommand.CreateQueue("kept", default)).Queue;
+        var purged = replica.Do(QueueCommand.CreateQueue("purged", default)).Queue;
+        for (var i = 0UL; i < 3_000; i++)
+        {
+            replica.Do(QueueCommand.Transact(QueueOperation.Enqueue(i % 3 == 0 ? kept : purged, Payload(i))));
+        }
+
+        disk.IsFull = true;
+        replica.Do(QueueCommand.Purge(purged, below: 3_000));
+        Assert.InRange(CountSteps(), 1, 40);
+
+        disk.IsFull = false;
+        replica.Do(QueueCommand.Transact([.. Enumerable.Repeat(QueueOperation.Enqueue(kept, Payload(0)), 20)]));
+        Assert.InRange(CountSteps(), 200, 500);
+
+        int CountSteps() => Enumerable.Range(0, 1_000).TakeWhile(_ => machine.Compact()).Count();
+    }
+
+    [Fact]
     public void At_level_2_a_lease_and_its_retry_leave_out_only_the_damaged_payload_and_the_digests_stay_equal()
     {
         Do(QueueCommand.RaiseLevel(2));
@@ -194,6 +228,8 @@ public sealed class DamageTests : IDisposable
     {
         public List<StoredFile> Files { get; } = [];
 
+        public bool IsFull { get; set; }
+
         public void Flip(byte[] payload)
         {
             var bytes = Files.Select(static file => file.Bytes).Single(bytes => bytes.AsSpan().IndexOf(payload) >= 0);
@@ -210,6 +246,8 @@ public sealed class DamageTests : IDisposable
 
         public long Length => bytes.Length;
 
+        public IOException? Error { get; set; }
+
         public bool IsMissing { get; set; }
 
         public bool IsDisposed { get; private set; }
@@ -218,6 +256,11 @@ public sealed class DamageTests : IDisposable
 
         public void Read(long position, Span<byte> destination)
         {
+            if (Error is not null)
+            {
+                throw Error;
+            }
+
             if (!TryReadUnverified(position, destination) || (destination.Length == Length && !IsSound))
             {
                 throw new IOException("the file is damaged");
@@ -232,15 +275,16 @@ public sealed class DamageTests : IDisposable
 
     private sealed class Files(Disk disk) : IPayloadFiles
     {
-        private readonly Queue<(long Write, StoredFile File)> _ended = new();
+        private readonly Queue<(long Write, StoredFile? File)> _ended = new();
 
-        public void Write(long write, ReadOnlyMemory<byte> bytes) => _ended.Enqueue((write, new StoredFile(bytes.ToArray())));
+        public void Write(long write, ReadOnlyMemory<byte> bytes) =>
+            _ended.Enqueue((write, disk.IsFull ? null : new StoredFile(bytes.ToArray())));
 
         public bool TryEnd(out long write, out IStoredBytes? file)
         {
             var hasEnded = _ended.TryDequeue(out var ended);
             (write, file) = ended;
-            disk.Files.AddRange(hasEnded ? [ended.File] : []);
+            disk.Files.AddRange(ended.File is { } written ? [written] : []);
             return hasEnded;
         }
 

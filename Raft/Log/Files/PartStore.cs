@@ -524,6 +524,10 @@ public sealed class PartStore
             {
                 throw new IOException(damage.Message, damage);
             }
+            catch (IOException failure)
+            {
+                throw new UncheckedReadException(failure);
+            }
             finally
             {
                 store.Release([reference]);

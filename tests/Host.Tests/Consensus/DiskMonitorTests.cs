@@ -4,49 +4,38 @@ using Wetware.Raft.Log;
 
 namespace Wetware.Host.Tests.Consensus;
 
-public class DiskMonitorTests
+public sealed class DiskMonitorTests
 {
-    private readonly DiskMonitor _watch = new(NullLogger.Instance);
+    private readonly DiskMonitor _disk = new(NullLogger.Instance);
 
     [Fact]
-    public void A_write_without_an_end_is_trouble_until_it_ends()
+    public void An_alarm_ends_only_when_marginal_room_has_lasted()
     {
-        Write(DiskMonitor.StalledTicks - 1);
-        Assert.Equal(DiskFault.None, _watch.Trouble);
-        Write(2 * DiskMonitor.StalledTicks);
-        Assert.Equal(DiskFault.Stalled, _watch.Trouble);
-        _watch.Written();
-        Assert.Equal(DiskFault.None, _watch.Trouble);
-    }
-
-    [Fact]
-    public void Many_short_writes_are_no_trouble()
-    {
-        for (var i = 0; i < 10; i++)
+        for (var i = 0; i < 3; i++)
         {
-            Write(DiskMonitor.StalledTicks / 2);
-            _watch.Written();
-            Assert.Equal(DiskFault.None, _watch.Trouble);
+            Assert.Equal(DiskFault.Full, After(1, LogSpace.Full));
+            Assert.Equal(DiskFault.Full, After(DiskMonitor.RecoveryTicks - 1, LogSpace.Enough));
         }
+
+        Assert.Equal(DiskFault.None, After(1, LogSpace.Enough));
     }
 
     [Fact]
-    public void A_full_disk_is_trouble_until_it_has_room()
+    public void Ample_room_ends_an_alarm_at_once_and_marginal_room_starts_none()
     {
-        _watch.Look(LogSpace.Short);
-        Assert.Equal(DiskFault.Full, _watch.Trouble);
-        Write(DiskMonitor.StalledTicks);
-        _watch.Written();
-        Assert.Equal(DiskFault.Full, _watch.Trouble);
-        _watch.Look(LogSpace.Enough);
-        Assert.Equal(DiskFault.None, _watch.Trouble);
+        Assert.Equal(DiskFault.Full, After(1, LogSpace.Full));
+        Assert.Equal(DiskFault.None, After(1, LogSpace.Enough, isMarginal: false));
+        Assert.Equal(DiskFault.None, After(1, LogSpace.Enough));
     }
 
-    private void Write(int ticks)
+    private DiskFault After(int ticks, LogSpace space, bool isMarginal = true)
     {
         for (var i = 0; i < ticks; i++)
         {
-            _watch.Tick(isWriting: true);
+            _disk.Tick(isWriting: false);
         }
+
+        _disk.Look(space, isMarginal);
+        return _disk.Trouble;
     }
 }

@@ -16,6 +16,16 @@ public sealed class ReaderPoolTests : IDisposable
     public void Dispose() => Array.ForEach(_hangs, hang => hang.TrySetResult());
 
     [Fact]
+    public void A_thread_that_cannot_start_takes_no_place()
+    {
+        var pool = new ReaderPool(Guard.Unowned) { Start = static _ => throw new InsufficientMemoryException() };
+        for (var i = 0; i <= ReaderPool.CountMax; i++)
+        {
+            Assert.Throws<InsufficientMemoryException>(() => pool.Prefetch(static () => { }));
+        }
+    }
+
+    [Fact]
     public async Task A_machine_gets_its_read_while_all_threads_hang()
     {
         await HangAsync();

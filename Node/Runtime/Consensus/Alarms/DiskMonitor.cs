@@ -13,9 +13,16 @@ internal sealed class DiskMonitor(ILogger logger)
     /// </summary>
     public const int StalledTicks = 40;
 
+    /// <summary>
+    /// Ticks for which a disk must have had just enough room before its alarm ends: five seconds at the default tick. Near the limit, room
+    /// comes and goes with each segment and snapshot.
+    /// </summary>
+    public const int RecoveryTicks = 100;
+
     private volatile DiskFault _trouble;
     private volatile LogSpace _space;
     private int _writingTicks;
+    private int _recoveryTicksLeft;
 
     /// <inheritdoc cref="IDiskState.Trouble"/>
     public DiskFault Trouble => _trouble;
@@ -38,6 +45,7 @@ internal sealed class DiskMonitor(ILogger logger)
     /// <param name="isWriting">Whether a write is in progress.</param>
     public void Tick(bool isWriting)
     {
+        _recoveryTicksLeft = Math.Max(0, _recoveryTicksLeft - 1);
         _writingTicks = isWriting ? _writingTicks + 1 : 0;
         if (_writingTicks == StalledTicks)
         {
@@ -59,8 +67,19 @@ internal sealed class DiskMonitor(ILogger logger)
     }
 
     /// <summary>Called when the free space of the disk was checked.</summary>
-    public void Look(LogSpace space)
+    /// <param name="space">What the log has found.</param>
+    /// <param name="isMarginal">Whether enough room ends an alarm only after <see cref="RecoveryTicks"/>.</param>
+    public void Look(LogSpace space, bool isMarginal)
     {
+        if (space != LogSpace.Enough)
+        {
+            _recoveryTicksLeft = RecoveryTicks;
+        }
+        else if (_space != LogSpace.Enough && isMarginal && _recoveryTicksLeft > 0)
+        {
+            space = LogSpace.Short;
+        }
+
         var before = _space;
         _space = space;
         if (before == LogSpace.Enough && space != LogSpace.Enough)

@@ -37,6 +37,12 @@ internal sealed class LogWriter : ILogWriter
     /// </summary>
     private const long FreeBytesMin = 1 << 20;
 
+    /// <summary>With this much free space, an alarm ends at once. It is three segments, and the alarm begins below one.</summary>
+    private const long AmpleBytes = 192 << 20;
+
+    /// <summary>An alarm confines acks to the current segment, so it is prolonged only while that has this much room for them.</summary>
+    private const int AckBytesMin = 8 << 20;
+
     private readonly WriteAheadLog _log;
     private readonly ILogScheduler _work;
     private readonly ILogger _logger;
@@ -422,7 +428,8 @@ internal sealed class LogWriter : ILogWriter
 
         // A quiet node could keep writing to its current segment for hours. The disk still counts as full, because it has no room for a
         // snapshot or a restart.
-        _disk.Look(_log.Room is { Space: LogSpace.Enough, FreeBytes: < FreeBytesMin } ? LogSpace.Short : _log.Room.Space);
+        var space = _log.Room is { Space: LogSpace.Enough, FreeBytes: < FreeBytesMin } ? LogSpace.Short : _log.Room.Space;
+        _disk.Look(space, isMarginal: _log.Room is { FreeBytes: < AmpleBytes, ReserveBytes: > AckBytesMin });
     }
 
     private void Start(DiskTask task)

@@ -31,6 +31,9 @@ internal sealed class ReaderPool(Guard guard)
     /// </summary>
     public Guard Guard => guard;
 
+    /// <summary>Starts a thread.</summary>
+    public Action<Thread> Start { get; init; } = static thread => thread.UnsafeStart();
+
     /// <summary>Starts a read on which a group's replicated state is blocked. Each state waits for at most one read at a time.</summary>
     public void RunAtOnce(Action read) => Add(_awaited, read);
 
@@ -63,8 +66,9 @@ internal sealed class ReaderPool(Guard guard)
             var waiting = _awaited.Count + _prefetches.Count + _queries.Count;
             if (_count < CountMax ? waiting > _idle : queue == _awaited && queue.Count > _idle)
             {
+                // Counted only once it runs. The start throws if the process has reached its limit of threads.
+                Start(guard.CreateThread("wetware-reader", Work));
                 _count++;
-                guard.CreateThread("wetware-reader", Work).UnsafeStart();
             }
         }
     }

@@ -36,6 +36,10 @@ internal sealed class StoredState(SnapshotReader reader, ILogger logger) : IStor
             {
                 throw new IOException(damage.Message, damage);
             }
+            catch (IOException failure)
+            {
+                throw new UncheckedReadException(failure);
+            }
 
             if (!_isLoaded && Stopwatch.GetElapsedTime(_told) > s_progressEvery)
             {
