@@ -31,9 +31,9 @@ internal static class Compaction
         {
             Read(state, chunk, isMoved: true);
         }
-        catch (IOException)
+        catch (IOException failure)
         {
-            state.Payloads.Suspect(chunk, isDamaged: true);
+            state.Payloads.NoteFailedRead(chunk, failure);
         }
     }
 

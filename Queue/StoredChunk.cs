@@ -21,7 +21,7 @@ public sealed class StoredChunk
     /// <summary>The chunk's length in bytes.</summary>
     public int Bytes { get; }
 
-    /// <summary>Whether <see cref="Verify"/> could not read it.</summary>
+    /// <summary>Whether <see cref="Verify"/> has found its file damaged.</summary>
     internal bool HasFailed { get; private set; }
 
     /// <summary>
@@ -45,7 +45,7 @@ public sealed class StoredChunk
         catch (Exception failure) when (failure is IOException or ObjectDisposedException)
         {
             // The chunk need not be damaged: the QueueMachine may have freed it in the meantime.
-            HasFailed = true;
+            HasFailed = !UncheckedReadException.HasCaused(failure);
             return false;
         }
     }
