@@ -15,6 +15,7 @@ internal sealed record OpeningPlot(string Title, string Axis, string Unit, strin
 {
     private static readonly Dictionary<string, OpeningPlot> s_plots = new(StringComparer.Ordinal)
     {
+        ["service"] = new("The README's service in three copies", "thousand orders handled per second", "/s", "this machine", 1000),
         ["machine"] = new("A replicated state machine in three processes", "thousand commands per second", "/s", "in flight", 1000),
         ["broker"] = new(
             "Publishes of 256 B with 64 in flight",

@@ -134,7 +134,7 @@ internal sealed class Deployment(string system) : IAsyncDisposable
             foreach (var copy in _addresses)
             {
                 var started = Stopwatch.GetTimestamp();
-                _accepted += HttpLoad.Run([copy], connections: 1, TimeSpan.Zero, stop);
+                _accepted += await HttpLoad.RunAsync(copy, connections: 1, TimeSpan.Zero, stop);
                 times.Add(Stopwatch.GetElapsedTime(started));
                 await DrainAsync(stop);
             }
@@ -158,7 +158,8 @@ internal sealed class Deployment(string system) : IAsyncDisposable
         var processor = Processor;
         var own = Environment.CpuUsage.TotalTime;
         var started = Stopwatch.GetTimestamp();
-        var accepted = HttpLoad.Run(_addresses, connections, time, stop);
+        var loads = _addresses.Select((copy, i) => HttpLoad.RunAsync(copy, (connections + i) / Copies, time, stop));
+        var accepted = (await Task.WhenAll(loads)).Sum();
         var handled = await CountHandledAsync(stop) - _accepted;
         var round = new ServiceRound(accepted, handled, Stopwatch.GetElapsedTime(started), Processor - processor, default)
         {

@@ -6,7 +6,7 @@ using System.Text;
 namespace Wetware.Bench.Service;
 
 /// <summary>
-/// Posts orders in a closed loop, from one thread. It shares the processors with the servers, so it uses bare sockets: HttpClient would
+/// Posts orders to one copy in a closed loop, on a thread. It shares the processors with the servers, so it uses bare sockets: HttpClient would
 /// cost as much as the endpoint. Each order names the time of its request.
 /// </summary>
 internal static class HttpLoad
@@ -15,7 +15,10 @@ internal static class HttpLoad
 
     /// <summary>Sends at least one request on each connection, and waits for all responses. Returns their number.</summary>
     /// <exception cref="InvalidDataException">A request was not accepted.</exception>
-    public static long Run(IReadOnlyList<IPEndPoint> copies, int connections, TimeSpan time, CancellationToken stop)
+    public static Task<long> RunAsync(IPEndPoint copy, int connections, TimeSpan time, CancellationToken stop) =>
+        Task.Factory.StartNew(() => Run(copy, connections, time, stop), stop, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    private static long Run(IPEndPoint copy, int connections, TimeSpan time, CancellationToken stop)
     {
         List<Socket> open = [];
         try
@@ -23,13 +26,13 @@ internal static class HttpLoad
             for (var i = 0; i < connections; i++)
             {
                 open.Add(
-                    new(copies[0].AddressFamily, SocketType.Stream, ProtocolType.Tcp)
+                    new(copy.AddressFamily, SocketType.Stream, ProtocolType.Tcp)
                     {
                         NoDelay = true,
                         ReceiveTimeout = (int)s_patience.TotalMilliseconds,
                     }
                 );
-                open[i].Connect(copies[i % copies.Count]);
+                open[i].Connect(copy);
             }
 
             return Loop([.. open], time, stop);
