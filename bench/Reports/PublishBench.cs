@@ -11,7 +11,7 @@ internal static class PublishBench
     /// <summary>The command lines of the published benchmarks, the most important first. Together they take about three hours.</summary>
     private static readonly string[] s_lines =
     [
-        "service --rounds 2 --seconds 8",
+        "service --rounds 2 --seconds 7",
         "soak",
         """broker --load ", 1 in" --load ", 64 in" --load "8 x 128" --load batches --load "90 % reads, 4" --load end --rounds 2"""
             + " --checkpoint artifacts/broker.json",

@@ -61,7 +61,9 @@ internal sealed class Cloud(Child link, SlowDisks disks) : IDisposable
         }
     }
 
-    /// <summary>Measures the median round trip of a connection that was opened before the delays began, as those of the servers are.</summary>
+    /// <summary>
+    /// Measures the median round trip of a connection that was opened before the delays began, as those of the servers are.
+    /// </summary>
     /// <exception cref="InvalidDataException">It is too short.</exception>
     public async Task<TimeSpan> MeasureRoundTripAsync(CancellationToken stop)
     {

@@ -47,7 +47,7 @@ internal sealed class Deployment(string system) : IAsyncDisposable
 
     public Durability Durability { get; private set; } = Durability.Unchecked;
 
-    public string Name => IsDurable ? $"{_broker?.Name.Split(',')[0] ?? "Wetware"}, {Durability.Label}" : "`Channel` in memory";
+    public string Name => IsDurable ? $"{_broker?.Name.Split(',')[0] ?? "Wetware"}, {Durability.Label}" : "Channel in memory";
 
     /// <summary>Its client, and all that is not a default, except for the prefetch.</summary>
     public string Options { get; private set; } = "none";

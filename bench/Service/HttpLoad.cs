@@ -6,8 +6,8 @@ using System.Text;
 namespace Wetware.Bench.Service;
 
 /// <summary>
-/// Posts orders to one copy in a closed loop, on a thread. It shares the processors with the servers, so it uses bare sockets: HttpClient would
-/// cost as much as the endpoint. Each order names the time of its request.
+/// Posts orders to one copy in a closed loop, on a thread. It shares the processors with the servers, so it uses bare sockets:
+/// HttpClient would cost as much as the endpoint. Each order names the time of its request.
 /// </summary>
 internal static class HttpLoad
 {

@@ -6,7 +6,9 @@ using Wetware.Tooling;
 
 namespace Wetware.Bench.Service;
 
-/// <summary>The README's service in three copies, from the HTTP request to the end of its handler, beside the same service on rivals.</summary>
+/// <summary>
+/// The README's service in three copies, from the HTTP request to the end of its handler, beside the same service on rivals.
+/// </summary>
 internal static class ServiceBench
 {
     /// <summary>Three hosts with the default settings of .NET compile for this long on two cores.</summary>

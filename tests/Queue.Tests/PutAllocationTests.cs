@@ -3,7 +3,9 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Queue.Tests;
 
-/// <summary>What a put allocates while the history for watchers still grows. A median of calls would miss that, so this is the mean.</summary>
+/// <summary>
+/// What a put allocates while the history for watchers still grows. A median of calls would miss that, so this is the mean.
+/// </summary>
 public sealed class PutAllocationTests
 {
     private const int Puts = 3_000;

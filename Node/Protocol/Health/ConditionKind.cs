@@ -183,6 +183,8 @@ public enum ConditionKind
     /// <summary>The disk of another member is full or hangs.</summary>
     MemberCannotStore = 94,
 
-    /// <summary>Four fifths of a limit are used, such as the memory of the state or the number of keys. At the limit, writes are refused.</summary>
+    /// <summary>
+    /// Four fifths of a limit are used, such as the memory of the state or the number of keys. At the limit, writes are refused.
+    /// </summary>
     LimitNear = 110,
 }

@@ -5,7 +5,9 @@ using Wetware.Client;
 
 namespace Wetware.Bench.Service.App;
 
-/// <summary>Counts the orders of this copy, and samples the time since their requests. Like the README's handler, it has no fields.</summary>
+/// <summary>
+/// Counts the orders of this copy, and samples the time since their requests. Like the README's handler, it has no fields.
+/// </summary>
 internal sealed class OrderWorker : IMessageHandler<Order>
 {
     private const int SampledEvery = 17;

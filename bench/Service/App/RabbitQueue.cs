@@ -4,7 +4,9 @@ using RabbitMQ.Client.Events;
 
 namespace Wetware.Bench.Service.App;
 
-/// <summary>A quorum queue with publisher confirms. The consumer has its own connection, and acks a quarter of its prefetch at once.</summary>
+/// <summary>
+/// A quorum queue with publisher confirms. The consumer has its own connection, and acks a quarter of its prefetch at once.
+/// </summary>
 internal sealed class RabbitQueue(IChannel publishing, IChannel consuming) : IRivalQueue
 {
     private const string Queue = "bench";

@@ -156,7 +156,9 @@ internal static class RecordDrills
             Task.FromResult(Directory.GetFiles($"{DrillNode.Folder}/log", "*.part").Order(StringComparer.Ordinal).ToArray())
         );
 
-    /// <summary>Counts its empty commands, and pads their replies. Any other command, as from <see cref="Traffic"/>, gets the reply 1.</summary>
+    /// <summary>
+    /// Counts its empty commands, and pads their replies. Any other command, as from <see cref="Traffic"/>, gets the reply 1.
+    /// </summary>
     private sealed class Counter : IReplicatedMachine
     {
         private long _count;

@@ -29,7 +29,9 @@ internal sealed class GroupState(PayloadOptions payloads, StateMemory? memory = 
     : IReplicatedState,
         IDisposable
 {
-    /// <summary>The limits are measured at every Nth call of <see cref="Compact"/>: once a second, and so before a group quiesces.</summary>
+    /// <summary>
+    /// The limits are measured at every Nth call of <see cref="Compact"/>: once a second, and so before a group quiesces.
+    /// </summary>
     private const int LimitCalls = 20;
 
     private long _applicationBytes;

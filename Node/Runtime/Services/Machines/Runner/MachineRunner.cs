@@ -177,7 +177,9 @@ internal sealed class MachineRunner : IMachineState
 
     public long BytesHeld => Fault is null ? Latest.BytesHeld + _mailbox.Bytes + _files.BytesHeld : 0;
 
-    /// <summary>Whether the saved idempotency records have a file, and most of them have expired. Only another save frees that file.</summary>
+    /// <summary>
+    /// Whether the saved idempotency records have a file, and most of them have expired. Only another save frees that file.
+    /// </summary>
     public bool HasExpiredRecords => Volatile.Read(ref _savedRecordBytes) > Math.Max(2 * RecordBytes, RecordChunk.BytesMax);
 
     private long RecordBytes => IsLoaded ? Latest.RecordBytes : Volatile.Read(ref _savedRecordBytes);
