@@ -76,6 +76,8 @@ public sealed class CheckResult
 
     internal CheckResult With(Interleaving steps) => new(Verdict, Operations, _counts, () => _report.Value with { Interleaving = steps });
 
+    internal CheckResult With(Recording recording) => new(Verdict, Operations, _counts, () => _report.Value with { Recording = recording });
+
     internal CheckResult WithNote(string note) =>
         new(Verdict, Operations, _counts, () => _report.Value with { Text = $"{Explanation}\n{note}" });
 }

@@ -29,13 +29,14 @@ public static class Checker
         ArgumentNullException.ThrowIfNull(model);
         ArgumentNullException.ThrowIfNull(history);
         options ??= CheckOptions.Default;
-        return Check(
+        var result = Check(
             new PartitionChecker<TState, TInput, TOutput>(model),
             history as Operation<TInput, TOutput>[] ?? [.. history],
             default,
             options,
             options.Start(cancellationToken)
         );
+        return history is RecordedHistory<TInput, TOutput> recorded ? result.With(recorded.Recording) : result;
     }
 
     /// <summary>

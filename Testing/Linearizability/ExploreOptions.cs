@@ -11,8 +11,15 @@ public sealed record ExploreOptions
     /// <summary>The defaults.</summary>
     public static ExploreOptions Default { get; } = new();
 
-    /// <summary>The number of programs. 1,500 by default.</summary>
-    public int Programs { get; init; } = 1_500;
+    /// <summary>
+    /// The number of programs. If it is not set, a test has up to 1,500, and ends earlier when its budget of steps is used up. It then also
+    /// gives more schedules to a program that reaches new code.
+    /// </summary>
+    public int Programs
+    {
+        get => ExplicitPrograms ?? 1_500;
+        init => ExplicitPrograms = value;
+    }
 
     /// <summary>
     /// The maximum number of schedules for each program; 40 by default. A program gets fewer if its schedules average more than 5,000
@@ -82,6 +89,8 @@ public sealed record ExploreOptions
 
     /// <inheritdoc cref="FuzzOptions.Check"/>
     public CheckOptions Check { get; init; } = CheckOptions.Default;
+
+    internal int? ExplicitPrograms { get; private init; }
 
     internal TimeSpan? ExplicitTimeJumpMax { get; private init; }
 

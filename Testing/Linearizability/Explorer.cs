@@ -91,8 +91,12 @@ public static class Explorer
                 }
             }
         );
-        using var exploration = new Exploration<int, string, string>(
-            Model.Create(0, static (int state, string _) => (state, "ok")),
+        using var exploration = new Exploration<string, string>(
+            _ => new Judge<int, string, string>(
+                Model.Create(0, static (int state, string _) => (state, "ok")),
+                CheckOptions.Default,
+                cancellationToken
+            ),
             subject,
             options ?? ExploreOptions.Default,
             cancellationToken
@@ -119,7 +123,12 @@ public static class Explorer
         ArgumentNullException.ThrowIfNull(calls);
         options ??= ExploreOptions.Default;
         var programs = new ProgramSource<TState, TInput, TOutput>(model, calls.Generator, options.ClientsMax, options.CallsMax);
-        using var exploration = new Exploration<TState, TInput, TOutput>(model, subject, options, cancellationToken);
+        using var exploration = new Exploration<TInput, TOutput>(
+            _ => new Judge<TState, TInput, TOutput>(model, options.Check, cancellationToken),
+            subject,
+            options,
+            cancellationToken
+        );
         return exploration
             .Run((random, number) => programs.DrawVaried(random, number, options.FillCallsMax), calls.Shrinker)
             .RequireCoverage(options.ClientsMax > 1 ? 1 : 0, "the calls touch no shared memory in code that can be rewritten");

@@ -61,17 +61,17 @@ public static class Fuzzer
                 ),
             cancellationToken
         );
+    }
 
-        static void Dispose(TSystem system)
+    internal static void Dispose<TSystem>(TSystem system)
+    {
+        if (system is IAsyncDisposable disposable)
         {
-            if (system is IAsyncDisposable disposable)
-            {
-                disposable.DisposeAsync().AsTask().GetAwaiter().GetResult();
-            }
-            else
-            {
-                (system as IDisposable)?.Dispose();
-            }
+            disposable.DisposeAsync().AsTask().GetAwaiter().GetResult();
+        }
+        else
+        {
+            (system as IDisposable)?.Dispose();
         }
     }
 
@@ -93,7 +93,16 @@ public static class Fuzzer
         ArgumentNullException.ThrowIfNull(calls);
         options ??= FuzzOptions.Default;
         using var runner = new ThreadRunner<TSystem, TInput, TOutput>(create, execute, dispose, options, cancellationToken);
-        var summary = new Campaign<TState, TInput, TOutput, TSystem>(model, calls, runner, options, cancellationToken).Run();
+        var judge = new Judge<TState, TInput, TOutput>(model, options.Check, cancellationToken);
+        var programs = new ProgramSource<TState, TInput, TOutput>(model, calls.Generator, options.ClientsMax, options.CallsMax);
+        var summary = new Campaign<TInput, TOutput, TSystem>(
+            judge,
+            programs.Draw,
+            calls.Shrinker,
+            runner,
+            options,
+            cancellationToken
+        ).Run();
         options.OnPassed?.Invoke(summary);
         return summary;
     }

@@ -19,6 +19,8 @@ public sealed record Gap(GapKinds Kind, string Name)
             GapKinds.CaughtAssertion => $"a failed assertion ({Name}) was caught",
             GapKinds.HostWithoutFault => $"no fault hit {Name}",
             GapKinds.TimeAssumption => $"runs in which only the passing of much time caused {Name} were not judged",
+            GapKinds.CapturedObject => $"the captured {Name} kept its state between runs; create it inside the test's function",
+            GapKinds.UndecidedHistory => $"{Name} had too many possible orders, and were not judged",
             GapKinds.UnobservedWork => Name,
             _ => $"{Kind}: {Name}",
         };

@@ -74,4 +74,13 @@ public enum GapKinds
     /// test. If the time has passed by jumps to timers, it also fails a test that sets <see cref="ExploreOptions.TimeJumpMax"/>.
     /// </summary>
     TimeAssumption = 1 << 10,
+
+    /// <summary>
+    /// A variable or field that the test's functions capture kept its state between runs, so only the first run saw its first use. If the
+    /// options accept this kind, no captured object is reset.
+    /// </summary>
+    CapturedObject = 1 << 11,
+
+    /// <summary>In a test without a model, the calls of some runs had too many possible orders, so those runs were not judged.</summary>
+    UndecidedHistory = 1 << 12,
 }

@@ -5,6 +5,7 @@ public sealed class PendingCall<TInput, TOutput>
 {
     private readonly Recorder<TInput, TOutput> _recorder;
     private readonly Operation<TInput, TOutput> _invocation;
+    private readonly DateTime _began = DateTime.UtcNow;
     private Ending? _ending;
 
     internal PendingCall(Recorder<TInput, TOutput> recorder, int client, TInput input, long invoked) =>
@@ -28,6 +29,20 @@ public sealed class PendingCall<TInput, TOutput>
             }
             : _invocation;
 
+    /// <summary>Stores the real times of the call's events at their ticks, as far as the array reaches.</summary>
+    internal void CopyTimesTo(DateTime[] times)
+    {
+        if (_invocation.Invoked < times.Length)
+        {
+            times[_invocation.Invoked] = _began;
+        }
+
+        if (Volatile.Read(ref _ending) is { } ending && ending.Time < times.Length)
+        {
+            times[ending.Time] = ending.RealTime;
+        }
+    }
+
     private TOutput? Unchanged(Ending ending) =>
         ending.Hash is { } recorded && _recorder.HashOf(ending.Output) is { } current && current != recorded
             ? throw new InvalidOperationException(
@@ -37,11 +52,18 @@ public sealed class PendingCall<TInput, TOutput>
 
     private void End(CallOutcome outcome, TOutput? output)
     {
-        if (Interlocked.CompareExchange(ref _ending, new(_recorder.Tick(), outcome, output, _recorder.HashOf(output)), null) is not null)
+        if (
+            Interlocked.CompareExchange(
+                ref _ending,
+                new(_recorder.Tick(), DateTime.UtcNow, outcome, output, _recorder.HashOf(output)),
+                null
+            )
+            is not null
+        )
         {
             throw new InvalidOperationException($"the call '{ValueText.Of(_invocation.Input)}' has an outcome already");
         }
     }
 
-    private sealed record Ending(long Time, CallOutcome Outcome, TOutput? Output, int? Hash);
+    private sealed record Ending(long Time, DateTime RealTime, CallOutcome Outcome, TOutput? Output, int? Hash);
 }

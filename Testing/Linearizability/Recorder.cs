@@ -7,6 +7,7 @@ namespace Wetware.Linearizability;
 public sealed class Recorder<TInput, TOutput>
 {
     private readonly ConcurrentQueue<PendingCall<TInput, TOutput>> _calls = new();
+    private readonly ConcurrentQueue<(long Tick, DateTime Time, string Text)> _marks = new();
 
     /// <summary>Hashes outputs, to detect one that changes after it was recorded; null if the output type is immutable.</summary>
     private readonly Structure? _outputs = Fingerprints.IsImmutable(typeof(TOutput)) ? null : new();
@@ -43,6 +44,14 @@ public sealed class Recorder<TInput, TOutput>
         return output;
     }
 
+    /// <summary>Notes an event for the HTML timeline, such as a fault that you inject. It does not affect the verdict.</summary>
+    /// <param name="text">What happens, such as "kill node 2".</param>
+    public void Mark(string text)
+    {
+        ArgumentNullException.ThrowIfNull(text);
+        _marks.Enqueue((Volatile.Read(ref _clock), DateTime.UtcNow, text));
+    }
+
     /// <summary>The history until now, in the order of invocation. Calls in progress have an unknown outcome.</summary>
     /// <exception cref="InvalidOperationException">An output has changed since it was recorded, as a reused buffer does.</exception>
     public IReadOnlyList<Operation<TInput, TOutput>> ToHistory()
@@ -50,7 +59,18 @@ public sealed class Recorder<TInput, TOutput>
         // Cut the history at one instant, and treat the outcome of a call that returns later as unknown. Such a call may have observed
         // another call that starts too late to be listed here.
         var now = Volatile.Read(ref _clock);
-        return [.. _calls.Select(call => call.At(now)).Where(call => call.Invoked <= now).OrderBy(static call => call.Invoked)];
+        var operations = _calls
+            .Select(call => call.At(now))
+            .Where(call => call.Invoked <= now)
+            .OrderBy(static call => call.Invoked)
+            .ToArray();
+        var times = new DateTime[now + 1];
+        foreach (var call in _calls)
+        {
+            call.CopyTimesTo(times);
+        }
+
+        return new RecordedHistory<TInput, TOutput>(operations, new(times, [.. _marks]));
     }
 
     internal long Tick() => Interlocked.Increment(ref _clock);

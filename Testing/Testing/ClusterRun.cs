@@ -16,6 +16,13 @@ public sealed record ClusterRun(ulong Seed, ulong Schedule, long Steps, TimeSpan
         init => field = new ValueList<InjectedFault>(value);
     } = ValueList<InjectedFault>.None;
 
+    /// <summary>The statuses of the responses that its hosts have sent. Only HTTP/1 without TLS is counted.</summary>
+    public IReadOnlyList<ResponseCount> Responses
+    {
+        get;
+        init => field = new ValueList<ResponseCount>(value);
+    } = ValueList<ResponseCount>.None;
+
     /// <summary>What it has not checked, such as a host that no fault has hit.</summary>
     public IReadOnlyList<Gap> Unchecked
     {

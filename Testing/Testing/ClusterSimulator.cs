@@ -30,6 +30,12 @@ public static class ClusterSimulator
         options.Validate();
         using var campaign = new ClusterCampaign(scenario, options, [], cancellationToken) { IsOfUser = true };
         var runs = await campaign.RunAsync().ConfigureAwait(false);
+        foreach (
+            var same in runs.SelectMany(static run => run.Responses).GroupBy(static one => one.Status).OrderBy(static same => same.Key)
+        )
+        {
+            TestOutput.WriteLine($"responses with status {same.Key}: {same.Sum(static one => one.Count)}");
+        }
 
         // That the faults of one run miss a host is chance.
         foreach (var (gap, count) in runs.SelectMany(static run => run.Unchecked).CountBy(static gap => gap))

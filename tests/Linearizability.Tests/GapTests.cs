@@ -153,6 +153,17 @@ public sealed class GapTests
     }
 
     [Fact]
+    public void A_watcher_of_files_is_listed_and_does_not_start() =>
+        Assert.Contains(
+            Passes(static () =>
+            {
+                using var watcher = new FileSystemWatcher(AppContext.BaseDirectory) { EnableRaisingEvents = true };
+                return Task.Run(static () => { });
+            }).Unchecked,
+            static gap => gap.Name.Contains(nameof(FileSystemWatcher), StringComparison.Ordinal)
+        );
+
+    [Fact]
     public void Json_is_serialized_through_a_pipe() =>
         Passes(static async () =>
         {

@@ -260,6 +260,22 @@ public class ApplicationTests
     }
 
     [Fact]
+    public async Task A_pass_counts_the_statuses_of_its_requests_and_lists_status_500()
+    {
+        var runs = await RunAsync(static async cluster =>
+        {
+            await cluster.StartCopiesOfAsync<ShopController>(1);
+            using var http = new HttpClient();
+            foreach (var path in (string[])["about", "handled", "handled"])
+            {
+                using var response = await http.GetAsync(new Uri($"http://node1/{path}"));
+            }
+        });
+        Assert.Equal([new("node1", 200, 1), new("node1", 500, 2)], runs[0].Responses);
+        Assert.Contains(new(GapKinds.UnobservedWork, "a request to node1 got status 500"), runs[0].Unchecked);
+    }
+
+    [Fact]
     public async Task A_native_library_fails_only_a_strict_run()
     {
         Assert.Contains(

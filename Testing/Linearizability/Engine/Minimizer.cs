@@ -5,10 +5,14 @@ namespace Wetware.Linearizability.Engine;
 /// the culprit: the earliest return that no order explains. Then it removes other operations. Removing an arbitrary write could create a
 /// failure that never happened, such as a read of a value that nobody wrote. So the remaining operations must fail in the same way. They
 /// must pass if the culprit gets the output that it should have had. And if the culprit's output would have been right at an earlier time,
-/// as that of a stale read, that must stay so.
+/// as that of a stale read, that must stay so. And if it is right without one concurrent call, that must stay so too: of two withdrawals
+/// that overdraw a deposit, one alone also fails on an empty account, but that would be another bug.
 /// </summary>
 internal sealed class Minimizer<TState, TInput, TOutput>(PartitionChecker<TState, TInput, TOutput> checker, Budget budget)
 {
+    /// <summary>The most concurrent calls that are tried as the one with which the culprit conflicts. Each costs a check.</summary>
+    private const int RivalsMax = 8;
+
     /// <summary>
     /// Returns the positions of a sub-history that is not linearizable, and the position of the culprit. If the budget runs out before the
     /// culprit is found, its position is -1.
@@ -33,6 +37,7 @@ internal sealed class Minimizer<TState, TInput, TOutput>(PartitionChecker<TState
         var quick = budget with { StepsMax = Limits.QuickSteps(others.Length) + (10 * checker.Steps) };
         var early = wrong with { Invoked = long.MinValue };
         var isStale = checker.Check(With(others, early), quick) == Verdict.Linearizable;
+        var rival = isStale ? -1 : FindRival();
 
         // Remove reads first: a write cannot be removed while a read of its value remains.
         var isRead = others.ToLookup(at => checker.Model.IsReadOnly?.Invoke(all[at].Input) == true);
@@ -57,7 +62,18 @@ internal sealed class Minimizer<TState, TInput, TOutput>(PartitionChecker<TState
         bool FailsAlikeWith(int[] some, Operation<TInput, TOutput> corrected) =>
             checker.Check(With(some, corrected), quick) == Verdict.Linearizable
             && (!isStale || checker.Check(With(some, early), quick) == Verdict.Linearizable)
+            && (rival < 0 || PassesWithout(some, rival))
             && checker.Check(With(some, wrong), quick) == Verdict.NotLinearizable;
+
+        int FindRival() =>
+            others
+                .Where(at => cut[at].IsKnown && cut[at].End >= wrong.Invoked)
+                .Reverse()
+                .Take(RivalsMax)
+                .FirstOrDefault(at => !budget.IsLate && PassesWithout(others, at), -1);
+
+        bool PassesWithout(int[] some, int one) =>
+            checker.Check(With(Array.FindAll(some, at => at != one), wrong), quick) == Verdict.Linearizable;
 
         Operation<TInput, TOutput>[] With(int[] some, Operation<TInput, TOutput> last) => [.. some.Select(at => cut[at]), last];
     }

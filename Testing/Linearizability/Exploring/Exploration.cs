@@ -11,7 +11,7 @@ namespace Wetware.Linearizability.Exploring;
 /// Runs one test, whose thread switches the scheduler chooses. Invariant: nothing in it depends on real time, except the timeouts after
 /// which it gives up.
 /// </summary>
-internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
+internal sealed class Exploration<TInput, TOutput> : IDisposable
 {
     /// <summary>
     /// The scheduler steps that a schedule may take on average; a program with longer schedules gets fewer of them. It is also the number
@@ -47,9 +47,13 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
 
     private readonly ExploreOptions _options;
     private readonly CancellationToken _cancellation;
-    private readonly Judge<TState, TInput, TOutput> _judge;
+    private readonly IJudge<TInput, TOutput> _judge;
     private readonly Sandbox _sandbox;
     private readonly Scheduler _scheduler;
+
+    /// <summary>Runs the sequential programs of a judge, while the other scheduler still has the trace of the judged run.</summary>
+    private readonly Scheduler _alone;
+    private readonly CapturedObjects _captured;
     private readonly RaceDetector _races;
     private readonly CodeGenerators _generators;
     private readonly Coverage _coverage;
@@ -61,17 +65,27 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
 
     /// <summary>The kind of the failure that is being shrunk. Other failures are other bugs, and are ignored from then on.</summary>
     private FailureKind? _shrunk;
+    private long _overheadSteps;
     private bool _isScenario;
     private bool _hasHung;
     private bool _wasConcurrent;
 
-    public Exploration(Model<TState, TInput, TOutput> model, Subject subject, ExploreOptions options, CancellationToken cancellationToken)
+    /// <param name="judge">Creates the judge, which may use <see cref="RunAlone"/>.</param>
+    /// <param name="subject">The code under test.</param>
+    /// <param name="options">The options.</param>
+    /// <param name="cancellationToken">Cancels the test.</param>
+    public Exploration(
+        Func<Func<TInput[], int, TOutput[]>, IJudge<TInput, TOutput>> judge,
+        Subject subject,
+        ExploreOptions options,
+        CancellationToken cancellationToken
+    )
     {
         _options = options;
         _cancellation = cancellationToken;
         _summary = new(options.Begin(), 0, 0, default);
         _random = new(_summary.Seed);
-        _judge = new(model, options.Check, cancellationToken);
+        _judge = judge(RunAlone);
         _sandbox = new(subject.Entry.Method.Module.Assembly, s_libraries);
         _sandbox.Statics = options.Accepts.HasFlag(GapKinds.StaticFields) ? null : new(_sandbox.IsUsers, _sandbox.Contains);
         _generators = new(_sandbox.IsPackage);
@@ -87,26 +101,46 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
         _time = new(options, _scheduler, _sandbox, _coverage.TestClass);
         var copies = (Delegate[])new ObjectCopier(_sandbox.Inward, _twins).Copy(new Delegate[] { subject.Create, subject.Execute })!;
         _subject = new(subject.Entry, (Func<object?>)copies[0], (Func<object?, object?, object?>)copies[1]);
+        _captured = new(copies, _sandbox, keepsAll: options.Accepts.HasFlag(GapKinds.CapturedObject));
+        _alone = new(options.UncontrolledTimeout) { Observer = _coverage, HasExactTimers = true };
         AppDomain.CurrentDomain.FirstChanceException += OnThrown;
     }
 
     /// <summary>The work so far, in schedules of the usual length.</summary>
-    public long Effort => _summary.Runs + (_scheduler.Steps / UsualSteps) + (_summary.Calls.Known / UsualCalls);
+    public long Effort => _summary.Runs + ((_scheduler.Steps + _alone.Steps) / UsualSteps) + (_summary.Calls.Known / UsualCalls);
+
+    /// <summary>Whether the test is one case of a property. It then writes no summary, and FsCheck says how to replay it.</summary>
+    public bool IsSilent { get; init; }
+
+    /// <summary>The work so far, for the <see cref="StepBudget"/>.</summary>
+    private long Steps =>
+        _scheduler.Steps
+        + _alone.Steps
+        + _overheadSteps
+        + _generators.Steps
+        + ((_captured.Restored + (_sandbox.Statics?.Restored ?? 0)) / 4);
 
     /// <param name="draw">Generates the test program with the given sequence number.</param>
     /// <param name="shrinker">Returns simpler variants of a call; null if the program must not be shrunk.</param>
     public FuzzSummary Run(Func<Prng, int, ConcurrentProgram<TInput>> draw, Func<TInput, IEnumerable<TInput>>? shrinker)
     {
         _isScenario = shrinker is null;
-        for (var number = 0; number < _options.Programs; number++)
+        var budget = _options.ExplicitPrograms is null ? new StepBudget() : null;
+        for (var number = 0; number < _options.Programs && budget?.IsSpent(Steps) != true; number++)
         {
             var id = 0;
             var program = draw(_random.Fork(), number).Select((call, client) => new PlannedCall<TInput>(call, id++, client));
-            if (Search(program, _options.Schedules, limitsSteps: !_isScenario) is { } first)
+            Failure<TInput>? first;
+            do
+            {
+                first = Search(program, _options.Schedules, limitsSteps: !_isScenario || budget is not null);
+            } while (first is null && budget?.Note(Steps, _coverage.Lines.Progress) == true && !budget.IsSpent(Steps));
+
+            if (first is not null)
             {
                 var runs = _summary.Runs;
                 _shrunk = first.Kind;
-                var least = new Shrinker<TState, TInput, TOutput>(
+                var least = new Shrinker<TInput, TOutput>(
                     this,
                     first,
                     _random.Next(),
@@ -121,7 +155,10 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
                 var text = _isScenario
                     ? $"schedule {runs}, shrunk from {first.Switches.Length} switches to {least.Switches.Length}"
                     : $"schedule {runs}, shrunk from {program.Count} calls and {first.Switches.Length} switches to {least.Program.Count} and {least.Switches.Length}:\n{least.Program}";
-                throw new LinearizabilityException(finding.Report(text, _summary.Seed, _options.ReportFolder), finding.Exception)
+                throw new LinearizabilityException(
+                    finding.Report(text, IsSilent ? null : _summary.Seed, _options.ReportFolder),
+                    finding.Exception
+                )
                 {
                     Result = finding.Result,
                     Seed = _summary.Seed,
@@ -160,16 +197,21 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
             Require(GapKinds.StaticFields, signal, "so only the first run saw it before it was set or cancelled");
         }
 
+        foreach (var gap in _captured.Kept.Select(static name => new Gap(GapKinds.CapturedObject, name)).Concat(_judge.Gaps))
+        {
+            _coverage.Add(gap.Kind, gap.Name);
+        }
+
         var summary = _summary with
         {
             Unchecked = _coverage.Gaps,
             Unreached = _coverage.Lines.Unreached,
             NeverOverlapped = _coverage.Lines.NeverOverlapped,
         };
-        if (
+        var hasNews =
             summary.Unchecked.Any(gap => !_options.Accepts.HasFlag(gap.Kind))
-            || summary.Unreached.Count + summary.NeverOverlapped.Count > 0
-        )
+            || summary.Unreached.Count + summary.NeverOverlapped.Count > 0;
+        if (hasNews && !IsSilent)
         {
             TestOutput.WriteLine(summary.ToString());
         }
@@ -230,15 +272,10 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
 
     private Failure<TInput>? Execute(ConcurrentProgram<PlannedCall<TInput>> program, IStrategy strategy, ulong seed)
     {
-        _cancellation.ThrowIfCancellationRequested();
         _scheduler.Reset(strategy, new(s_start, seed));
-        var run = new ControlledRun<TInput, TOutput>(_scheduler, _sandbox, new(_twins), _subject, _options);
-        _generators.BeginRun(_scheduler.Steps);
-        _sandbox.Statics?.Restore(_generators.Keeps);
         _races.Reset();
-        _coverage.BeginRun();
-        run.Start(program);
-        var hang = Drive(run);
+        var run = Start(_scheduler, program);
+        var hang = Drive(_scheduler, run);
         _wasConcurrent |= _scheduler.WasConcurrent;
         var history = run.History.ToArray();
         var counts = CallCounts.Of(history);
@@ -259,6 +296,7 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
 
         var lost = _options.Accepts.HasFlag(GapKinds.UnobservedWork) ? null : run.Unawaited;
         var thrown = caught ?? _scheduler.Failure ?? lost;
+        hang = hang is not null && thrown is null && _judge.ExplainsHang(history) ? null : hang;
         var wrong = thrown is null ? _judge.FindWrong(history) : null;
         if (thrown is null && wrong is null && hang is null)
         {
@@ -278,7 +316,7 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
         var isUnhandled =
             thrown is not null && thrown == _scheduler.Failure && run.Thrower is null && !FailedAssertions.IsAssertion(kind.Type);
         return new(program, [.. _scheduler.Switches], seed, kind with { IsCrash = kind.IsCrash || isUnhandled }, () =>
-            Describe().With(trace.Write()) with
+            (_isScenario ? Describe() : Describe().With(program, history)).With(trace.Write()) with
             {
                 Advice = AdviceOn(jumped),
             }
@@ -305,13 +343,54 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
     {
         AppDomain.CurrentDomain.FirstChanceException -= OnThrown;
         _scheduler.Dispose();
+        _alone.Dispose();
         _sandbox.Dispose();
     }
 
-    private static string? AdviceOn(TimeSpan jumped) =>
-        jumped > TimeSpan.Zero
-            ? $"{ValueText.Of(jumped.TotalMilliseconds)} ms passed while threads could run; if the test may assume that they do not, lower TimeJumpMax"
-            : null;
+    /// <summary>Makes calls one after another on a new object, and returns the outputs until one blocks or fails.</summary>
+    /// <param name="calls">The calls.</param>
+    /// <param name="variant">Decides the random numbers, the time, and the schedule of the object's own threads.</param>
+    private TOutput[] RunAlone(TInput[] calls, int variant)
+    {
+        IStrategy strategy = variant == 0 ? new ReplayStrategy([]) : new RandomStrategy((ulong)variant).Next();
+        _alone.Reset(strategy, new(s_start.AddMilliseconds(variant * 7), (ulong)variant));
+        var run = Start(_alone, new([.. calls.Select(static (call, id) => new PlannedCall<TInput>(call, id, 0))], [], []));
+        _ = Drive(_alone, run);
+        return [.. run.History.TakeWhile(static one => one.IsKnown).Select(static one => one.Output!)];
+    }
+
+    private ControlledRun<TInput, TOutput> Start(Scheduler scheduler, ConcurrentProgram<PlannedCall<TInput>> program)
+    {
+        _cancellation.ThrowIfCancellationRequested();
+        _overheadSteps += StepBudget.RunSteps + (program.Count * StepBudget.CallSteps);
+        _generators.BeginRun(_scheduler.Steps + _alone.Steps);
+        _sandbox.Statics?.Restore(_generators.Keeps);
+        _captured.Restore();
+        _coverage.BeginRun();
+        var run = new ControlledRun<TInput, TOutput>(scheduler, _sandbox, new(_twins), _subject, _options);
+        run.Start(program);
+        return run;
+    }
+
+    private string AdviceOn(TimeSpan jumped)
+    {
+        var lines = _captured.Kept.Select(static name => $"{new Gap(GapKinds.CapturedObject, name)}\n").ToList();
+        if (_captured.Mock is { } mock)
+        {
+            lines.Add(
+                $"the setups of the captured mock {mock} do not apply to rewritten code, which may be the cause; create it inside the test's function\n"
+            );
+        }
+
+        if (jumped > TimeSpan.Zero)
+        {
+            lines.Add(
+                $"{ValueText.Of(jumped.TotalMilliseconds)} ms passed while threads could run; if the test may assume that they do not, lower TimeJumpMax\n"
+            );
+        }
+
+        return string.Concat(lines);
+    }
 
     private void Require(GapKinds kind, string name, string reason)
     {
@@ -331,6 +410,7 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
             && _scheduler.Failure is null
         )
         {
+            _overheadSteps += StepBudget.ThrowSteps;
             _coverage.Assertions.Note(thrown.Exception);
             if (thread.AtomicDepth == 0)
             {
@@ -358,44 +438,44 @@ internal sealed class Exploration<TState, TInput, TOutput> : IDisposable
     }
 
     /// <summary>Lets the threads run to the end, and unwinds those that remain. Returns a hang that the model does not allow.</summary>
-    private Hang? Drive(ControlledRun<TInput, TOutput> run)
+    private Hang? Drive(Scheduler scheduler, ControlledRun<TInput, TOutput> run)
     {
         var (hang, isControlled) = (default(Hang), true);
         try
         {
             for (long patience = UsualSteps; hang is null; )
             {
-                var halt = _scheduler.Run(patience);
-                if (halt == Halt.Stuck || _scheduler.IsFinished || _scheduler.Failure is not null || _judge.MayWait([.. run.History]))
+                var halt = scheduler.Run(patience);
+                if (halt == Halt.Stuck || scheduler.IsFinished || scheduler.Failure is not null || _judge.MayWait([.. run.History]))
                 {
                     break;
                 }
 
                 var limit = (long)_options.StepsMax * (run.IsCreated ? 1 : CreationFactor);
                 hang =
-                    halt == Halt.Idle || patience >= limit ? new(_scheduler.Threads, halt == Halt.Idle ? null : limit, !_isScenario) : null;
+                    halt == Halt.Idle || patience >= limit ? new(scheduler.Threads, halt == Halt.Idle ? null : limit, !_isScenario) : null;
                 patience = Math.Min(limit, 8 * patience);
             }
 
             if (hang is not null && !_hasHung)
             {
                 _hasHung = true;
-                isControlled = !SpinWait.SpinUntil(() => _scheduler.HasEscape || hang.HasResolved, s_escapeTime);
+                isControlled = !SpinWait.SpinUntil(() => scheduler.HasEscape || hang.HasResolved, s_escapeTime);
             }
         }
         finally
         {
             run.Unawaited = _coverage.EndRun();
-            isControlled &= _scheduler.Abort(keepsStacks: hang is not null);
+            isControlled &= scheduler.Abort(keepsStacks: hang is not null);
         }
 
         run.Mistake?.Throw();
-        if (isControlled && !_scheduler.HasEscape)
+        if (isControlled && !scheduler.HasEscape)
         {
             return hang;
         }
 
-        var place = _sandbox.Find(_scheduler.Running.Site) is { } site ? $" (last seen: {site.Action} at {site.Place})" : "";
+        var place = new TraceWriter<TInput, TOutput>(_sandbox, [.. scheduler.Trace], []).DescribeEscape(scheduler.Running.Site);
         throw new NotSupportedException(
             $"the object waits for something that no schedule controls, such as I/O or a thread that it has not started itself{place}; replace that with a fake, or use Fuzz"
         );

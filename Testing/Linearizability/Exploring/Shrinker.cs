@@ -9,8 +9,8 @@ namespace Wetware.Linearizability.Exploring;
 /// Shrinks a failure: first its calls, then its thread switches. Each simpler program is tried with the failing schedule first, and
 /// then with random schedules.
 /// </summary>
-internal sealed class Shrinker<TState, TInput, TOutput>(
-    Exploration<TState, TInput, TOutput> exploration,
+internal sealed class Shrinker<TInput, TOutput>(
+    Exploration<TInput, TOutput> exploration,
     Failure<TInput> first,
     ulong seed,
     int budget,

@@ -27,6 +27,10 @@ internal sealed class TraceWriter<TInput, TOutput>(Sandbox sandbox, Step[] steps
     {
         var rows = new List<Interleaving.Row>();
         var thrown = new HashSet<object>(ReferenceEqualityComparer.Instance);
+        var preempted = steps
+            .Where(static step => step.Kind == StepKind.Preemption)
+            .Select(step => sandbox.Find(step.Site)?.Method)
+            .ToHashSet(StringComparer.Ordinal);
         var shown = steps
             .SkipWhile(static step => step.Kind != StepKind.Invoke)
             .Where(step =>
@@ -63,13 +67,13 @@ internal sealed class TraceWriter<TInput, TOutput>(Sandbox sandbox, Step[] steps
                     end < shown.Length
                     && shown[end] is { Kind: StepKind.Access } next
                     && next.Thread == step.Thread
-                    && (next.Site.IsInLibrary || sandbox.Find(next.Site)?.Place == site!.Place)
+                    && (IsFolded(next.Site) || sandbox.Find(next.Site)?.Place == site!.Place)
                 )
                 {
                     end++;
                 }
 
-                var own = shown[at..end].Where(static one => !one.Site.IsInLibrary).ToArray();
+                var own = shown[at..end].Where(one => !IsFolded(one.Site)).ToArray();
                 var actions =
                     own.Length == 0
                         ? "continues"
@@ -83,6 +87,30 @@ internal sealed class TraceWriter<TInput, TOutput>(Sandbox sandbox, Step[] steps
         }
 
         return new(rows, IsComplete: steps.Length < Limits.TraceStepsMax);
+
+        // A method of a package is shown only if a thread was preempted in it, because then the race may be there.
+        bool IsFolded(SiteId site) => site.IsInLibrary || (!sandbox.IsUsers(site) && !preempted.Contains(sandbox.Find(site)?.Method));
+    }
+
+    /// <summary>Names the last call that can start real I/O, or else the last step, and the user's line that has led to it.</summary>
+    public string DescribeEscape(SiteId last)
+    {
+        var at = Array.FindLastIndex(steps, step =>
+            sandbox.Find(step.Site)?.Action.Split('.')[0]
+                is "Socket"
+                    or "TcpClient"
+                    or "TcpListener"
+                    or "UdpClient"
+                    or "HttpClient"
+                    or "Process"
+                    or "File"
+                    or "FileStream"
+                    or "FileSystemWatcher"
+        );
+        var site = sandbox.Find(at < 0 ? last : steps[at].Site);
+        var own = sandbox.Find(steps.Take(at < 0 ? steps.Length : at + 1).LastOrDefault(step => sandbox.IsUsers(step.Site)).Site);
+        var origin = own is null || own.Place == site?.Place ? "" : $", after {own.Place}";
+        return site is null ? "" : $" (last seen: {site.Action} at {site.Place}{origin})";
     }
 
     /// <summary>The message of an exception, and where the user's code has thrown it.</summary>

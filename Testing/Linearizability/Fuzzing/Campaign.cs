@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using FsCheck;
 using Wetware.Core;
 
 namespace Wetware.Linearizability.Fuzzing;
@@ -8,9 +7,10 @@ namespace Wetware.Linearizability.Fuzzing;
 /// One test: generates programs, runs each many times, and shrinks the first that fails. FsCheck generates and shrinks the calls. FsCheck's
 /// own runner is not used, because it tries a simpler value only once, and a race needs many runs.
 /// </summary>
-internal sealed class Campaign<TState, TInput, TOutput, TSystem>(
-    Model<TState, TInput, TOutput> model,
-    Arbitrary<TInput> calls,
+internal sealed class Campaign<TInput, TOutput, TSystem>(
+    IJudge<TInput, TOutput> judge,
+    Func<Prng, double, ConcurrentProgram<TInput>> draw,
+    Func<TInput, IEnumerable<TInput>> shrinker,
     ThreadRunner<TSystem, TInput, TOutput> runner,
     FuzzOptions options,
     CancellationToken cancellationToken
@@ -41,17 +41,15 @@ internal sealed class Campaign<TState, TInput, TOutput, TSystem>(
 
     private static readonly TimeSpan s_programTime = TimeSpan.FromMilliseconds(100);
 
-    private readonly Judge<TState, TInput, TOutput> _judge = new(model, options.Check, cancellationToken);
     private FuzzSummary _summary = new(options.Begin(), 0, 0, default);
 
     public FuzzSummary Run()
     {
         var random = new Prng(_summary.Seed);
-        var programs = new ProgramSource<TState, TInput, TOutput>(model, calls.Generator, options.ClientsMax, options.CallsMax);
         var (extra, wanted) = (new Stopwatch(), 0L);
         for (var number = 0; number < options.Programs || WantsMore(); number++)
         {
-            var program = programs.Draw(random.Fork(), (double)(number % options.Programs) / options.Programs);
+            var program = draw(random.Fork(), (double)(number % options.Programs) / options.Programs);
             if (Try(program, effort: 1) is { } first)
             {
                 var (smallest, finding) = Shrink(program, first);
@@ -65,6 +63,7 @@ internal sealed class Campaign<TState, TInput, TOutput, TSystem>(
             }
         }
 
+        _summary = _summary with { Unchecked = new ValueList<Gap>(judge.Gaps) };
         return _summary.RequireCoverage(
             (wanted + 9) / 10,
             "use Explore, which needs no second core, or set ClientsMax = 1 for a sequential test"
@@ -95,11 +94,9 @@ internal sealed class Campaign<TState, TInput, TOutput, TSystem>(
             for (var triesAgain = true; triesAgain && finding.CanShrink; )
             {
                 triesAgain = false;
-                foreach (
-                    var simpler in program.Shrink(calls.Shrinker).TakeWhile(_ => Stopwatch.GetElapsedTime(started) < options.ShrinkTimeout)
-                )
+                foreach (var simpler in program.Shrink(shrinker).TakeWhile(_ => Stopwatch.GetElapsedTime(started) < options.ShrinkTimeout))
                 {
-                    if (Try(simpler, effort) is { } again)
+                    if (Try(simpler, effort) is { } again && again.Exception?.GetType() == finding.Exception?.GetType() && again.CanShrink)
                     {
                         (program, finding, triesAgain) = (simpler, again, true);
                         break;
@@ -130,8 +127,11 @@ internal sealed class Campaign<TState, TInput, TOutput, TSystem>(
         do
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var executions = runner.Run(program, (int)Math.Min(left, int.MaxValue), _judge.MayWait);
-            if (executions.Select(Judge).FirstOrDefault(static finding => finding is not null) is { } finding)
+            var executions = runner.Run(program, (int)Math.Min(left, int.MaxValue), judge.MayWait);
+            if (
+                executions.Select(one => Judge(one)?.With(program, one.History)).FirstOrDefault(static finding => finding is not null) is
+                { } finding
+            )
             {
                 return finding;
             }
@@ -159,6 +159,6 @@ internal sealed class Campaign<TState, TInput, TOutput, TSystem>(
         }
 
         _summary = _summary.Plus(CallCounts.Of(history));
-        return _judge.FindWrong(history) is { } result ? new(null, result) : null;
+        return judge.FindWrong(history) is { } result ? new(null, result) : null;
     }
 }

@@ -14,23 +14,39 @@ internal sealed record Finding(string? Text, CheckResult? Result = null, Excepti
 
     public Interleaving? Interleaving { get; private init; }
 
-    /// <summary>A hint for the user, which the report prints before the interleaving of the threads.</summary>
+    /// <summary>Lines with hints for the user, which the report prints before the interleaving of the threads.</summary>
     public string? Advice { get; init; }
+
+    /// <summary>The calls and their results; null for a scenario, which has none.</summary>
+    private string? Table { get; init; }
+
+    public Finding With<TCall, TInput, TOutput>(ConcurrentProgram<TCall> program, Operation<TInput, TOutput>[] history) =>
+        this with
+        {
+            Table = CallTable.Of(program, history),
+        };
 
     public Finding With(Interleaving steps) => this with { Interleaving = steps, Result = Result?.With(steps) };
 
-    /// <summary>The message of a failed test. If a folder is given, it also writes the HTML timeline there.</summary>
-    public string Report(string program, ulong seed, string? folder)
+    /// <summary>
+    /// The message of a failed test. If a folder is given, it also writes the HTML timeline there. A case of a property has no seed.
+    /// </summary>
+    public string Report(string program, ulong? seed, string? folder)
     {
-        var report = new StringBuilder(Text ?? Result!.Explanation).Append('\n').Append(program).Append('\n');
-        report.Append(Advice is null ? "" : $"{Advice}\n");
+        var explanation = Text is null ? Result!.Explanation.Split('\n', 2) : [Text];
+        string?[] parts = [explanation[0], Table, .. explanation.Skip(1)];
+        var report = new StringBuilder().AppendJoin('\n', parts.OfType<string>()).Append('\n').Append(program).Append('\n');
+        report.Append(Advice);
         report.Append(Interleaving is null ? "" : $"{Interleaving}\n");
         if ((Result is not null || Interleaving is not null) && folder is not null)
         {
             try
             {
                 // Add a random suffix to the file name, because tests that run in parallel may share a seed.
-                var path = Path.Combine(Directory.CreateDirectory(folder).FullName, $"{seed}-{Guid.NewGuid().ToString("N")[..8]}.html");
+                var path = Path.Combine(
+                    Directory.CreateDirectory(folder).FullName,
+                    $"{seed ?? 0}-{Guid.NewGuid().ToString("N")[..8]}.html"
+                );
                 using var page = new StreamWriter(path, append: false, Encoding.UTF8);
                 if (Result is null)
                 {
@@ -46,6 +62,7 @@ internal sealed record Finding(string? Text, CheckResult? Result = null, Excepti
             }
         }
 
-        return report.Append("replay: set Seed = ").Append(seed).Append(" in the options, or WW_SEED=").Append(seed).ToString();
+        var replay = seed is null ? "give FsCheck its own seed as Replay" : $"set Seed = {seed} in the options, or WW_SEED={seed}";
+        return report.Append("replay: ").Append(replay).ToString();
     }
 }

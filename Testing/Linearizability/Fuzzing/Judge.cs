@@ -2,15 +2,12 @@ using Wetware.Linearizability.Engine;
 
 namespace Wetware.Linearizability.Fuzzing;
 
-/// <summary>
-/// Judges the histories of a test's runs. In these histories, a call that is still in progress has the return time
-/// <see cref="long.MaxValue"/>.
-/// </summary>
+/// <summary>Judges histories by a model.</summary>
 internal sealed class Judge<TState, TInput, TOutput>(
     Model<TState, TInput, TOutput> model,
     CheckOptions options,
     CancellationToken cancellationToken
-)
+) : IJudge<TInput, TOutput>
 {
     private readonly PartitionChecker<TState, TInput, TOutput> _checker = new(model);
 

@@ -80,6 +80,19 @@ internal static class ThreadSafety
         "System.Xml.Xsl.XslCompiledTransform",
     ];
 
+    /// <summary>The types in those namespaces that change their state without a lock, with the types that derive from them.</summary>
+    private static readonly Type[] s_unsafe =
+    [
+        typeof(System.Diagnostics.ActivityTagsCollection),
+        typeof(System.Diagnostics.Stopwatch),
+        typeof(System.Globalization.TextElementEnumerator),
+        typeof(System.Reflection.Metadata.BlobBuilder),
+        typeof(System.Security.Cryptography.X509Certificates.X509CertificateCollection),
+        typeof(System.Security.Cryptography.X509Certificates.X509Chain),
+        typeof(System.Security.Cryptography.X509Certificates.X509ExtensionCollection),
+        typeof(NullabilityInfoContext),
+    ];
+
     /// <summary>Whether an assembly comes with the runtime.</summary>
     public static bool IsBaseLibrary(Assembly assembly) =>
         Path.GetDirectoryName(assembly.Location) == Path.GetDirectoryName(typeof(object).Assembly.Location)
@@ -95,7 +108,7 @@ internal static class ThreadSafety
 
     public static bool IsSafe(Type type)
     {
-        if (typeof(System.Diagnostics.Stopwatch).IsAssignableFrom(type) || type.Name == "Builder")
+        if (Array.Exists(s_unsafe, type.IsAssignableTo) || type.Name == "Builder")
         {
             return false;
         }
@@ -116,6 +129,7 @@ internal static class ThreadSafety
         {
             // Count setting a list item as a read, because threads may safely set different items.
             "set_Item" when typeof(IList).IsAssignableFrom(type) => Use.Read,
+            "Create" when type == typeof(NullabilityInfoContext) => Use.Write,
             "Copy" or "Compute" => Use.Read,
             "Reverse" when type.GetInterface("ISet`1") is not null => Use.Read,
             "CopyTo" or "CopyToAsync" when typeof(Stream).IsAssignableFrom(type) => Use.Write,

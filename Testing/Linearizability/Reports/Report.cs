@@ -10,4 +10,6 @@ namespace Wetware.Linearizability.Reports;
 internal sealed record Report(string Headline, string Text, int[] Counterexample, IEnumerable<Section> Sections)
 {
     public Interleaving? Interleaving { get; init; }
+
+    public Recording? Recording { get; init; }
 }

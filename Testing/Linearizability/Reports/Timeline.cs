@@ -16,6 +16,7 @@ internal static class Timeline
     private const int GapPixels = 14;
     private const int CharPixels = 8;
     private const int LabelCharsMax = 48;
+    private const int MarksMax = 50;
 
     private const string Head = """
         <!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
@@ -30,6 +31,7 @@ internal static class Timeline
         .state { fill: #176b2c; font-size: 11px } table { border-collapse: collapse }
         th, td { text-align: left; padding: 2px 1em 2px 0; border-bottom: 1px solid #ddd; overflow-wrap: anywhere }
         tr.switch td { border-top: 2px solid #555 } tr.culprit { color: #b00 } tr:target { background: #ffe98a }
+        line { stroke: #a34e00; stroke-dasharray: 5 3 } .mark { fill: #a34e00 }
         </style>
         """;
 
@@ -52,8 +54,8 @@ internal static class Timeline
                 Put(page, $"<a href=\"#bar-{number}-{culprit}\">Go to the wrong output</a>");
             }
 
-            Draw(page, number, section.Bars);
-            Tabulate(page, number, section);
+            Draw(page, number, section.Bars, report.Recording);
+            Tabulate(page, number, section, report.Recording);
         }
 
         if (report.Interleaving is { } interleaving)
@@ -79,18 +81,31 @@ internal static class Timeline
         );
     }
 
-    private static void Draw(TextWriter page, int section, Bar[] bars)
+    private static void Draw(TextWriter page, int section, Bar[] bars, Recording? recording)
     {
+        var end = bars.Max(static bar => (long?)(bar.Returned ?? bar.Invoked));
+        var marks = recording?.Marks.Where(mark => mark.Tick < end).TakeLast(MarksMax).ToArray() ?? [];
         var (left, right, width) = Lay(bars);
         var rows = bars.Select(static bar => bar.Client)
             .Distinct()
             .Order()
             .Index()
             .ToDictionary(row => row.Item, row => row.Index * RowPixels);
-        Put(page, $"<div class=\"scroll\" tabindex=\"0\"><svg width=\"{width + 200}\" height=\"{rows.Count * RowPixels}\">");
+        var height = (rows.Count * RowPixels) + (marks.Length * BarPixels);
+        Put(page, $"<div class=\"scroll\" tabindex=\"0\"><svg width=\"{width + (marks.Length == 0 ? 200 : 650)}\" height=\"{height}\">");
         foreach (var (client, top) in rows)
         {
             Put(page, $"<text x=\"0\" y=\"{top + 16}\">client {client}</text>");
+        }
+
+        foreach (var (number, mark) in marks.Index())
+        {
+            // A mark stands just before the next event, and has a row of its own for its text.
+            var starts = left.Where((_, i) => bars[i].Invoked > mark.Tick);
+            var at = starts.Concat(right.Where((_, i) => bars[i].Returned > mark.Tick)).Min() - (GapPixels / 2);
+            var bottom = (rows.Count * RowPixels) + (number * BarPixels) + 16;
+            Put(page, $"<line x1=\"{at}\" x2=\"{at}\" y2=\"{bottom}\"/><text class=\"mark\" x=\"{at + 4}\" y=\"{bottom}\">");
+            Put(page, $"{Encode(Short(mark.Text, LabelCharsMax))}, {Recording.Show(mark.Time)}</text>");
         }
 
         foreach (var (i, bar) in bars.Index())
@@ -154,9 +169,9 @@ internal static class Timeline
         return (left, right, x);
     }
 
-    private static void Tabulate(TextWriter page, int number, Section section)
+    private static void Tabulate(TextWriter page, int number, Section section, Recording? recording)
     {
-        page.WriteLine("<table><tr><th>order<th>where<th>client<th>operation<th>state after it");
+        page.WriteLine($"<table><tr><th>order<th>where<th>client<th>operation<th>state after it{(recording is null ? "" : "<th>time")}");
         page.WriteLine($"<tr><td>0<td><td><td><td>{Encode(section.Initial)}");
         foreach (var (i, bar) in section.Bars.Index().OrderBy(static one => one.Item.Place == 0 ? int.MaxValue : one.Item.Place))
         {
@@ -165,7 +180,7 @@ internal static class Timeline
                 $"<tr id=\"row-{number}-{i}\"{(bar.Fault is null ? "" : " class=\"culprit\"")}><td>{(bar.Place > 0 ? bar.Place : null)}"
             );
             Put(page, $"<td><a href=\"#bar-{number}-{i}\">{bar.Name}</a><td>{bar.Client}<td>{Encode(bar.Text)}");
-            Put(page, $"<td>{Encode(bar.Fault ?? bar.State)}");
+            Put(page, $"<td>{Encode(bar.Fault ?? bar.State)}{(recording is null ? "" : "<td>")}{recording?.TimeOf(bar)}");
         }
 
         page.WriteLine("</table>");

@@ -110,5 +110,8 @@ internal static class CallOperands
         type.Name is "String" or "Type" or "Exception" or "Action" or "IFormatProvider" or "Encoding"
         || type.Name.Split('`')[0] is "Func" or "Action" or "Predicate"
         || type.Name.Contains("Compar", StringComparison.Ordinal)
-        || HookTable.NamespaceOf(type) is "System.Reflection" or "System.Globalization" or "System.Runtime.CompilerServices";
+        || (
+            HookTable.NamespaceOf(type) is "System.Reflection" or "System.Globalization" or "System.Runtime.CompilerServices"
+            && type.Name is not ("NullabilityInfoContext" or "TextElementEnumerator")
+        );
 }

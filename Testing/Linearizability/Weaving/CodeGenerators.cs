@@ -37,6 +37,9 @@ internal sealed class CodeGenerators(Predicate<Assembly> isPackage)
     private long _keptSteps;
     private bool _isKept;
 
+    /// <summary>What all generated code has cost.</summary>
+    public long Steps => _generated * GenerationSteps;
+
     /// <summary>The calling thread generates code. Each package on its stack may cache the result.</summary>
     public void Note()
     {
@@ -51,7 +54,7 @@ internal sealed class CodeGenerators(Predicate<Assembly> isPackage)
     /// <param name="steps">The steps of all earlier runs.</param>
     public void BeginRun(long steps)
     {
-        var total = steps + (_generated * GenerationSteps);
+        var total = steps + Steps;
         if (_isKept)
         {
             _keptSteps += total - _counted;

@@ -12,7 +12,7 @@ internal static class ExternalCalls
             is
                 ("System.IO", "File" or "Directory" or "RandomAccess" or "FileInfo" or "DirectoryInfo" or "FileSystemInfo", _)
                 or
-                ("System.IO", "FileStream", ".ctor")
+                ("System.IO", "FileStream" or "FileSystemWatcher", ".ctor")
                 or
                 ("System.Diagnostics", "Process", "Start")
                 or

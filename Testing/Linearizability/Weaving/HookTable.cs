@@ -37,6 +37,7 @@ internal sealed class HookTable
             typeof(TimerHooks),
             typeof(ContextHooks),
             typeof(HttpHooks),
+            typeof(WatcherHooks),
             typeof(EmitHooks),
             typeof(TornCopies),
             typeof(RegisteredWaitHooks),
@@ -90,6 +91,7 @@ internal sealed class HookTable
                     or "System.Threading"
                     or "System.Threading.Tasks"
                     or "System.Diagnostics"
+                    or "System.IO"
                     or "System.Net.Http"
                     or "System.Reflection.Emit"
                     or "System.Collections.Generic"

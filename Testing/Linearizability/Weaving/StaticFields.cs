@@ -33,6 +33,9 @@ internal sealed class StaticFields(Predicate<Assembly> isUsers, Predicate<Assemb
     /// </summary>
     public SortedSet<string> Kept { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>The number of fields and arrays that were restored, over all runs.</summary>
+    public long Restored { get; private set; }
+
     /// <summary>The objects of the initial state.</summary>
     public IEnumerable<object> Objects => _initial.Values.SelectMany(static one => one.Objects);
 
@@ -139,6 +142,7 @@ internal sealed class StaticFields(Predicate<Assembly> isUsers, Predicate<Assemb
                 }
 
                 snapshot.Restore();
+                Restored += snapshot.Size;
             }
         }
     }

@@ -6,7 +6,7 @@ using Wetware.Linearizability.Values;
 
 namespace Wetware.Linearizability.Weaving;
 
-/// <summary>The static fields of one type and the objects that they reach, at one moment.</summary>
+/// <summary>Some fields, usually the static ones of a type, and the objects that they reach, at one moment.</summary>
 internal sealed class StaticSnapshot
 {
     public const BindingFlags Statics = BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
@@ -27,9 +27,30 @@ internal sealed class StaticSnapshot
     private readonly Stack<object> _unvisited = new();
 
     public StaticSnapshot(Type type, Predicate<Assembly> isRewritten)
+        : this(
+            type,
+            null,
+            type.GetFields(Statics).Where(static field => !field.IsLiteral && !field.IsDefined(typeof(ThreadStaticAttribute))),
+            isRewritten,
+            []
+        ) { }
+
+    /// <param name="type">The type that has the fields.</param>
+    /// <param name="owner">The object that has them; null if they are static.</param>
+    /// <param name="fields">The fields.</param>
+    /// <param name="isRewritten">Whether the objects of an assembly have all their state in their fields.</param>
+    /// <param name="borders">Objects whose state is left out.</param>
+    public StaticSnapshot(
+        Type type,
+        object? owner,
+        IEnumerable<FieldInfo> fields,
+        Predicate<Assembly> isRewritten,
+        IEnumerable<object> borders
+    )
     {
         Type = type;
-        Save(null, type.GetFields(Statics).Where(static field => !field.IsLiteral && !field.IsDefined(typeof(ThreadStaticAttribute))));
+        _seen.UnionWith(borders);
+        Save(owner, fields);
         while (IsComplete && _unvisited.TryPop(out var next))
         {
             if (next is Array array)
@@ -72,7 +93,9 @@ internal sealed class StaticSnapshot
     /// </summary>
     public Type? Signalled => _unsetSignals.Find(static one => IsSet(one) == true)?.GetType();
 
-    public bool IsEmpty => _fields.Count + _arrays.Count == 0;
+    public int Size => _fields.Count + _arrays.Count;
+
+    public bool IsEmpty => Size == 0;
 
     public bool HasChanged =>
         _fields.Exists(static one => !RuntimeHelpers.Equals(one.Field.GetValue(one.Owner), one.Value))

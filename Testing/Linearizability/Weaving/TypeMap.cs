@@ -62,7 +62,7 @@ internal sealed class TypeMap(Func<Assembly, Assembly> counterpart)
 
     private Layout? Describe(Type type)
     {
-        if (Of(type) == type && !IsContainer(type))
+        if (Of(type) == type && !IsContainer(type) && !type.IsAssignableTo(typeof(ICopied)))
         {
             return null;
         }

@@ -57,7 +57,8 @@ internal sealed class MachineWorkload<TInput, TOutput> : IWorkload, INarrator
 
     public bool IsDone => _ended == _scenario.Program.Count && _maintenance.Count == 0;
 
-    public IReadOnlyList<Operation<TInput, TOutput>> History => _recorder.ToHistory();
+    /// <remarks>It is copied to leave out the real times, which mean nothing in a simulation.</remarks>
+    public IReadOnlyList<Operation<TInput, TOutput>> History => [.. _recorder.ToHistory()];
 
     private bool IsUpgraded => HasObjects || _begun >= _scenario.CallsBeforeUpgrade;
 

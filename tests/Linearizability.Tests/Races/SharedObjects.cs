@@ -22,6 +22,10 @@ internal static class SharedObjects
     public static Dictionary<string, Func<(Action, Action)>> Unsafe() =>
         new()
         {
+            ["tags"] = () => Twice(new System.Diagnostics.ActivityTagsCollection(), tags => tags["a"] = 1),
+            ["text elements"] = () => Twice(StringInfo.GetTextElementEnumerator("ab"), elements => elements.MoveNext()),
+            ["nullability"] = () =>
+                Twice(new System.Reflection.NullabilityInfoContext(), context => context.Create(typeof(Page).GetProperties()[0])),
             ["values"] = () => On(Map(), map => map[2] = 2, map => _ = map.Values.ToList()),
             ["query"] = () =>
                 On(Map(), map => map.Remove(1), map => _ = map.Where(pair => pair.Value > 0).Select(pair => pair.Key).ToList()),

@@ -19,6 +19,10 @@ public sealed class ShopController(IConfiguration settings, IHostEnvironment env
     [HttpGet("/broken")]
     public string Broken() => throw new NotSupportedException(environment.ApplicationName);
 
+    /// <summary>Fails without an exception, as it would behind an exception handler.</summary>
+    [HttpGet("/handled")]
+    public IActionResult Handled() => StatusCode(500);
+
     /// <summary>A call of a native library, as a package would make it.</summary>
     public static int ProcessId() => GetProcessId();
 

@@ -2,9 +2,38 @@ using Wetware.Linearizability;
 
 namespace Wetware.Testing.Tests.Tutorial;
 
-/// <summary>The three planted bugs of docs/start/find-bugs.md. Each is found, and shrunk to at most six calls.</summary>
+/// <summary>The planted bugs of docs/start/find-bugs.md. Each is found, and shrunk to at most six calls.</summary>
 public sealed class TutorialTests(ITestOutputHelper output)
 {
+    [Fact]
+    public void The_first_test_of_the_readme_finds_that_a_queue_is_not_thread_safe()
+    {
+        var failure = Assert.Throws<LinearizabilityException>(() =>
+        {
+            Linearizable
+                .Of(() => new Queue<int>())
+                .Operation((Queue<int> queue, int item) => queue.Enqueue(item))
+                .Operation(queue => queue.Dequeue())
+                .Explore();
+        });
+        Expect(failure, "data race");
+    }
+
+    [Fact]
+    public void An_overdraft_is_found_without_a_model()
+    {
+        var options = new ExploreOptions { Seed = 1, Strict = true };
+        var failure = Assert.Throws<LinearizabilityException>(() =>
+        {
+            Linearizable
+                .Of(() => new Account())
+                .Operation((Account account, int amount) => account.Deposit(amount))
+                .Operation((Account account, int amount) => account.Withdraw(amount))
+                .Explore(options);
+        });
+        Expect(failure, "not linearizable");
+    }
+
     [Fact]
     public void A_lost_update_is_found()
     {

@@ -26,11 +26,14 @@ internal sealed class RuntimeState
 
     public FailedAssertions Assertions { get; } = new();
 
+    public HttpTraffic Http { get; } = new();
+
     public Leases Leases { get; } = new();
 
     public DiscardedTasks Discarded { get; } = new();
 
-    public SortedSet<string> FailedRequests { get; } = new(StringComparer.Ordinal);
+    /// <summary>The types of the unhandled exceptions of each web application.</summary>
+    public HashSet<(string Host, string Type)> FailedRequests { get; } = [];
 
     /// <summary>The native libraries that the run has called, which bypass the simulation and see the real host.</summary>
     public SortedSet<string> NativeLibraries { get; } = new(StringComparer.Ordinal);

@@ -63,9 +63,9 @@ internal sealed class TcpSocket(OsProcess process, bool isV6) : OsSocket(process
             return Errno.BrokenPipe;
         }
 
-        Process.Computer.UsesWetware = Process.Computer.UsesWetware || (_peer.Process.Computer.UsesWetware && ApiRequests.StartIn(bytes));
         count = Math.Min(bytes.Length, WindowBytes - _unreadBytes);
         _unreadBytes += count;
+        Kernel.Runtime.Http.OnSent(Process.Computer, _peer.Process.Computer, bytes[..count]);
         var first = count > 1 && Kernel.Random.Chance(0.02) ? (int)Kernel.Random.Below((ulong)count) : 0;
         if (first > 0)
         {

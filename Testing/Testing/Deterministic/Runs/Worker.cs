@@ -90,6 +90,7 @@ internal static class Worker
         var run = new ClusterRun(plan.Seed, kernel.Schedule, kernel.Steps, kernel.Now)
         {
             Faults = cluster.Faults,
+            Responses = [.. kernel.Runtime.Http.Responses],
             Unchecked =
             [
                 .. cluster.HostsWithoutFault.Select(static host => new Gap(GapKinds.HostWithoutFault, host.Name)),
@@ -99,7 +100,7 @@ internal static class Worker
                 .. kernel.Runtime.NativeLibraries.Select(static name => new Gap(GapKinds.ExternalCall, $"the native library {name}")),
                 .. options.Accepts.HasFlag(GapKinds.StaticFields) ? [new(GapKinds.StaticFields, "all types")] : Array.Empty<Gap>(),
                 .. kernel.Runtime.Discarded.Gaps.Distinct(),
-                .. kernel.Runtime.FailedRequests.Select(static text => new Gap(GapKinds.UnobservedWork, text)),
+                .. FailedRequests.Describe(kernel.Runtime).Select(static text => new Gap(GapKinds.UnobservedWork, text)),
             ],
         };
         var failure = halt == Halt.Stuck ? Stuck(kernel, options.Watchdog) : kernel.Scheduler.Failure!;

@@ -1,0 +1,20 @@
+namespace Wetware.Linearizability.Fuzzing;
+
+/// <summary>
+/// Judges the histories of a test's runs. They are in the order of invocation, and a call that is still in progress has the return time
+/// <see cref="long.MaxValue"/>.
+/// </summary>
+internal interface IJudge<TInput, TOutput>
+{
+    /// <summary>What it could not judge.</summary>
+    IEnumerable<Gap> Gaps => [];
+
+    /// <summary>Returns the result of a history that fails, and null for one that passes.</summary>
+    CheckResult? FindWrong(Operation<TInput, TOutput>[] history);
+
+    /// <summary>Whether the calls in progress may wait for ever. It is asked while their run goes on.</summary>
+    bool MayWait(Operation<TInput, TOutput>[] history) => false;
+
+    /// <summary>The same question after the run, for a judge that must run the code under test to answer it.</summary>
+    bool ExplainsHang(Operation<TInput, TOutput>[] history) => false;
+}
