@@ -177,7 +177,7 @@ internal sealed class ChangeOptions
             return "";
         }
 
-        var condition = assessment.NeedsConfirmation(parsed.GetValue(_strict)) ? "" : " if the command or the node has --strict";
+        var condition = assessment.NeedsConfirmation(parsed.GetValue(_strict)) ? "" : " if the command has --strict";
         return $"; the change is refused without {_confirmation.Name}{condition}";
     }
 

@@ -27,11 +27,14 @@ internal sealed class IndexPages(Dictionary<long, long> titles)
         return new(pairs.DistinctBy(static pair => pair[0]).ToDictionary(static pair => pair[0], static pair => pair[1]));
     }
 
+    /// <summary>Digits are left out, because the title of a list may count its items or pages.</summary>
+    public static long DigestOfTitle(string title) => Row.DigestOf(string.Concat(title.Where(static one => !char.IsAsciiDigit(one))));
+
     public bool Contains(string url) => titles.ContainsKey(Row.DigestOf(url));
 
     /// <summary>Whether a page still has its title, as a category does that has become empty. A wall has its own.</summary>
     public bool KeepsTitle(MissingUrl page) =>
-        titles.TryGetValue(Row.DigestOf(page.Url), out var title) && title == Row.DigestOf(page.Title);
+        titles.TryGetValue(Row.DigestOf(page.Url), out var title) && title == DigestOfTitle(page.Title);
 
     public void Write(string output)
     {

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Wetware.Crawler;
 
 namespace Wetware.Cli.Crawling;
@@ -6,7 +7,7 @@ namespace Wetware.Cli.Crawling;
 /// Decides which suspects of a run, the URLs that have failed or look like walls, have cost rows. A suspect is lost if it should have given
 /// a row, has led to rows, or resembles URLs that do. So status 403 loses /p/7 and /list/2 of a shop, but not /staff or /wishlist/add/7.
 /// </summary>
-internal sealed class LossEvidence(
+internal sealed partial class LossEvidence(
     CrawlOutput.Plan plan,
     MissingRows missing,
     RowSources sources,
@@ -18,15 +19,27 @@ internal sealed class LossEvidence(
     private const int StreakMin = 5;
 
     /// <summary>
-    /// A page that says "no longer available" cannot be told from a wall with the site's navigation, except by their number. Up to 5% of
-    /// the pages can be withdrawn in one run, but at least and at most these many.
+    /// If its title says nothing, a notice that a product is gone differs from a wall with the site's navigation only by their number. Up
+    /// to 5% of the pages can be withdrawn in one run, but at least and at most these many.
     /// </summary>
     private const int WithdrawnMin = 2;
     private const int WithdrawnMax = 20;
 
+    private const RegexOptions Words = RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant;
+
     private readonly bool _hasFields = plan.Request.Extract.Names.Count > 0;
     private readonly bool _hasOneRowEach = plan.Request.Extract.Each.Length == 0;
     private readonly IndexPages? _indexes = earlier?.Indexes;
+
+    [GeneratedRegex(
+        @"\b(access denied|blocked|captcha|forbidden|too many requests|rate limit|(just a|one) moment|verify)\b",
+        Words,
+        Timeout.Infinite
+    )]
+    private static partial Regex WallTitle { get; }
+
+    [GeneratedRegex(@"\b(no longer (available|sold)|discontinued|sold out|not found)\b", Words, Timeout.Infinite)]
+    private static partial Regex NoticeTitle { get; }
 
     /// <summary>Returns the URLs of the suspects that are lost.</summary>
     /// <param name="suspects">One entry for each suspect.</param>
@@ -41,9 +54,9 @@ internal sealed class LossEvidence(
             from one in same
             select one;
 
-        var withdrawn = byWithdrawal[true].Where(one => !IsAsBefore(one) && CostsRows(one)).ToList();
+        var withdrawn = byWithdrawal[true].Where(one => !IsAsBefore(one) && !NoticeTitle.IsMatch(one.Title) && CostsRows(one)).ToList();
         var usual = Math.Clamp((sources.Count + withdrawn.Count) / 20, WithdrawnMin, WithdrawnMax);
-        var walls = withdrawn.Count > usual ? withdrawn : [];
+        var walls = withdrawn.Count > usual ? withdrawn : withdrawn.FindAll(static one => WallTitle.IsMatch(one.Title));
         return byWithdrawal[false]
             .Where(CostsRows)
             .Concat(streaks)
@@ -68,12 +81,15 @@ internal sealed class LossEvidence(
             && UrlShape.IsBelow(page.Url, page.Referrer)
             && missing.IsNamed(page.Referrer)
             && sources.GivesRows(page.Referrer);
+
+        // It matches their folder /p/ too, which many servers do not list.
+        var isFolder = !UrlShape.IsNumbered(page.Url) && page.Url.EndsWith('/') && sources.HasFolder(UrlShape.Of(page.Url));
         var isUnread =
             page is { Kind: MissingKind.Failed, ContentType: { } type, IsDiverted: false }
             && (plan.NeedsResponses || (missing.Extracts(page.FinalUrl) && (ContentType.IsHtml(type) || ContentType.IsJson(type))));
         return page.IsStart
             || isUnread
-            || (!isPart && missing.IsNamed(page.Url))
+            || (!isPart && !isFolder && missing.IsNamed(page.Url))
             || (!_hasFields && page.Kind != MissingKind.Failed)
             || (page.Kind != MissingKind.Wall && (HadRow(page.Url) || HadRow(page.FinalUrl)));
     }
@@ -98,6 +114,12 @@ internal sealed class LossEvidence(
 
     private bool IsStreak(string folder, List<MissingUrl> same, bool lacksField)
     {
+        // After a complete run, it is known which pages give rows or lead to them.
+        if (_hasFields && _indexes is not null)
+        {
+            return false;
+        }
+
         // Links such as /cart?add=1 and /cart?add=2 are one page.
         var paths = same.Where(one => !sources.GivesRows(one.Url.Split('?')[0])).DistinctBy(static one => one.Url.Split('?')[0]).Count();
 

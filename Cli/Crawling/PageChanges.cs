@@ -14,7 +14,7 @@ internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool
     private const int TextCharactersMin = 1000;
 
     /// <summary>The most links that a wall is expected to have, such as to the home page and to a contact form.</summary>
-    private const uint WallLinksMax = 3;
+    public const uint WallLinksMax = 3;
 
     /// <summary>
     /// If pages that had at least this many different values in a field all have the same value there in this run, and the same title, they
@@ -36,6 +36,9 @@ internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool
     /// </summary>
     private readonly Dictionary<string, uint> _listLinks = new(StringComparer.Ordinal);
     private readonly List<(MissingUrl Lost, MissingUrl? Otherwise)> _diverted = [];
+
+    /// <summary>The pages that have led to rows in the earlier run, and have another title in this one.</summary>
+    private readonly List<(MissingUrl Lost, MissingUrl? Otherwise)> _retitled = [];
 
     /// <summary>
     /// The URLs that do not count as lost, but that a retry should fetch again: they have fewer values than before, or the same rows as
@@ -91,17 +94,18 @@ internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool
             return false;
         }
 
+        var isRetitled = HoldsRetitled(item, entry);
         if (now.Values > 0)
         {
             Compare(item, now);
-            return false;
+            return isRetitled;
         }
 
         if (item.Links > WallLinksMax && item.FinalUrl == item.Url)
         {
             var shape = UrlShape.Of(item.Url);
             _listLinks[shape] = Math.Max(_listLinks.GetValueOrDefault(shape), item.Links);
-            return false;
+            return isRetitled;
         }
 
         var isDeadEnd =
@@ -118,7 +122,7 @@ internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool
             _deadEnds.Add((Lost("it gives no values and leads to no further page"), entry, isDeadEnd ? 0 : item.Links));
         }
 
-        return isDeadEnd || hasFewLinks;
+        return isDeadEnd || hasFewLinks || isRetitled;
 
         MissingUrl Lost(string reason) => new(item, MissingKind.Changed, $"{reason}, and earlier rows were not reached");
     }
@@ -129,7 +133,7 @@ internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool
     /// that the earlier file has from it. So page 2 counts as lost. The same holds if page 2 links only to the home page, or is redirected,
     /// while page 1 has many links. A size chart has no links either, but it has not led to rows in the earlier run.
     /// </summary>
-    public IEnumerable<MissingUrl> Finish(bool hasFewerRows)
+    public IEnumerable<MissingUrl> Finish(bool hasFewerRows, Predicate<MissingUrl> isDeadEnd)
     {
         var hasUnreached = earlier.Pages > 0 ? _reached.Count < earlier.Pages : hasFewerRows;
         var shared =
@@ -148,11 +152,34 @@ internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool
                 )
             select MayHideRows(one.Lost) && isWall ? one.Lost : one.Otherwise;
         var diverted = _diverted.Select(one => MayHideRows(one.Lost) && SiblingLinks(one.Lost) > 0 ? one.Lost : one.Otherwise);
-        return deadEnds.Concat(diverted).OfType<MissingUrl>().Concat(shared).Concat(Merged());
+        var retitled = _retitled.Select(one => hasUnreached && isDeadEnd(one.Lost) ? one.Lost : one.Otherwise);
+        return deadEnds.Concat(diverted).Concat(retitled).OfType<MissingUrl>().Concat(shared).Concat(Merged());
 
         bool MayHideRows(MissingUrl page) => hasUnreached && earlier.Indexes?.Contains(page.Url) != false;
 
         uint SiblingLinks(MissingUrl page) => _listLinks.GetValueOrDefault(UrlShape.Of(page.Url));
+    }
+
+    private bool HoldsRetitled(PageItem item, MissingUrl? entry)
+    {
+        if (
+            item.Outcome != PageOutcome.Page
+            || item.FinalUrl != item.Url
+            || earlier.Indexes is not { } indexes
+            || !indexes.Contains(item.Url)
+        )
+        {
+            return false;
+        }
+
+        var page = new MissingUrl(item, MissingKind.Changed, "it has a new title and leads to no rows, and earlier rows were not reached");
+        if (indexes.KeepsTitle(page))
+        {
+            return false;
+        }
+
+        _retitled.Add((page, entry));
+        return true;
     }
 
     private void Compare(PageItem item, PageRows now)

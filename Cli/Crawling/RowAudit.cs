@@ -70,7 +70,7 @@ internal sealed class RowAudit
         _lost
             .GroupBy(static one => one.Kind)
             .OrderBy(static same => same.Key)
-            .Select(same => $"lost {Urls((ulong)same.Count())}{Explain(same.Key)}, such as {same.First().Url} ({Advise(same.Key)})")
+            .Select(same => $"lost {Urls((ulong)same.Count())}{Explain(same.Key)}, such as {Example(same)} ({Advise(same.Key)})")
             .Concat(_unlisted.Select(static one => $"{one.Count} {one.Reason}"))
             .Select(loss => $"{(IsLossAccepted ? "accepted" : "incomplete")}: {loss}")
             .Concat(Faults.Select(static fault => $"incomplete: {fault}"))
@@ -80,9 +80,11 @@ internal sealed class RowAudit
     {
         get
         {
-            if (_excused is [var first, ..])
+            // A site's usual failures must not hide a page that has changed.
+            foreach (var same in _excused.GroupBy(static one => one.Kind is MissingKind.Changed or MissingKind.Wall))
             {
-                yield return $"{Urls((ulong)_excused.Count)} failed or changed without a sign of lost rows, such as {first.Url}: {Printable.Of(first.Reason)}";
+                var what = same.Key ? "gave less than expected, which may be the site's intent" : "failed without a sign of lost rows";
+                yield return $"{Urls((ulong)same.Count())} {what}, such as {Example(same)}";
             }
 
             if (_smallDrop is not null)
@@ -156,7 +158,7 @@ internal sealed class RowAudit
         [
             .. _suspects,
             .. _rooms.Finish(),
-            .. _changes?.Finish(_totals.Rows < _earlier!.Totals.Rows) ?? [],
+            .. _changes?.Finish(_totals.Rows < _earlier!.Totals.Rows, _sources.IsDeadEnd) ?? [],
             .. _bodyChanges?.Finish() ?? [],
             .. _walls.Finish(),
         ];
@@ -167,6 +169,9 @@ internal sealed class RowAudit
         _expected = Math.Max(_expected, Lost);
         return held;
     }
+
+    private static string Example(IEnumerable<MissingUrl> same) =>
+        same.Select(static one => $"{one.Url}: {Printable.Of(one.Reason)}").First();
 
     private static string Explain(MissingKind kind) =>
         kind switch

@@ -28,7 +28,12 @@ internal sealed class RowSources(CrawlRequest request, MissingRows missing)
             return;
         }
 
-        var page = new Page(Row.DigestOf(item.Url), Row.DigestOf(item.FinalUrl), Row.DigestOf(item.Referrer), Row.DigestOf(item.Title))
+        var page = new Page(
+            Row.DigestOf(item.Url),
+            Row.DigestOf(item.FinalUrl),
+            Row.DigestOf(item.Referrer),
+            IndexPages.DigestOfTitle(item.Title)
+        )
         {
             Shape = Row.DigestOf(UrlShape.Narrow(item.FinalUrl)),
             Folder = item.Depth > 0 ? Row.DigestOf(UrlShape.Folder(item.FinalUrl)) : 0,
@@ -63,6 +68,10 @@ internal sealed class RowSources(CrawlRequest request, MissingRows missing)
     }
 
     public bool GivesRows(string url) => _pages.TryGetValue(Row.DigestOf(url), out var page) && GivesRows(page);
+
+    /// <summary>Whether a page gives no rows, has led to none, and has hardly more links than the site's navigation.</summary>
+    public bool IsDeadEnd(MissingUrl page) =>
+        !GivesRows(page.Url) && !Indexes.Contains(page.Url) && page.Links - PageChanges.WallLinksMax <= LinksMin;
 
     /// <summary>The digest of a URL's rows; 0 if it has none.</summary>
     public long RowsOf(string url) => _pages.GetValueOrDefault(Row.DigestOf(url))?.Rows ?? 0;

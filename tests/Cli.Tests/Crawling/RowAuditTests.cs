@@ -153,6 +153,7 @@ public sealed class RowAuditTests : IDisposable
     [InlineData("/sitemap-2.xml", "/", 403, 1)]
     [InlineData("/offers", "/", 503, 1)]
     [InlineData("/staff", "/", 403, 0)]
+    [InlineData("/p/", "/p/1", 403, 0)]
     [InlineData("/cart", "/", 500, 0)]
     [InlineData("/c/mugs?buy=2", "/c/mugs", 405, 0)]
     [InlineData("/p/1/review", "/p/1", 401, 0)]
@@ -171,6 +172,39 @@ public sealed class RowAuditTests : IDisposable
         var list = Alias(Product(0), "/mugs") with { Items = [], Links = 40 };
         var banned = "abcde".Select(static name => Alias(Failure(0, 403), $"/{name}"));
         Assert.Equal(5UL, Audit([list, .. ListedOn(list), .. banned], new()).Lost);
+
+        Audit([list, .. ListedOn(list)], new()).Indexes.Write(_folder.File("old"));
+        Assert.True(Audit([list, .. ListedOn(list), .. banned], new(), Earlier(ResultFormat.Csv)).IsPassed);
+    }
+
+    [Theory]
+    [InlineData("Slow down", 20, 30, 1)]
+    [InlineData("Slow down", 20, 40, 0)]
+    [InlineData("Teas (0)", 20, 30, 0)]
+    [InlineData("Fine teas", 29, 39, 0)]
+    public void A_list_with_a_new_title_and_only_navigation_is_lost_if_rows_are_not_reached(
+        string title,
+        uint links,
+        int reached,
+        ulong lost
+    )
+    {
+        var mugs = Alias(Product(0), "/c/mugs") with { Items = [], Links = 50 };
+        var teas = Alias(mugs, "/c/teas") with { Links = 30, Title = "Teas (10)" };
+        Audit([mugs, teas, .. ListedOn(mugs)[..30], .. ListedOn(teas)[30..]], new()).Indexes.Write(_folder.File("old"));
+        PageItem[] all = [mugs, teas with { Links = links, Title = title }, .. ListedOn(mugs)[..reached]];
+        Assert.Equal(lost, Audit(all, new(), Earlier(ResultFormat.Csv)).Lost);
+    }
+
+    [Theory]
+    [InlineData("Sorry", 2, 0)]
+    [InlineData("Sorry", 6, 6)]
+    [InlineData("Access denied", 1, 1)]
+    [InlineData("No longer available", 6, 0)]
+    public void Its_title_or_their_number_tells_a_notice_from_a_wall_with_navigation(string title, int count, ulong lost)
+    {
+        var shop = Shop(i => (i < count ? Product(i, title, null) with { Title = title } : Product(i)) with { Links = 20 });
+        Assert.Equal(lost, Audit(shop, new(), Earlier(ResultFormat.Csv)).Lost);
     }
 
     [Fact]
