@@ -10,7 +10,7 @@ namespace Wetware.Bench.Reports;
 /// The committed result file, with one run for each area (a subcommand of <c>bench</c>). A page quotes a run between <c>&lt;!-- bench AREA
 /// --&gt;</c> and <c>&lt;!-- /bench --&gt;</c>. The area <c>headline</c> is a selection from the others. A page can also quote an area in
 /// two parts, so that no figure stands twice: <c>AREA opening</c> is its first table with a plot, and <c>AREA rest</c> is all that follows
-/// that table.
+/// that table. <c>AREA first</c> is that table alone, for the README.
 /// </summary>
 /// <param name="root">The root of the sources.</param>
 internal sealed partial class PublishedResults(string root)
@@ -57,6 +57,7 @@ internal sealed partial class PublishedResults(string root)
                 var text = part switch
                 {
                     " opening" => Opening(Run(area)),
+                    " first" => First(Run(area)),
                     " rest" => Rest(Run(area)),
                     _ when area == "headline" => Headline(),
                     _ => Whole(Run(area)),
@@ -71,6 +72,12 @@ internal sealed partial class PublishedResults(string root)
         var (start, end) = FirstTable(run);
         var plot = OpeningPlot.Of(AreaOf(run.Command)).Draw([.. run.Output.Take(start..end)]);
         return $"{Markdown(run.Output.Take(end))}\n\n{plot}\n\n{Source(run)}";
+    }
+
+    private static string First(AreaRun run)
+    {
+        var (start, end) = FirstTable(run);
+        return $"{Markdown(run.Output.Take(start..end))}\n\n{Source(run)}";
     }
 
     private static string Rest(AreaRun run) => $"{Markdown(run.Output.Skip(FirstTable(run).End))}\n\n{Source(run)}";
@@ -110,7 +117,7 @@ internal sealed partial class PublishedResults(string root)
         run.Output.FirstOrDefault(line => line.StartsWith($"| {start}", StringComparison.Ordinal))
         ?? throw new InvalidDataException($"the output of bench {run.Command} has no row '{start}'");
 
-    [GeneratedRegex(@"<!-- bench (?<area>\w+)(?<part> opening| rest)? -->.*?<!-- /bench -->", RegexOptions.Singleline, 10_000)]
+    [GeneratedRegex(@"<!-- bench (?<area>\w+)(?<part> opening| first| rest)? -->.*?<!-- /bench -->", RegexOptions.Singleline, 10_000)]
     private static partial Regex Quotation();
 
     private AreaRun Run(string area) =>
