@@ -5,6 +5,10 @@ namespace Wetware.Client;
 /// <summary>How a client connects to a cluster. Immutable. Use a <c>with</c> expression to change an option.</summary>
 public sealed record WetwareClientOptions
 {
+    private const int OutageSecondsDefault = 60;
+
+    private Core.OptionValue<TimeSpan> _outageMax;
+
     /// <summary>The defaults: TLS, namespace "ww", and a new key for the connection.</summary>
     public static WetwareClientOptions Default { get; } = new();
 
@@ -26,8 +30,8 @@ public sealed record WetwareClientOptions
     /// </summary>
     public TimeSpan OutageMax
     {
-        get => ExplicitOutageMax ?? TimeSpan.FromSeconds(60);
-        init => ExplicitOutageMax = value;
+        get => _outageMax.Read(this, TimeSpan.FromSeconds(OutageSecondsDefault));
+        init => _outageMax.Write(this, TimeSpan.FromSeconds(OutageSecondsDefault), value);
     }
 
     /// <summary>
@@ -46,7 +50,7 @@ public sealed record WetwareClientOptions
     public IReadOnlyList<string> PreferredServices { get; init; } = [];
 
     /// <summary>The value that the application has given to <see cref="OutageMax"/>; null for none.</summary>
-    internal TimeSpan? ExplicitOutageMax { get; private init; }
+    internal TimeSpan? ExplicitOutageMax => _outageMax.Given;
 
     /// <summary>The registry in which a test cluster tracks this client's leases; null outside a test cluster.</summary>
     internal HeldLeases? Held { get; init; }

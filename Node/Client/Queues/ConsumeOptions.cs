@@ -6,6 +6,8 @@ namespace Wetware.Client;
 /// <summary>How messages are leased from a queue. Immutable. Use a <c>with</c> expression to change an option.</summary>
 public sealed record ConsumeOptions
 {
+    private OptionValue<int> _prefetch;
+
     /// <summary>The defaults.</summary>
     public static ConsumeOptions Default { get; } = new();
 
@@ -21,8 +23,8 @@ public sealed record ConsumeOptions
     /// </summary>
     public int Prefetch
     {
-        get => FixedPrefetch ?? PrefetchWindow.UnreturnableMax;
-        init => FixedPrefetch = value;
+        get => _prefetch.Read(this, PrefetchWindow.UnreturnableMax);
+        init => _prefetch.Write(this, PrefetchWindow.UnreturnableMax, value);
     }
 
     /// <summary>
@@ -49,7 +51,11 @@ public sealed record ConsumeOptions
     internal Func<ulong>? Wanted { get; init; }
 
     /// <inheritdoc cref="HandlerOptions.FixedPrefetch"/>
-    internal int? FixedPrefetch { get; init; }
+    internal int? FixedPrefetch
+    {
+        get => _prefetch.Given;
+        init => _prefetch.Given = value;
+    }
 
     /// <inheritdoc cref="QueueCommand.JoinsAcks"/>
     internal bool JoinsAcks { get; init; }

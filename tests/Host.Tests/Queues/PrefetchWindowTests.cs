@@ -1,4 +1,5 @@
 using FsCheck.Fluent;
+using Microsoft.Extensions.Configuration;
 using Wetware.Client;
 using Wetware.Protocol.Queues;
 using Wetware.Testing;
@@ -47,6 +48,29 @@ public sealed class PrefetchWindowTests
     {
         Assert.True((new HandlerOptions() with { Concurrency = 2 }) is { Prefetch: 8, FixedPrefetch: null });
         Assert.True((new HandlerOptions { Prefetch = 8 } with { Concurrency = 2 }) is { FixedPrefetch: 8 });
+    }
+
+    [Theory]
+    [InlineData("Concurrency=16", null)]
+    [InlineData("Prefetch=8", 8)]
+    [InlineData("Prefetch=3", 3)]
+    public void Configuration_fixes_only_the_options_that_it_names(string setting, int? prefetch)
+    {
+        var section = new ConfigurationBuilder().AddCommandLine([setting]).Build();
+
+        Assert.Equal(prefetch, section.Get<HandlerOptions>()!.FixedPrefetch);
+        Assert.Equal(prefetch, section.Get<ConsumeOptions>()!.FixedPrefetch);
+        Assert.Null(section.Get<WetwareClientOptions>()!.ExplicitOutageMax);
+    }
+
+    [Fact]
+    public void Reading_the_prefetch_changes_neither_equality_nor_a_later_setting()
+    {
+        var read = new HandlerOptions();
+        var shown = read.Prefetch;
+
+        Assert.Equal(new HandlerOptions(), read);
+        Assert.Equal(shown, (read with { Prefetch = shown }).FixedPrefetch);
     }
 
     /// <summary>Drains an endless backlog with one lease in flight, and measures the second half.</summary>

@@ -6,6 +6,8 @@ namespace Wetware.Client;
 /// <summary>How a handler processes the messages of a queue. Immutable. Use a <c>with</c> expression to change an option.</summary>
 public sealed record HandlerOptions
 {
+    private OptionValue<int> _prefetch;
+
     /// <summary>The defaults.</summary>
     public static HandlerOptions Default { get; } = new();
 
@@ -22,8 +24,8 @@ public sealed record HandlerOptions
     /// </remarks>
     public int Prefetch
     {
-        get => FixedPrefetch ?? PrefetchWindow.UnreturnableMax;
-        init => FixedPrefetch = value;
+        get => _prefetch.Read(this, PrefetchWindow.UnreturnableMax);
+        init => _prefetch.Write(this, PrefetchWindow.UnreturnableMax, value);
     }
 
     /// <inheritdoc cref="ConsumeOptions.Visibility"/>
@@ -59,7 +61,7 @@ public sealed record HandlerOptions
     public Action<WetwareException>? OnError { get; init; }
 
     /// <summary>The prefetch that the user has set; null for a <see cref="PrefetchWindow"/>.</summary>
-    internal int? FixedPrefetch { get; private init; }
+    internal int? FixedPrefetch => _prefetch.Given;
 
     /// <summary>Whether prefetched messages wait with their partitions, and not in the handler pool.</summary>
     internal bool IsPartitioned { get; init; }

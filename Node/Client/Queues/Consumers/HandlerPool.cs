@@ -129,8 +129,7 @@ internal sealed class HandlerPool : IDisposable
     public LeaseFeed? Feed { get; set; }
 
     /// <summary>Whether the consumer never holds two messages.</summary>
-    public bool IsSerial =>
-        Options is { Concurrency: 1, FixedPrefetch: 0 } or { Concurrency: 1, FixedPrefetch: not null, IsPartitioned: true };
+    public bool IsSerial => Options is { Concurrency: 1, FixedPrefetch: 0 };
 
     /// <inheritdoc cref="PrefetchWindow.CanReturn"/>
     public bool CanReturn => _window.CanReturn;
@@ -177,7 +176,7 @@ internal sealed class HandlerPool : IDisposable
         {
             var prefetch = Options.IsPartitioned ? 0 : Options.FixedPrefetch ?? _window.SizeAt(_heldBytes);
             var filled = _running + _waiting.Count + asked - Options.Concurrency;
-            var room = Math.Min(prefetch - filled, HeldMax(prefetch) - (_all.Count - _free.Count) - asked);
+            var room = Math.Min(prefetch - filled, HeldMax() - (_all.Count - _free.Count) - asked);
             return IsStalled || HasSurplus || filled > prefetch / 2 ? 0 : Math.Clamp(room, 0, QueueLimits.LeaseCountMax);
         }
     }
@@ -381,7 +380,7 @@ internal sealed class HandlerPool : IDisposable
     }
 
     /// <summary>The most messages whose leases have not ended, which includes those whose acks are in flight.</summary>
-    private int HeldMax(int prefetch)
+    private int HeldMax()
     {
         if (IsSerial)
         {
@@ -389,8 +388,8 @@ internal sealed class HandlerPool : IDisposable
         }
 
         // A window that has just shrunk must not wait for the acks of its earlier messages.
-        var isOpen = Options.FixedPrefetch is null && _heldBytes < PrefetchWindow.BytesMax;
-        return 2 * (Options.Concurrency + (isOpen ? QueueLimits.LeaseCountMax : prefetch));
+        var window = _heldBytes < PrefetchWindow.BytesMax ? QueueLimits.LeaseCountMax : 0;
+        return 2 * (Options.Concurrency + (Options.FixedPrefetch ?? window));
     }
 
     private void PassPlace(HandlerSlot ended)

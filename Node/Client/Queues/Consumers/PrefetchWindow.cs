@@ -19,8 +19,8 @@ internal sealed class PrefetchWindow(int concurrency, int latencies)
     /// <summary>For a consumer that leases while it handles. It refills at half of the window, which then lasts for two leases.</summary>
     public const int OverlappedLatencies = 4;
 
-    /// <summary>For a loop that leases when its window is empty. It then waits for at most a ninth of its time.</summary>
-    public const int SerialLatencies = 8;
+    /// <summary>For a loop that leases when its window is empty. It then waits for less than a tenth of its time.</summary>
+    public const int SerialLatencies = 12;
 
     /// <summary>A consumer whose messages have this many bytes leases only for its free handlers.</summary>
     public const long BytesMax = 8 << 20;
@@ -73,7 +73,8 @@ internal sealed class PrefetchWindow(int concurrency, int latencies)
 
         // By Little's law, this is the rate that the handlers would have if none were ever idle.
         var rate = concurrency * handled / Math.Max(1, _current.Busy + _previous.Busy);
-        var size = Math.Min(Math.Ceiling(rate * latencies * _latency.Ticks), GrowthMax * handled);
+        var wanted = Math.Min(Math.Ceiling(rate * latencies * _latency.Ticks), rate * Patience.Ticks);
+        var size = Math.Min(wanted, GrowthMax * handled);
         return (int)Math.Min(size, CanReturn ? QueueLimits.LeaseCountMax : UnreturnableMax);
     }
 
