@@ -45,7 +45,9 @@ internal sealed class RequestHash : IDisposable
         AddNumbers(operation.Milliseconds, operation.TimeToLiveMilliseconds, operation.Priority, operation.Group);
         AddNumbers(operation.IsScheduled ? 1UL : 0, operation.GivesBack ? 1UL : 0);
         Add(operation.Key.GetValueOrDefault().Span);
-        Add(operation.Payload.Span);
+
+        // Release 0.7.0 writes the same message without the names of its enums, and may have sent the first attempt.
+        Add(Serialization.MessageJson.WithoutEnums(operation.Payload.Span));
         Add(operation.Error ?? "");
 
         if (operation.Headers.IsEmpty)
