@@ -155,10 +155,10 @@ public sealed class GapTests
     [Fact]
     public void A_watcher_of_files_is_listed_and_does_not_start() =>
         Assert.Contains(
-            Passes(static () =>
+            Passes(static async () =>
             {
                 using var watcher = new FileSystemWatcher(AppContext.BaseDirectory) { EnableRaisingEvents = true };
-                return Task.Run(static () => { });
+                await Task.Run(static () => { });
             }).Unchecked,
             static gap => gap.Name.Contains(nameof(FileSystemWatcher), StringComparison.Ordinal)
         );

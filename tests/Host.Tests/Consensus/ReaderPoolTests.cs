@@ -18,10 +18,10 @@ public sealed class ReaderPoolTests : IDisposable
     [Fact]
     public void A_thread_that_cannot_start_takes_no_place()
     {
-        var pool = new ReaderPool(Guard.Unowned) { Start = static _ => throw new InsufficientMemoryException() };
+        var pool = new ReaderPool(Guard.Unowned) { Start = static _ => throw new ThreadStateException() };
         for (var i = 0; i <= ReaderPool.CountMax; i++)
         {
-            Assert.Throws<InsufficientMemoryException>(() => pool.Prefetch(static () => { }));
+            Assert.Throws<ThreadStateException>(() => pool.Prefetch(static () => { }));
         }
     }
 
