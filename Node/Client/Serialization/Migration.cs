@@ -175,7 +175,9 @@ internal sealed class Migration
             return;
         }
 
-        if (Array.Find(shape.Derived, one => IsDeclared(gone, shape.Of(one.DerivedType))).DerivedType is { } subclass)
+        // No member holds the state itself. A machine that names a base class as its state has dropped the rest.
+        var isRoot = _output.CurrentDepth == 1;
+        if (!isRoot && Array.Find(shape.Derived, one => IsDeclared(gone, shape.Of(one.DerivedType))).DerivedType is { } subclass)
         {
             throw new JsonException(
                 $"an object with {subclass.Name}.{gone.Name} would be read as a {shape.Name}; "
