@@ -265,11 +265,7 @@ internal sealed class Workload(WetwareSession session, string dataFolder, string
         var queue = await OpenAsync("batches");
         await Task.WhenAll(Enumerable.Range(0, 8).SelectMany(Write));
         using var done = CancellationTokenSource.CreateLinkedTokenSource(limit);
-        await queue.ProcessAsync(
-            (message, _) => message.Offset < 6 ? default : new(done.CancelAsync()),
-            new() { Prefetch = 4 },
-            done.Token
-        );
+        await queue.ProcessAsync((message, _) => message.Offset < 6 ? default : new(done.CancelAsync()), options: null, done.Token);
 
         IEnumerable<Task> Write(int i)
         {

@@ -255,7 +255,8 @@ internal sealed class HandlerPool : IDisposable
     }
 
     /// <inheritdoc cref="LeaseReturn"/>
-    public Task ReturnAsync(Lease[] leases, TimeSpan patience) => LeaseReturn.SendAsync(leases, CanReturn, patience);
+    public Task ReturnAsync(Lease[] leases, TimeSpan patience) =>
+        LeaseReturn.SendAsync(leases, keepsPlace: CanReturn && Options.FixedPrefetch is null, patience);
 
     /// <summary>Waits until all leases have ended.</summary>
     /// <returns>False if the time is over first, or the token is cancelled.</returns>

@@ -157,7 +157,7 @@ internal sealed class PrefetchedLeases(ConsumeOptions options) : IDisposable
     {
         if (_leases.Count > 0)
         {
-            Returning = LeaseReturn.SendAsync([.. _leases], _window.CanReturn, patience);
+            Returning = LeaseReturn.SendAsync([.. _leases], keepsPlace: IsImpatient, patience);
             _leases.Clear();
             _window.Close();
         }
