@@ -12,6 +12,9 @@ internal sealed class IndexPages(Dictionary<long, long> titles)
 {
     private static ReadOnlySpan<byte> Signature => "wetware index 1\n"u8;
 
+    /// <summary>The digests of the URLs.</summary>
+    public IEnumerable<long> Urls => titles.Keys;
+
     public static string PathOf(string output) => OutputFile.Hidden(output, "index");
 
     /// <summary>Returns null if the output has no such file, or a damaged one.</summary>

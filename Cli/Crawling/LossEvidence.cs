@@ -70,7 +70,7 @@ internal sealed partial class LossEvidence(
         || sources.Count == 0
         || ShouldGiveRow(page)
         || LeadsToRows(page)
-        || Resembles(page);
+        || (Resembles(page) && !(page.Status is 400 or 422 or 500 && UrlShape.IsBeforeFirstPage(page.Url, page.Referrer)));
 
     private bool ShouldGiveRow(MissingUrl page)
     {
@@ -116,6 +116,18 @@ internal sealed partial class LossEvidence(
     {
         // After a complete run, it is known which pages give rows or lead to them.
         if (_hasFields && _indexes is not null)
+        {
+            return false;
+        }
+
+        // The start page links to /admin, /orders and the like. A ban at that point would also have hit the deeper pages.
+        if (
+            _hasFields
+            && !lacksField
+            && sources.DepthMax > 1
+            && !folder.Contains('/', StringComparison.Ordinal)
+            && same.TrueForAll(static one => one is { Depth: 1, Status: 401 or 403 })
+        )
         {
             return false;
         }

@@ -37,8 +37,8 @@ internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool
     private readonly Dictionary<string, uint> _listLinks = new(StringComparer.Ordinal);
     private readonly List<(MissingUrl Lost, MissingUrl? Otherwise)> _diverted = [];
 
-    /// <summary>The pages that have led to rows in the earlier run, and have another title in this one.</summary>
-    private readonly List<(MissingUrl Lost, MissingUrl? Otherwise)> _retitled = [];
+    /// <summary>The pages that have led to rows in the earlier run, and have another title in this one or continue a list.</summary>
+    private readonly List<(MissingUrl Lost, MissingUrl? Otherwise, bool IsRetitled)> _indexes = [];
 
     /// <summary>
     /// The URLs that do not count as lost, but that a retry should fetch again: they have fewer values than before, or the same rows as
@@ -94,18 +94,18 @@ internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool
             return false;
         }
 
-        var isRetitled = HoldsRetitled(item, entry);
+        var isIndex = HoldsIndex(item, entry);
         if (now.Values > 0)
         {
             Compare(item, now);
-            return isRetitled;
+            return isIndex;
         }
 
         if (item.Links > WallLinksMax && item.FinalUrl == item.Url)
         {
             var shape = UrlShape.Of(item.Url);
             _listLinks[shape] = Math.Max(_listLinks.GetValueOrDefault(shape), item.Links);
-            return isRetitled;
+            return isIndex;
         }
 
         var isDeadEnd =
@@ -122,7 +122,7 @@ internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool
             _deadEnds.Add((Lost("it gives no values and leads to no further page"), entry, isDeadEnd ? 0 : item.Links));
         }
 
-        return isDeadEnd || hasFewLinks || isRetitled;
+        return isDeadEnd || hasFewLinks || isIndex;
 
         MissingUrl Lost(string reason) => new(item, MissingKind.Changed, $"{reason}, and earlier rows were not reached");
     }
@@ -133,7 +133,10 @@ internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool
     /// that the earlier file has from it. So page 2 counts as lost. The same holds if page 2 links only to the home page, or is redirected,
     /// while page 1 has many links. A size chart has no links either, but it has not led to rows in the earlier run.
     /// </summary>
-    public IEnumerable<MissingUrl> Finish(bool hasFewerRows, Predicate<MissingUrl> isDeadEnd)
+    /// <param name="hasFewerRows">Whether the run has fewer rows than the earlier file.</param>
+    /// <param name="hasDropped">Whether they have fallen by more than is usual.</param>
+    /// <param name="sources">The pages of this run.</param>
+    public IEnumerable<MissingUrl> Finish(bool hasFewerRows, bool hasDropped, RowSources sources)
     {
         var hasUnreached = earlier.Pages > 0 ? _reached.Count < earlier.Pages : hasFewerRows;
         var shared =
@@ -152,15 +155,21 @@ internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool
                 )
             select MayHideRows(one.Lost) && isWall ? one.Lost : one.Otherwise;
         var diverted = _diverted.Select(one => MayHideRows(one.Lost) && SiblingLinks(one.Lost) > 0 ? one.Lost : one.Otherwise);
-        var retitled = _retitled.Select(one => hasUnreached && isDeadEnd(one.Lost) ? one.Lost : one.Otherwise);
-        return deadEnds.Concat(diverted).Concat(retitled).OfType<MissingUrl>().Concat(shared).Concat(Merged());
+
+        // A list had six pages. Page 4 still links to page 5, but that leads to no row, nor to page 6. A list that has really shrunk would
+        // end at page 4, or link to all six.
+        var isListCut = hasDropped && earlier.Indexes is { } before && !sources.HasAll(before);
+        var indexes = _indexes.Select(one =>
+            hasUnreached && (one.IsRetitled || isListCut) && sources.IsDeadEnd(one.Lost) ? one.Lost : one.Otherwise
+        );
+        return deadEnds.Concat(diverted).Concat(indexes).OfType<MissingUrl>().Concat(shared).Concat(Merged());
 
         bool MayHideRows(MissingUrl page) => hasUnreached && earlier.Indexes?.Contains(page.Url) != false;
 
         uint SiblingLinks(MissingUrl page) => _listLinks.GetValueOrDefault(UrlShape.Of(page.Url));
     }
 
-    private bool HoldsRetitled(PageItem item, MissingUrl? entry)
+    private bool HoldsIndex(PageItem item, MissingUrl? entry)
     {
         if (
             item.Outcome != PageOutcome.Page
@@ -172,13 +181,21 @@ internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool
             return false;
         }
 
-        var page = new MissingUrl(item, MissingKind.Changed, "it has a new title and leads to no rows, and earlier rows were not reached");
-        if (indexes.KeepsTitle(page))
+        var page = new MissingUrl(item, MissingKind.Changed, "it leads to no rows, and earlier rows were not reached");
+        var isRetitled = !indexes.KeepsTitle(page);
+        if (
+            !isRetitled
+            && !(
+                indexes.Contains(item.Referrer)
+                && UrlShape.IsPageOf(item.Url, item.Referrer)
+                && UrlShape.IsSameList(item.Url, item.Referrer)
+            )
+        )
         {
             return false;
         }
 
-        _retitled.Add((page, entry));
+        _indexes.Add((page, entry, isRetitled));
         return true;
     }
 

@@ -158,7 +158,7 @@ internal sealed class RowAudit
         [
             .. _suspects,
             .. _rooms.Finish(),
-            .. _changes?.Finish(_totals.Rows < _earlier!.Totals.Rows, _sources.IsDeadEnd) ?? [],
+            .. _changes?.Finish(_totals.Rows < _earlier!.Totals.Rows, _smallDrop is not null, _sources) ?? [],
             .. _bodyChanges?.Finish() ?? [],
             .. _walls.Finish(),
         ];

@@ -19,6 +19,9 @@ internal sealed class RowSources(CrawlRequest request, MissingRows missing)
     /// <summary>The fewest links on a page that gives rows: an estimate of the site's navigation.</summary>
     public long LinksMin { get; private set; } = long.MaxValue;
 
+    /// <summary>The most links from a start URL to a page that gives rows.</summary>
+    public long DepthMax { get; private set; }
+
     public IndexPages Indexes => new(_indexes);
 
     public void Take(PageItem item, PageRows rows)
@@ -37,6 +40,7 @@ internal sealed class RowSources(CrawlRequest request, MissingRows missing)
         {
             Shape = Row.DigestOf(UrlShape.Narrow(item.FinalUrl)),
             Folder = item.Depth > 0 ? Row.DigestOf(UrlShape.Folder(item.FinalUrl)) : 0,
+            Depth = item.Depth,
             Values = rows.Values,
             Rows = rows.Digest,
             Links = MissingUrl.LinksOf(item),
@@ -54,6 +58,7 @@ internal sealed class RowSources(CrawlRequest request, MissingRows missing)
         {
             Count++;
             LinksMin = Math.Min(LinksMin, page.Links);
+            DepthMax = Math.Max(DepthMax, page.Depth);
             Learn(page);
 
             // A page with several rows is a list itself.
@@ -72,6 +77,9 @@ internal sealed class RowSources(CrawlRequest request, MissingRows missing)
     /// <summary>Whether a page gives no rows, has led to none, and has hardly more links than the site's navigation.</summary>
     public bool IsDeadEnd(MissingUrl page) =>
         !GivesRows(page.Url) && !Indexes.Contains(page.Url) && page.Links - PageChanges.WallLinksMax <= LinksMin;
+
+    /// <summary>Whether each of these pages has answered in this run.</summary>
+    public bool HasAll(IndexPages pages) => pages.Urls.All(_pages.ContainsKey);
 
     /// <summary>The digest of a URL's rows; 0 if it has none.</summary>
     public long RowsOf(string url) => _pages.GetValueOrDefault(Row.DigestOf(url))?.Rows ?? 0;
@@ -102,6 +110,8 @@ internal sealed class RowSources(CrawlRequest request, MissingRows missing)
         public long Shape { get; init; }
 
         public long Folder { get; init; }
+
+        public long Depth { get; init; }
 
         public long Rows { get; init; }
 

@@ -13,6 +13,9 @@ internal static partial class UrlShape
     )]
     private static partial Regex PageNumber { get; }
 
+    [GeneratedRegex(@"[=/](0|-\d+)(&|/?$)", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
+    private static partial Regex NotPositive { get; }
+
     /// <summary>
     /// Returns a key that is equal for pages of the same kind: for "/p/red" and "/p/blue", or "/page-1" and "/page-2", but not for "/about"
     /// and "/contact".
@@ -46,6 +49,14 @@ internal static partial class UrlShape
     /// <summary>Whether a link looks like a further page of a list, as "/jobs?page=2" and "/jobs/2" do on "/jobs".</summary>
     public static bool IsPageOf(string url, string list) =>
         PageNumber.IsMatch(url.StartsWith(list, StringComparison.Ordinal) ? url.AsSpan(list.Length) : url);
+
+    /// <summary>Whether two URLs differ only in their digits, or the first adds to the second, which is not the root.</summary>
+    public static bool IsSameList(string url, string list) =>
+        url.Where(char.IsLetter).SequenceEqual(list.Where(char.IsLetter)) || (IsBelow(url, list) && NameOf(list).Length > 0);
+
+    /// <summary>Whether a link leads to a page before the first, as "previous" on "/jobs?page=1" may.</summary>
+    public static bool IsBeforeFirstPage(string url, string list) =>
+        NotPositive.Count(url) > NotPositive.Count(list) && (IsSameList(url, list) || PageNumber.IsMatch(url));
 
     /// <summary>Whether a URL adds to another one, as "/p/1/review" and "/p/1?buy" do to "/p/1".</summary>
     public static bool IsBelow(string url, string page) =>

@@ -152,6 +152,9 @@ public sealed class RowAuditTests : IDisposable
     [InlineData("/c/mugs?page=2", "/c/mugs", 403, 1)]
     [InlineData("/sitemap-2.xml", "/", 403, 1)]
     [InlineData("/offers", "/", 503, 1)]
+    [InlineData("/c/mugs?page=10", "/c/mugs", 400, 1)]
+    [InlineData("/c/mugs?page=0", "/c/mugs", 403, 1)]
+    [InlineData("/c/mugs?page=0", "/c/mugs", 400, 0)]
     [InlineData("/staff", "/", 403, 0)]
     [InlineData("/p/", "/p/1", 403, 0)]
     [InlineData("/cart", "/", 500, 0)]
@@ -175,6 +178,29 @@ public sealed class RowAuditTests : IDisposable
 
         Audit([list, .. ListedOn(list)], new()).Indexes.Write(_folder.File("old"));
         Assert.True(Audit([list, .. ListedOn(list), .. banned], new(), Earlier(ResultFormat.Csv)).IsPassed);
+    }
+
+    [Fact]
+    public void Private_links_of_the_start_page_are_no_streak_if_deeper_pages_give_rows()
+    {
+        var list = Alias(Product(0), "/mugs") with { Items = [], Links = 40 };
+        var closed = "abcdef".Select(static name => Alias(Failure(0, 403), $"/{name}"));
+        Assert.True(Audit([list, .. closed, .. ListedOn(list).Select(static one => one with { Depth = 2 })], new()).IsPassed);
+    }
+
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(2, 1)]
+    [InlineData(3, 0)]
+    public void An_empty_page_of_a_list_is_lost_if_it_is_linked_and_hides_the_later_ones(int linked, ulong lost)
+    {
+        var first = Alias(Product(0), "/list?page=1") with { Items = [], Links = 45, Title = "Products" };
+        var second = Alias(first, "/list?page=2") with { Referrer = first.Url };
+        var third = Alias(first, "/list?page=3") with { Referrer = second.Url };
+        Audit([first, second, third, .. ListedOn(first)[..25], .. ListedOn(second)[25..35], .. ListedOn(third)[35..]], new())
+            .Indexes.Write(_folder.File("old"));
+        PageItem[] lists = [first, second with { Links = 20 }, third with { Links = 20 }];
+        Assert.Equal(lost, Audit([.. lists[..linked], .. ListedOn(first)[..25]], new(), Earlier(ResultFormat.Csv)).Lost);
     }
 
     [Theory]
