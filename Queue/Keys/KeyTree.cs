@@ -46,7 +46,7 @@ internal sealed class KeyTree
     public BatchWarmer Warmer => field ??= new(_byKey, _leaves);
 
     /// <summary>When the next key expires; 0 for never.</summary>
-    public ulong NextDue => _byTime.Count > 0 ? _leaves[_byTime.Min].Due : 0;
+    public ulong NextDue { get; private set; }
 
     /// <summary>Looks up a key, and leaves the cursor at its position for a following <see cref="Put"/>.</summary>
     public KeyEntry Find(scoped ReadOnlySpan<byte> key)
@@ -457,6 +457,7 @@ internal sealed class KeyTree
             Invariant.Check(_leaves[leaf].Due == 0 || _byTime.Remove(leaf));
             _leaves.Own(leaf).Due = due;
             Invariant.Check(due == 0 || _byTime.Add(leaf));
+            NextDue = _byTime.Count > 0 ? _leaves[_byTime.Min].Due : 0;
         }
     }
 

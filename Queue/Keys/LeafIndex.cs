@@ -11,15 +11,19 @@ internal sealed class LeafIndex
 {
     private const int JoinedBranchesMax = IndexNode.BranchesMax * 3 / 4;
 
+    /// <summary>One command searches for its key a few times, so only a longer series that finds one leaf is a sign of ascending keys.</summary>
+    private const int LikelyRepeatsMin = 4;
+
     private readonly LeafCache _leaves;
     private IndexNode _root;
     private int _height = 1;
 
     /// <summary>
-    /// The leaf that the last two searches both found, as happens with ascending keys; otherwise 0. The next search tries it first.
+    /// The leaf that the last searches all found, as happens with ascending keys; otherwise 0. The next search tries it first.
     /// </summary>
     private int _likely;
     private int _last;
+    private int _repeats;
 
     /// <param name="leaves">Has the first key, the cost and the parent of each leaf.</param>
     /// <param name="first">The leaf that starts at the empty key. It is never removed.</param>
@@ -46,7 +50,8 @@ internal sealed class LeafIndex
 
         var node = FindBottom(key);
         var leaf = node.LeafAt(node.Search(key));
-        _likely = leaf == _last ? leaf : 0;
+        _repeats = leaf == _last ? _repeats + 1 : 0;
+        _likely = _repeats >= LikelyRepeatsMin ? leaf : 0;
         return _last = leaf;
     }
 
