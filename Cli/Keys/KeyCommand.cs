@@ -36,7 +36,7 @@ internal static class KeyCommand
         {
             var name = parsed.GetValue(key)!;
             var found = await RequestTimeout
-                .WithinAsync(timeout, limit => keys.GetUnexpiredAsync(name, TimeProvider.System, limit), stop)
+                .WithinAsync(timeout, limit => keys.GetUnexpiredAsync(name, TimeProvider.System, limit).AsTask(), stop)
                 .ConfigureAwait(false)
                 ?? throw new WetwareException(FailureReason.NotFound, $"there is no key '{name}'");
             if (parsed.GetValue(raw))

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Threading;
@@ -18,18 +19,27 @@ internal sealed class AdapterTimeout(KeyClient keys, TimeSpan timeout, string op
             : throw new WetwareOptionsException($"{option} must be positive, and at most 1 hour");
 
     public Task<T> ReadAsync<T>(Func<CancellationToken, Task<T>> read, CancellationToken stop) =>
-        RunAsync(read, FailureReason.Unavailable, stop);
+        ReadAsync(read, static (call, limit) => new ValueTask<T>(call(limit)), stop).AsTask();
+
+    public ValueTask<T> ReadAsync<TState, T>(TState state, Func<TState, CancellationToken, ValueTask<T>> read, CancellationToken stop) =>
+        RunAsync(state, read, FailureReason.Unavailable, stop);
 
     public Task<T> WriteAsync<T>(Func<CancellationToken, Task<T>> write, CancellationToken stop) =>
-        RunAsync(write, FailureReason.OutcomeUnknown, stop);
+        RunAsync(write, static (call, limit) => new ValueTask<T>(call(limit)), FailureReason.OutcomeUnknown, stop).AsTask();
 
-    private async Task<T> RunAsync<T>(Func<CancellationToken, Task<T>> call, FailureReason reason, CancellationToken stop)
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    private async ValueTask<T> RunAsync<TState, T>(
+        TState state,
+        Func<TState, CancellationToken, ValueTask<T>> call,
+        FailureReason reason,
+        CancellationToken stop
+    )
     {
         var limit = _timeout + (keys.Owner?.UntilFounding ?? default);
         using var deadline = new Deadline(limit, stop);
         try
         {
-            return await call(deadline.Token).ConfigureAwait(false);
+            return await call(state, deadline.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException late) when (deadline.IsOver)
         {

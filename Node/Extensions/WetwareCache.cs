@@ -1,10 +1,12 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Extensions.Caching.Distributed;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Extensions;
@@ -103,7 +105,7 @@ internal sealed class WetwareCache(KeyClient keys, string prefix, TimeProvider t
 
     public void Refresh(string key) => RefreshAsync(key).GetAwaiter().GetResult();
 
-    public Task RefreshAsync(string key, CancellationToken token = default) => ReadAsync(key, token);
+    public Task RefreshAsync(string key, CancellationToken token = default) => ReadAsync(key, token).AsTask();
 
     public void Remove(string key) => RemoveAsync(key).GetAwaiter().GetResult();
 
@@ -128,10 +130,12 @@ internal sealed class WetwareCache(KeyClient keys, string prefix, TimeProvider t
         return left > (long)QueueLimits.TimeToLiveMillisecondsMax ? TimeSpan.Zero : TimeSpan.FromMilliseconds(Math.Max(1, left));
     }
 
-    private Task<KeyEntry?> ReadAsync(string key, CancellationToken token) => timeout.ReadAsync(stop => TouchAsync(key, stop), token);
+    private ValueTask<KeyEntry?> ReadAsync(string key, CancellationToken token) =>
+        timeout.ReadAsync((Cache: this, Key: key), static (read, stop) => read.Cache.TouchAsync(read.Key, stop), token);
 
     /// <summary>Reads an entry, and makes sure that it lasts for another sliding window.</summary>
-    private async Task<KeyEntry?> TouchAsync(string key, CancellationToken token)
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    private async ValueTask<KeyEntry?> TouchAsync(string key, CancellationToken token)
     {
         var wroteAt = Volatile.Read(ref _wroteAt);
         var entry = await keys.GetUnexpiredAsync(KeyOf(key), time, token).ConfigureAwait(false);

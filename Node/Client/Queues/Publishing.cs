@@ -129,7 +129,7 @@ internal static class Publishing
         var transaction = new QueueTransaction(queue.Commands, queue.Group).WithIdempotencyKey(options.IdempotencyKey);
         if (hasResults)
         {
-            transaction.AsPlainPublish();
+            transaction.AsPlainPublish(payloads.Count);
         }
 
         foreach (var payload in payloads)

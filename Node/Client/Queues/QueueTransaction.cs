@@ -176,37 +176,13 @@ public sealed class QueueTransaction : IQueueTransaction
     /// The transaction was already committed, or one of its leases has already ended.
     /// </exception>
     public async ValueTask<IReadOnlyList<PublishResult>> CommitAsync(CancellationToken cancellationToken = default) =>
-        (await CommitWithRevisionAsync(cancellationToken).ConfigureAwait(false)).Published;
+        ResultOf(await CommitAllAsync(cancellationToken).ConfigureAwait(false)).Published;
 
     /// <summary>Executes all operations, or none.</summary>
     /// <returns>The revision of the changed keys, and the result of each published message.</returns>
     /// <inheritdoc cref="CommitAsync" path="/exception"/>
-    public async ValueTask<CommitResult> CommitWithRevisionAsync(CancellationToken cancellationToken = default)
-    {
-        var reply = await CommitAllAsync(cancellationToken).ConfigureAwait(false);
-        var (results, outcomes, home) = (new List<PublishResult>(), reply.Outcomes, reply.Across?.Group);
-        var revision = 0UL;
-        for (var i = 0; i < outcomes.Count; i++)
-        {
-            if (_operations[i].IsRequired && outcomes[i].Outcome == OperationOutcome.LimitReached)
-            {
-                throw QueueFailures.LeftOut(_queues[i]!.Queue.Name);
-            }
-
-            if (_operations[i].Kind == OperationKind.Enqueue)
-            {
-                results.Add(
-                    reply.Across?.Operations[i].Queue.Group == home ? PublishResult.Of(outcomes[i]) : new(PublishOutcome.Forwarded, 0)
-                );
-            }
-            else if (_operations[i].Kind is OperationKind.Put or OperationKind.Delete)
-            {
-                revision = Math.Max(revision, outcomes[i].Offset);
-            }
-        }
-
-        return new(revision, results) { IsReplayed = reply.IsReplayed };
-    }
+    public async ValueTask<CommitResult> CommitWithRevisionAsync(CancellationToken cancellationToken = default) =>
+        ResultOf(await CommitAllAsync(cancellationToken).ConfigureAwait(false));
 
     IQueueTransaction IQueueTransaction.WithIdempotencyKey(string? key) => WithIdempotencyKey(key);
 
@@ -239,9 +215,10 @@ public sealed class QueueTransaction : IQueueTransaction
     /// Lets each message that is added from now on end as <see cref="PublishOutcome.LimitReached"/> by itself, without failing the
     /// transaction.
     /// </summary>
-    internal QueueTransaction AsPlainPublish()
+    internal QueueTransaction AsPlainPublish(int messages = 1)
     {
         _isPlainPublish = true;
+        _operations.Capacity = Math.Max(_operations.Count, messages);
         return this;
     }
 
@@ -277,6 +254,32 @@ public sealed class QueueTransaction : IQueueTransaction
         _locks ??= new(new SessionLockKeys(_commands));
         (_derived ??= [])[_operations.Count] = "lock";
         return AddInPlace(_locks.Add(_operations.Count, lease, revision));
+    }
+
+    private CommitResult ResultOf(QueueReply reply)
+    {
+        var (results, outcomes, home) = (new List<PublishResult>(1), reply.Outcomes, reply.Across?.Group);
+        var revision = 0UL;
+        for (var i = 0; i < outcomes.Count; i++)
+        {
+            if (_operations[i].IsRequired && outcomes[i].Outcome == OperationOutcome.LimitReached)
+            {
+                throw QueueFailures.LeftOut(_queues[i]!.Queue.Name);
+            }
+
+            if (_operations[i].Kind == OperationKind.Enqueue)
+            {
+                results.Add(
+                    reply.Across?.Operations[i].Queue.Group == home ? PublishResult.Of(outcomes[i]) : new(PublishOutcome.Forwarded, 0)
+                );
+            }
+            else if (_operations[i].Kind is OperationKind.Put or OperationKind.Delete)
+            {
+                revision = Math.Max(revision, outcomes[i].Offset);
+            }
+        }
+
+        return new(revision, results) { IsReplayed = reply.IsReplayed };
     }
 
     private QueueOperation Enqueue(QueueBinding queue, ReadOnlyMemory<byte> payload, PublishOptions options) =>
@@ -341,7 +344,7 @@ public sealed class QueueTransaction : IQueueTransaction
 
         return new(RequestHash.OfKey(_idempotencyKey), hash.Finish())
         {
-            Provisional = [.. _derived?.Keys.Where(index => _operations[index].Revision != Never) ?? []],
+            Provisional = _derived is null ? [] : [.. _derived.Keys.Where(index => _operations[index].Revision != Never)],
         };
     }
 

@@ -39,6 +39,9 @@ interface QueueService {
   changeRecurring @9 (change :Data) -> (status :Data);
   # Carries out a `Change` of recurring.capnp. Returns the status after it, or before a removal; empty if there is none.
 
+  hasMoved @10 (group :UInt64, queue :UInt32) -> (moved :Bool);
+  # Whether a split has brought a queue to its group. If so, other groups can have idempotency records for it.
+
   struct Home {
     name @0 :Text;
     group @1 :UInt64;

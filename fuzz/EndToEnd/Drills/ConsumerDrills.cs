@@ -43,6 +43,31 @@ internal static class ConsumerDrills
         CostDrills.Require(drill, "entries for an order, an idempotent publish, a hot put and a delete", (Entries() - before) / 100.0, 0.1);
         await queue.PurgeAsync();
 
+        await drill.Session.Groups.GrowAsync(2, 3, TimeSpan.FromMinutes(1));
+        var far = await drill.Session.Queues.Placed(QueuePlacement.In(new(2))).OpenAsync("far");
+        for (var round = 1; round <= 3; round++)
+        {
+            before = drill.Leader.Groups[1].Commit.Value;
+            await PublishWithKeysAsync(round);
+            await Task.Delay(500);
+        }
+
+        CostDrills.Require(
+            drill,
+            "entries for an idempotent publish in group 2",
+            (drill.Leader.Groups[1].Commit.Value - before) / 100.0,
+            0.1
+        );
+        await PublishWithKeysAsync(1);
+        await PublishWithKeysAsync(3);
+        Expect.Equal(300UL, (await far.StatsAsync()).Accepted);
+        await far.PurgeAsync();
+
+        Task PublishWithKeysAsync(int round) =>
+            Task.WhenAll(
+                Enumerable.Range(0, 100).Select(i => far.PublishAsync(new byte[1], new() { IdempotencyKey = $"{round}/{i}" }).AsTask())
+            );
+
         ulong Entries() => drill.Leader.Groups[0].Commit.Value;
 
         ValueTask HandleAsync(QueueMessage message, CancellationToken lost)

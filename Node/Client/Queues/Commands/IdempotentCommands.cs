@@ -78,7 +78,8 @@ internal static class IdempotentCommands
         {
             var command = await commands.RouteAsync(given, stop).ConfigureAwait(false);
             var place = given.Kind == CommandKind.Tick ? new QueueId(key.Queue) { Group = command.Group } : PlaceOf(command);
-            command = command with { Idempotency = key with { Queue = searchesFormerGroups ? place.Value : 0 } };
+            var searched = searchesFormerGroups && !commands.HasNeverMoved(place) ? place.Value : 0;
+            command = command with { Idempotency = key with { Queue = searched } };
             var reply = await commands.TrySendAsync(command, since, stop).ConfigureAwait(false);
             switch (reply)
             {

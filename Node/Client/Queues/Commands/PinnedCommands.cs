@@ -18,12 +18,19 @@ namespace Wetware.Client;
 internal sealed class PinnedCommands : IQueueCommands
 {
     private readonly PinnedSession _source;
+    private readonly QueueOrigins _origins;
 
     // Each placement group (shard) has its own command sessions.
     private readonly ConcurrentDictionary<GroupId, QueueSender> _senders = new();
     private readonly StrongBox<int> _inProgress = new();
 
-    public PinnedCommands(PinnedSession source) => (_source, Moves, Calls) = (source, new(source), new(source));
+    public PinnedCommands(PinnedSession source)
+    {
+        _source = source;
+        _origins = new(source);
+        Moves = new(source);
+        Calls = new(source);
+    }
 
     public PinnedSession Session => _source;
 
@@ -35,6 +42,12 @@ internal sealed class PinnedCommands : IQueueCommands
 
     /// <inheritdoc cref="QueueTelemetry.LearnName"/>
     public void LearnName(QueueId queue, string name) => SenderOf(queue.Group).Telemetry.LearnName(queue, name);
+
+    /// <summary>Whether a queue outside group 1 is known to have been in no other group.</summary>
+    public bool HasNeverMoved(QueueId queue) =>
+        queue is { Value: > 0, Group.Value: > 1 }
+        && SenderOf(queue.Group).Level >= FeatureLevel.CommandBatches
+        && !_origins.MayHaveMoved(queue);
 
     /// <inheritdoc cref="QueueCommands.ExecuteAsync"/>
     public ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default)
@@ -291,13 +304,13 @@ internal sealed class PinnedCommands : IQueueCommands
             )
             : default;
 
-    private async ValueTask<QueueReply> SendAsync(QueueCommand given, CancellationToken cancellationToken)
-    {
-        if (given.Idempotency is { } key)
-        {
-            return await IdempotentCommands.SendAsync(this, given, key, cancellationToken).ConfigureAwait(false);
-        }
+    private ValueTask<QueueReply> SendAsync(QueueCommand given, CancellationToken cancellationToken) =>
+        given.Idempotency is { } key
+            ? IdempotentCommands.SendAsync(this, given, key, cancellationToken)
+            : SendPlainAsync(given, cancellationToken);
 
+    private async ValueTask<QueueReply> SendPlainAsync(QueueCommand given, CancellationToken cancellationToken)
+    {
         for (var since = TimeProvider.System.GetTimestamp(); ; )
         {
             var command = await RouteAsync(given, cancellationToken).ConfigureAwait(false);

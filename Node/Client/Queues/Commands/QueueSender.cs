@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
@@ -36,6 +37,7 @@ internal sealed class QueueSender : CommandSender<QueueStatus>, IQueueCommands
 
     protected override string Awaited => "a quorum to take the command";
 
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
     public async ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default)
     {
         // A lookup of an idempotency key changes nothing. It needs no command session (by which the cluster recognizes retries), and

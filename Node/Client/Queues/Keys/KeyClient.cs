@@ -209,17 +209,18 @@ public sealed class KeyClient : IKeyClient
     /// effect, which advances the cluster's clock, and so lets the cluster decide. This host's clock decides only if the caller cannot
     /// write, or uses stale reads.
     /// </remarks>
-    internal async Task<KeyEntry?> GetUnexpiredAsync(string key, TimeProvider time, CancellationToken cancellationToken)
+    [AsyncMethodBuilder(typeof(Core.Threading.PooledTaskBuilder<>))]
+    internal async ValueTask<KeyEntry?> GetUnexpiredAsync(string key, TimeProvider time, CancellationToken cancellationToken)
     {
         var entry = await Calls.GetWithClockAsync(key, cancellationToken).ConfigureAwait(false);
         if (entry is { IsOverdue: false } && entry.Deadline <= time.GetUtcNow())
         {
-            entry = _isStale ? null : await GetAfterCommandAsync().ConfigureAwait(false);
+            entry = _isStale ? null : await GetAfterCommandAsync(key, cancellationToken).ConfigureAwait(false);
         }
 
         return entry is { IsOverdue: false } ? entry : null;
 
-        async Task<KeyEntry?> GetAfterCommandAsync()
+        async Task<KeyEntry?> GetAfterCommandAsync(string key, CancellationToken cancellationToken)
         {
             try
             {

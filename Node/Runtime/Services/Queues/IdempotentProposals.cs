@@ -15,7 +15,7 @@ namespace Wetware.Host.Services.Queues;
 /// <param name="limiter">Limits the reads.</param>
 internal sealed class IdempotentProposals(IGroupRouter queues, uint owner, AccountLimiter limiter)
 {
-    private readonly FormerGroups _former = new(queues);
+    public FormerGroups Former { get; } = new(queues);
 
     /// <summary>Splits a request into its command and its idempotency key, and converts that key to the name of its record.</summary>
     public (Idempotency Key, byte[]? Command) Unwrap(ReadOnlyMemory<byte> sent)
@@ -74,7 +74,7 @@ internal sealed class IdempotentProposals(IGroupRouter queues, uint owner, Accou
     {
         try
         {
-            foreach (var former in await _former.OfAsync(new QueueId(key.Queue) { Group = group }, stop).ConfigureAwait(false))
+            foreach (var former in await Former.OfAsync(new QueueId(key.Queue) { Group = group }, stop).ConfigureAwait(false))
             {
                 if (await FindAsync(former, key, stop).ConfigureAwait(false) is { } found)
                 {

@@ -159,6 +159,14 @@ internal sealed class QueueServer(
         }
     }
 
+    public async ValueTask HasMovedAsync(CallContext<QueueService.HasMovedParams.Reader, QueueService.HasMovedResults.Builder> call)
+    {
+        var queue = new QueueId(call.Params.Queue) { Group = GroupOf(call.Params.Group) };
+        using var permit = await rights.Life.Limiter.ForListAsync(call.Cancellation).ConfigureAwait(false);
+        var former = await idempotent.Former.OfAsync(queue, CancellationToken.None).ConfigureAwait(false);
+        call.Results.Moved = former.Length > 0;
+    }
+
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
     public async ValueTask QueryAsync(CallContext<QueueService.QueryParams.Reader, QueueService.QueryResults.Builder> call)
     {
