@@ -75,6 +75,7 @@ class Release:
             shutil.copy2(ROOT / name, self.tree / name)
         for name in ADAPTERS:
             shutil.copy2(next(ROOT.glob(f"tests/Host.Tests/**/{name}")), next(self.tree.glob(f"tests/Host.Tests/**/{name}")))
+        shutil.copy2(Path(__file__).with_name("NodeWaits.cs"), self.tree / "tests/Host.Tests/Hosting")
         if not (self.tree / "Cli/bin").is_symlink():
             (self.tree / "Cli/bin").symlink_to(ROOT / "Cli/bin")
 
