@@ -246,6 +246,12 @@ internal static class Limits
     /// </summary>
     internal const long DeadLetterBytesMax = 256L << 20;
 
+    /// <summary>The maximum bytes of the records of pending retries. At the limit, a message is retried without a record.</summary>
+    internal const long RetryBytesMax = 64L << 20;
+
+    /// <summary>The maximum bytes of all distinct stack traces. At the limit, a failure with a new one keeps only its error text.</summary>
+    internal const long StackBytesTotalMax = 16L << 20;
+
     /// <summary>
     /// The maximum payload bytes in one step of a split (a move of queues to another Raft group), so that the step delays other commands
     /// only a little. A single message can be larger.

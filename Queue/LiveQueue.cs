@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Wetware.Protocol.Queues;
 using Wetware.Queue.Frontier;
 using Wetware.Queue.Messages;
@@ -55,7 +54,16 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     public byte[] DeadLetters = System.Text.Encoding.UTF8.GetBytes(options.DeadLetters);
 
     /// <summary>The records of its dead letters, by their offsets. Only the <see cref="DeadLetterLedger"/> changes them.</summary>
-    public ImmutableSortedDictionary<ulong, DeadLetterRecord> Letters = ImmutableSortedDictionary<ulong, DeadLetterRecord>.Empty;
+    public RecordSet Letters = RecordSet.Empty;
+
+    /// <summary>The same records, by the names of their source queues.</summary>
+    public readonly Dictionary<string, LetterGroup> LetterGroups = new(StringComparer.Ordinal);
+
+    /// <summary>The last failures of the messages that get another attempt. Only the <see cref="DeadLetterLedger"/> changes them.</summary>
+    public RecordSet Retries = RecordSet.Empty;
+
+    /// <summary>Whether an operator has paused it. Invariant: a paused queue has no lanes, whose pause is another one.</summary>
+    public bool IsPaused;
 
     /// <summary>
     /// The queue's lanes (sub-queues with their own rate limits), which take the place of <see cref="Line"/> and <see cref="Groups"/>; null
@@ -153,6 +161,9 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     /// <summary>The number of messages that can be leased now. Each lane counts as one at most.</summary>
     private ulong Offered => Lanes is null ? Ready : (ulong)Lanes.DueCount;
 
+    /// <summary>The number of messages that a consumer can get now.</summary>
+    public ulong Leasable => IsPaused ? 0 : Offered;
+
     private ulong Packed => Backlog?.Count ?? 0;
 
     public ulong Live => Ready + Delayed + Leased + Dead + Waiting;
@@ -246,7 +257,7 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
         hash = StateHash.Mix(hash ^ Expired, Nacked);
         hash = StateHash.Mix(hash, Keys?.Hash ?? Backlog?.Hash ?? 0);
         hash = RetentionCodec.IsNeeded(Options) ? StateHash.Mix(hash, HashOfRetention()) : hash;
-        hash += (Lanes?.Hash ?? 0) + (ulong)Phase + (Lanes is { IsPaused: true } ? 4u : 0);
+        hash += (Lanes?.Hash ?? 0) + (ulong)Phase + (IsPaused || Lanes is { IsPaused: true } ? 4u : 0);
         hash += (Lanes?.Progress.Hash ?? 0) + ((Opening?.Done ?? 0) << 8);
         hash += Recovery.Count == 0 ? 0 : StateHash.Mix(Recovery.Count, Recovery.ReusedFrom);
         Lanes?.IsDirty = false;

@@ -160,7 +160,7 @@ internal sealed class MessageLifecycle(QueueState owner)
     /// <summary>
     /// Ends a lease before its deadline. If the consumer gives the attempt back, the lease does not count towards the limit on attempts.
     /// </summary>
-    public void Nack(LiveQueue queue, int slot, ulong delay, bool givesBack, ReadOnlySpan<byte> error)
+    public NackFate Nack(LiveQueue queue, int slot, ulong delay, bool givesBack, AttemptFailure failure)
     {
         var tries = _messages.TriesOf(slot);
         Invariant.Check(_messages.Read(slot).State == MessageState.Leased && tries.Attempts > 0);
@@ -168,7 +168,19 @@ internal sealed class MessageLifecycle(QueueState owner)
         _messages.Unseal(slot);
         queue.Nacked++;
         _messages.SetTries(slot, tries with { Mark = tries.Mark == LeaseMark.Suspect ? tries.Mark : LeaseMark.None });
-        EndLease(queue, slot, delay, givesBack, error);
+        var fate = EndLease(queue, slot, delay, givesBack, failure);
+        var isWorthShowing = !failure.Error.IsEmpty || (delay > 0 && !givesBack);
+        if (fate == NackFate.Retried && isWorthShowing && owner.Level >= Protocol.FeatureLevel.FailureRecords && queue.IsOfClients)
+        {
+            var offset = _messages.OffsetOf(slot);
+            owner.Letters.RemoveRetry(queue, offset);
+            if (owner.Letters.HasRoomForRetry)
+            {
+                owner.Letters.SetRetry(queue, offset, owner.Letters.NewRecord(queue.Name, offset, tries.Attempts, failure, owner.Date));
+            }
+        }
+
+        return fate;
     }
 
     /// <summary>Undoes the lease of a message that no handler has seen. It is the next of its priority, unless it is a suspect.</summary>
@@ -179,7 +191,7 @@ internal sealed class MessageLifecycle(QueueState owner)
         _timers.Remove(queue, slot);
         _messages.Unseal(slot);
         _messages.SetTries(slot, tries with { Mark = tries.Mark == LeaseMark.Suspect ? tries.Mark : LeaseMark.Returned });
-        EndLease(queue, slot, delay: 0, givesBack: true, error: default);
+        EndLease(queue, slot, delay: 0, givesBack: true, failure: default);
     }
 
     /// <summary>Makes a dead message ready and resets its attempts. It does not expire any more.</summary>
@@ -310,7 +322,7 @@ internal sealed class MessageLifecycle(QueueState owner)
         queue.Expired++;
         var tries = _messages.TriesOf(slot);
         _messages.SetTries(slot, AfterExpiry(tries));
-        EndLease(queue, slot, delay: 0, givesBack: tries.Mark == LeaseMark.Shared, "the lease expired"u8);
+        EndLease(queue, slot, delay: 0, givesBack: tries.Mark == LeaseMark.Shared, new("the lease expired"u8));
     }
 
     private DeliveryCount AfterExpiry(DeliveryCount tries)
@@ -350,8 +362,10 @@ internal sealed class MessageLifecycle(QueueState owner)
         return offset;
     }
 
-    private void EndLease(LiveQueue queue, int slot, ulong delay, bool givesBack, ReadOnlySpan<byte> error)
+    private NackFate EndLease(LiveQueue queue, int slot, ulong delay, bool givesBack, AttemptFailure failure)
     {
+        // A consumer can hold a thousand prefetched messages when an operator pauses the queue. Their failures must not cost attempts.
+        givesBack |= queue.IsPaused;
         if (givesBack)
         {
             var tries = _messages.TriesOf(slot);
@@ -366,12 +380,13 @@ internal sealed class MessageLifecycle(QueueState owner)
         {
             Become(queue, slot, MessageState.Dead, sortKey: 0);
             Pass(queue, slot);
-            Bury(queue, slot, error);
+            owner.Letters.RemoveRetry(queue, _messages.OffsetOf(slot));
+            Bury(queue, slot, failure);
+            return NackFate.Dead;
         }
-        else
-        {
-            Schedule(queue, slot, delay);
-        }
+
+        Schedule(queue, slot, delay);
+        return NackFate.Retried;
     }
 
     /// <summary>
@@ -448,7 +463,7 @@ internal sealed class MessageLifecycle(QueueState owner)
     /// Moves a dead message to its queue's dead-letter queue, if there is one with room. From cluster level 2 on, it also records why the
     /// message died.
     /// </summary>
-    private void Bury(LiveQueue queue, int slot, ReadOnlySpan<byte> error)
+    private void Bury(LiveQueue queue, int slot, AttemptFailure failure)
     {
         if (owner.Letters.IsFull)
         {
@@ -457,7 +472,7 @@ internal sealed class MessageLifecycle(QueueState owner)
 
         var offset = _messages.OffsetOf(slot);
         var record = owner.IsBounded
-            ? new DeadLetterRecord(queue.Name, offset, _messages.TriesOf(slot).Attempts, DeadLetterRecord.Shorten(error), owner.Date)
+            ? owner.Letters.NewRecord(queue.Name, offset, _messages.TriesOf(slot).Attempts, failure, owner.Date) with
             {
                 PayloadBytes = _messages.Read(slot).Payload.Length,
             }
@@ -515,7 +530,9 @@ internal sealed class MessageLifecycle(QueueState owner)
         queue.CountOf(state)--;
         queue.Bytes -= (uint)payload.Length;
         _payloads.Free(payload);
-        owner.Letters.Remove(queue, _messages.OffsetOf(slot));
+        var offset = _messages.OffsetOf(slot);
+        owner.Letters.Remove(queue, offset);
+        owner.Letters.RemoveRetry(queue, offset);
         queue.Index.Remove(slot);
         _dirty.Add(queue);
     }

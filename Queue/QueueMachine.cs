@@ -348,6 +348,9 @@ public sealed class QueueMachine : IDisposable
     /// <summary>The counts of a queue, or null if the queue does not exist.</summary>
     public QueueStats? Stats(QueueId queue) => _state.Queues.Find(queue)?.Stats;
 
+    /// <summary>The number of messages that a consumer can get now, or null if the queue does not exist.</summary>
+    internal ulong? CountLeasable(QueueId queue) => _state.Queues.Find(queue)?.Leasable;
+
     /// <summary>
     /// Whether the lane (rate-limited sub-queue) that is served next has no leased message. True for a queue without lanes.
     /// </summary>

@@ -16,32 +16,12 @@ internal static class DeadCommand
     private const int BatchCountMax = QueueLimits.RedriveCountMax;
 
     public static Command Create() =>
-        new("dead", "Show, deliver again or remove dead messages, which have used all their attempts.") { List(), Retry(), Drop() };
-
-    private static Command List()
-    {
-        var queue = QueuesCommand.Queue();
-        var count = QueuePeekCommand.Count("Print at most this many messages. [default: all]");
-        var (hex, json) = (QueuePeekCommand.Hex(), SharedOptions.Json());
-        var command = new Command(
-            "ls",
-            "Print the dead messages of a queue, also those in its dead-letter queue. --json adds their offsets, attempts and errors."
-        )
+        new("dead", "Show, deliver again or remove dead messages, which have used all their attempts.")
         {
-            queue,
-            count,
-            hex,
-            json,
+            FailureListCommand.Dead(),
+            Retry(),
+            Drop(),
         };
-        return QueuesCommand.WithPartitions(command, queue, async (parsed, queues, found, timeout, stop) =>
-        {
-            var text = new MessageText(parsed.GetValue(json), parsed.GetValue(hex));
-            var dead = found
-                .Partitions.ToAsyncEnumerable()
-                .SelectMany(one => RequestTimeout.WithinAsync(timeout, queues.DeadLettersOf(one).ListAsync, stop));
-            await QueuePeekCommand.PrintAsync(dead, parsed.GetValue(count), text).ConfigureAwait(false);
-        });
-    }
 
     private static Command Retry()
     {
@@ -72,9 +52,18 @@ internal static class DeadCommand
             }
 
             progress.Clear();
-            var holder = Printable.Of(found.Partitions[0].Options.DeadLetters is [_, ..] other ? other : found.Name);
-            Warn(sum.Leased, $"stay in queue '{holder}', because a consumer holds them");
-            Warn(sum.WithoutSource, $"stay in queue '{holder}', because their source is unknown or gone; see 'ww queue peek'");
+            var holder = found.Partitions[0].Options.DeadLetters is [_, ..] other
+                ? $"queue '{Printable.Of(other)}'"
+                : "their dead-letter queue";
+            if (sum == default && found.Partitions[0].Options.AttemptsMax == 0)
+            {
+                // A message bus's dead letters have no record below cluster level 9, or in another placement group.
+                var open = (long)(await found.Partitions[0].StatsAsync(stop)).Open;
+                Warn(open, $"in queue '{Printable.Of(found.Name)}' are not recorded as dead letters, and stay; see 'ww queue peek'");
+            }
+
+            Warn(sum.Leased, $"stay in {holder}, because a consumer holds them");
+            Warn(sum.WithoutSource, $"stay in {holder}, because their source is unknown or gone; see 'ww queue peek'");
             result.Print(
                 parsed,
                 new
@@ -94,19 +83,32 @@ internal static class DeadCommand
     private static Command Drop()
     {
         var (queue, offsets) = (QueuesCommand.Queue(), Offsets("all that have not moved to a dead-letter queue"));
-        var command = new Command("drop", "Remove dead messages.") { queue, offsets };
+        var all = new Option<bool>("--all") { Description = "Remove all, also those that have moved to a dead-letter queue." };
+        var command = new Command("drop", "Remove dead messages.") { queue, offsets, all };
+        command.Validators.Add(given =>
+        {
+            if (given.GetResult(all) is { Implicit: false } && given.GetResult(offsets) is { Tokens.Count: > 0 })
+            {
+                given.AddError("Give either offsets or --all.");
+            }
+        });
         var result = new ResultLine(command);
         var change = new ChangeOptions(command, result, ChangeOptions.Yes("Without offsets, remove all and do not ask."));
         return QueuesCommand.WithPartitions(command, queue, async (parsed, queues, found, timeout, stop) =>
         {
-            if (!change.Require(parsed, await AssessDropAsync(found, parsed.GetValue(offsets)!.Length, timeout, stop)))
+            var named = parsed.GetValue(offsets)!;
+            var isAll = parsed.GetValue(all);
+            if (!change.Require(parsed, await AssessDropAsync(found, named.Length, isAll, timeout, stop)))
             {
                 return;
             }
 
-            var count = parsed.GetValue(offsets) is [_, ..] named
-                ? await queues.DeadLettersOf(QueuesCommand.Only(found)).DropAsync(named, stop).ConfigureAwait(false)
-                : await DropAllAsync(queues, found, timeout, stop).ConfigureAwait(false);
+            var count = (named, isAll) switch
+            {
+                ([_, ..], _) => await queues.DeadLettersOf(QueuesCommand.Only(found)).DropAsync(named, stop),
+                (_, true) => (await Task.WhenAll(found.Partitions.Select(part => queues.DeadLettersOf(part).DropAllAsync(stop)))).Sum(),
+                _ => await DropStayedAsync(queues, found, timeout, stop),
+            };
             result.Print(parsed, new { queue = found.Name, messages = count }, $"removed: {count} messages");
         });
     }
@@ -115,7 +117,13 @@ internal static class DeadCommand
     /// Assesses a drop of dead messages. Dropping all of them is dangerous: that command has no offsets, so a script whose list of
     /// offsets happens to be empty would run it by accident.
     /// </summary>
-    private static async Task<Assessment> AssessDropAsync(PartitionedQueue queue, int named, TimeSpan timeout, CancellationToken stop)
+    private static async Task<Assessment> AssessDropAsync(
+        PartitionedQueue queue,
+        int named,
+        bool isAll,
+        TimeSpan timeout,
+        CancellationToken stop
+    )
     {
         var subject = $"queue {queue.Name}";
         if (named > 0)
@@ -125,13 +133,18 @@ internal static class DeadCommand
             ]);
         }
 
-        var counts = await Task.WhenAll(queue.Partitions.Select(part => RequestTimeout.WithinAsync(timeout, part.StatsAsync, stop)));
-        var dead = counts.Sum(static one => (long)one.Dead);
+        var counts = await Task.WhenAll(
+            queue.Partitions.Select(part => RequestTimeout.WithinAsync(timeout, limit => CountAsync(part, isAll, limit), stop))
+        );
+        var dead = counts.Sum();
         var message = $"no offset is given, so all {dead} dead messages of queue '{queue.Name}' would be lost";
         return new(dead > 0 ? [new(EffectKind.DataLost, ConditionSeverity.Critical, subject, message) { IsAdvisory = true }] : []);
     }
 
-    private static async Task<long> DropAllAsync(QueueClient queues, PartitionedQueue queue, TimeSpan timeout, CancellationToken stop)
+    private static async Task<long> CountAsync(MessageQueue queue, bool includesMoved, CancellationToken stop) =>
+        includesMoved ? (await FailurePages.DeadAsync(queue, skip: 0, count: 0, stop)).Total : (long)(await queue.StatsAsync(stop)).Dead;
+
+    private static async Task<long> DropStayedAsync(QueueClient queues, PartitionedQueue queue, TimeSpan timeout, CancellationToken stop)
     {
         var count = 0L;
         using var progress = new ProgressLine();
@@ -151,7 +164,7 @@ internal static class DeadCommand
         if (queue.Partitions[0].Options.DeadLetters is [_, ..] other)
         {
             await Console
-                .Error.WriteLineAsync($"ww: those that have moved to queue '{Printable.Of(other)}' stay; name their offsets, or purge it")
+                .Error.WriteLineAsync($"ww: those that have moved to queue '{Printable.Of(other)}' stay; name their offsets, or add --all")
                 .ConfigureAwait(false);
         }
 
@@ -161,7 +174,7 @@ internal static class DeadCommand
     private static Argument<ulong[]> Offsets(string byDefault) =>
         new("offset")
         {
-            Description = $"The offsets of messages, as printed by 'ww queue dead ls --json'. [default: {byDefault}]",
+            Description = $"The offsets of messages, as printed by 'ww queue dead ls'. [default: {byDefault}]",
             Arity = ArgumentArity.ZeroOrMore,
         };
 

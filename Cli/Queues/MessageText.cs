@@ -37,7 +37,8 @@ internal readonly record struct MessageText(bool IsJson, bool IsHex)
                 message.Priority,
                 () => HeaderCodec.Decode(headers),
                 message.Payload,
-                message.DeadLetter
+                message.DeadLetter,
+                message.Retry
             )
             : Content(message.Payload);
     }
@@ -53,7 +54,8 @@ internal readonly record struct MessageText(bool IsJson, bool IsHex)
         int priority,
         Func<IReadOnlyDictionary<string, string>> read,
         ReadOnlyMemory<byte> payload,
-        DeadLetter? letter
+        DeadLetter? letter,
+        PendingRetry? retry = null
     )
     {
         IReadOnlyDictionary<string, string>? headers = null;
@@ -87,6 +89,16 @@ internal readonly record struct MessageText(bool IsJson, bool IsHex)
                         attempts = letter.Attempts,
                         error = letter.Error,
                         time = letter.Time,
+                        stackTrace = letter.StackTrace is [_, ..] stack ? stack : null,
+                    },
+                retry = retry is null
+                    ? null
+                    : new
+                    {
+                        error = retry.Error,
+                        time = retry.Time,
+                        due = retry.Due,
+                        stackTrace = retry.StackTrace,
                     },
             },
             s_options

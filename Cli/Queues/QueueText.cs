@@ -27,7 +27,9 @@ internal static class QueueText
               delayed     {stats.Delayed}
               leased      {stats.Leased}
               waiting     {stats.Waiting}
-              dead        {stats.Dead}
+              dead        {queue.DeadLetterCount}{(
+                queue.DeadLetterCount > stats.Dead ? $" ({queue.DeadLetterCount - stats.Dead} in a dead-letter queue)" : ""
+            )}
             oldest        {AgeDisplay.Oldest(stats)}
             acked         {stats.Acked}
             dropped       {stats.Dropped}
@@ -35,6 +37,8 @@ internal static class QueueText
             refused       {stats.Refused}
             expired       {stats.Expired}
             nacked        {stats.Nacked}
+            retrying      {queue.RetryCount}
+            paused        {(queue.IsPaused ? "yes" : "no")}
             """;
     }
 
@@ -59,7 +63,7 @@ internal static class QueueText
                 delayed = queue.Stats.Delayed,
                 leased = queue.Stats.Leased,
                 waiting = queue.Stats.Waiting,
-                dead = queue.Stats.Dead,
+                dead = queue.DeadLetterCount,
                 bytes = queue.Stats.Bytes,
                 oldest = queue.Stats.Oldest,
                 accepted = queue.Stats.Accepted,
@@ -69,6 +73,9 @@ internal static class QueueText
                 refused = queue.Stats.Refused,
                 expired = queue.Stats.Expired,
                 nacked = queue.Stats.Nacked,
+                deadInQueue = queue.Stats.Dead,
+                retrying = queue.RetryCount,
+                paused = queue.IsPaused,
             }
         );
 

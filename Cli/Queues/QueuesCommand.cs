@@ -29,6 +29,9 @@ internal static class QueuesCommand
             QueueDropCommand.Create(),
             Purge(),
             Remove(),
+            Pause("pause", "Deliver no messages of a queue, and spend no attempts. Publishing goes on.", isPaused: true),
+            Pause("resume", "Deliver the messages of a paused queue again.", isPaused: false),
+            FailureListCommand.Retries(),
             DeadCommand.Create(),
         };
 
@@ -177,8 +180,8 @@ internal static class QueuesCommand
         {
             var (stats, name) = (queue.Stats, Printable.Of(hasGroups ? $"{queue.Id.Group.Value, 5}  {queue.Name}" : queue.Name));
             Console.WriteLine(
-                $"{stats.Ready, 9}{Waiting($"{stats.Waiting}")} {stats.Delayed, 9} {stats.Leased, 9} {stats.Dead, 9} "
-                    + $"{AgeDisplay.Oldest(stats), 9}  {name}"
+                $"{stats.Ready, 9}{Waiting($"{stats.Waiting}")} {stats.Delayed, 9} {stats.Leased, 9} {queue.DeadLetterCount, 9} "
+                    + $"{AgeDisplay.Oldest(stats), 9}  {name}{(queue.IsPaused ? "  (paused)" : "")}"
             );
         }
 
@@ -198,6 +201,18 @@ internal static class QueuesCommand
                     .ConfigureAwait(false);
                 Console.WriteLine(parsed.GetValue(json) ? QueueText.Json(info) : QueueText.Describe(info));
             }
+        });
+    }
+
+    private static Command Pause(string verb, string description, bool isPaused)
+    {
+        var queue = Queue();
+        var command = new Command(verb, description) { queue };
+        var result = new ResultLine(command);
+        return WithPartitions(command, queue, async (parsed, _, found, _, stop) =>
+        {
+            await Task.WhenAll(found.Partitions.Select(part => QueuePause.SetAsync(part, isPaused, stop))).ConfigureAwait(false);
+            result.Print(parsed, new { queue = found.Name, paused = isPaused }, $"queue '{Printable.Of(found.Name)}' is {verb}d");
         });
     }
 

@@ -46,6 +46,7 @@ internal static class RecurringCommand
             CustomParser = static result => SharedOptions.Read("--missed", result, ParseMissed),
         };
         var group = new Option<string?>("--message-group") { Description = NewMessage.GroupHelp, HelpName = "name" };
+        var skips = new Option<bool>("--skip-while-unfinished") { Description = RecurringSettings.SkipHelp };
         var command = new Command("set", "Create or replace a recurring publish.")
         {
             name,
@@ -55,6 +56,7 @@ internal static class RecurringCommand
             interval,
             zone,
             missed,
+            skips,
             group,
         };
         var headers = PublishSettings.AddHeaders(command);
@@ -82,6 +84,7 @@ internal static class RecurringCommand
                 Payload = await StandardInput.ReadUnlessGivenAsync(parsed.GetValue(message), stop).ConfigureAwait(false),
                 Headers = SymbolValues.Pairs(parsed.GetValue(headers)!),
                 Group = parsed.GetValue(group),
+                SkipWhileUnfinished = parsed.GetValue(skips),
             };
             var status = await RequestTimeout
                 .WithinAsync(timeout, limit => client.Session.Recurring.SetAsync(definition, limit), stop)

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net;
 using Wetware.Core;
 
@@ -7,6 +8,7 @@ namespace Wetware.Membership.Boot;
 /// The addresses of a network, each once, in an order that does not look like a scan: a counter is combined with a random mask by exclusive
 /// or. The network and broadcast addresses are left out, unless the network has only one or two addresses.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class AddressRange
 {
     /// <summary>

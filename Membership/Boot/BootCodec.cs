@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Wetware.Capnp;
@@ -12,6 +13,7 @@ namespace Wetware.Membership.Boot;
 /// Converts boot packets, with which nodes discover each other, to signed ("sealed") datagrams and back, in exactly the format of the Go
 /// implementation of Wetware.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BootCodec : IDisposable
 {
     /// <summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Wetware.Core;
 
 namespace Wetware.Membership.Boot;
@@ -12,6 +13,7 @@ namespace Wetware.Membership.Boot;
 /// <param name="Addresses">
 /// For a response: where the peer listens, as binary multiaddrs. Addresses with unknown protocols are kept unchanged.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BootPacket(
     BootPacketKind Kind,
     string Namespace,

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Wetware.Core;
 
 namespace Wetware.Membership.Boot;
@@ -8,6 +9,7 @@ namespace Wetware.Membership.Boot;
 /// that there is a cluster to join. Otherwise, the asking node with the lowest peer id founds a cluster, and the others keep asking until
 /// it answers. Each node must ask several times within that listening window. Without I/O.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FoundingRule
 {
     /// <summary>

@@ -17,7 +17,7 @@ internal sealed class ApplicationConditions
     private static readonly TimeSpan s_newMax = TimeSpan.FromMinutes(10);
 
     private readonly long _createdAt = TimeProvider.System.GetTimestamp();
-    private ImmutableArray<Func<HealthCondition?>> _sources = [];
+    private ImmutableArray<Func<IEnumerable<HealthCondition?>>> _sources = [];
 
     public bool IsNew => TimeProvider.System.GetElapsedTime(_createdAt) < s_newMax;
 
@@ -32,7 +32,11 @@ internal sealed class ApplicationConditions
         };
 
     /// <summary>Adds a function that reports a condition. It must not block.</summary>
-    public void Add(Func<HealthCondition?> source) => ImmutableInterlocked.Update(ref _sources, sources => sources.Add(source));
+    public void Add(Func<HealthCondition?> source) => AddMany(() => [source()]);
 
-    public IEnumerable<HealthCondition> Read() => _sources.Select(static source => source()).OfType<HealthCondition>();
+    /// <summary>Adds a function that reports any number of conditions. It must not block.</summary>
+    public void AddMany(Func<IEnumerable<HealthCondition?>> source) =>
+        ImmutableInterlocked.Update(ref _sources, sources => sources.Add(source));
+
+    public IEnumerable<HealthCondition> Read() => _sources.SelectMany(static source => source()).OfType<HealthCondition>();
 }

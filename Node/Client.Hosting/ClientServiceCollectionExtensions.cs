@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -9,7 +10,8 @@ using Wetware.Core;
 namespace Wetware.Client.Hosting;
 
 /// <summary>Adds a client of a cluster to a host.</summary>
-public static class ClientServiceCollectionExtensions
+[EditorBrowsable(EditorBrowsableState.Never)]
+public static partial class ClientServiceCollectionExtensions
 {
     /// <summary>
     /// Connects the host to a cluster without running a node. <see cref="WetwareClient"/> and <see cref="WetwareSession"/> can be injected
@@ -21,6 +23,7 @@ public static class ClientServiceCollectionExtensions
     /// <param name="configure">Changes the default options.</param>
     /// <exception cref="WetwareOptionsException">No address is given.</exception>
     /// <exception cref="InvalidOperationException">The host already has a client, or runs a node, whose session would conflict.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static IServiceCollection AddWetwareClient(
         this IServiceCollection services,
         // Wetware.Host has a method of the same name that takes a list. This parameter has another type, so calls are not ambiguous in a
@@ -42,6 +45,7 @@ public static class ClientServiceCollectionExtensions
     /// <param name="configure">Changes the default options. It is also called when the host starts.</param>
     /// <exception cref="InvalidOperationException">The host already has a client, or runs a node, whose session would conflict.</exception>
     [OverloadResolutionPriority(-1)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static IServiceCollection AddWetwareClient(
         this IServiceCollection services,
         IConfigurationSection addresses,
@@ -58,6 +62,7 @@ public static class ClientServiceCollectionExtensions
     /// <summary>Connects the host to a cluster, with addresses and options that come from other services when the host starts.</summary>
     /// <exception cref="InvalidOperationException">The host already has a client, or runs a node, whose session would conflict.</exception>
     [OverloadResolutionPriority(-2)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static IServiceCollection AddWetwareClient(
         this IServiceCollection services,
         Func<IServiceProvider, IEnumerable<string>> addresses,
@@ -68,8 +73,8 @@ public static class ClientServiceCollectionExtensions
         ArgumentNullException.ThrowIfNull(addresses);
         HostedConnection.Register(services, isNode: false, "wetware-client", provider =>
         {
-            var nodes = RequireSome(addresses(provider));
             var options = configure?.Invoke(provider, WetwareClientOptions.Default) ?? WetwareClientOptions.Default;
+            var nodes = provider.GetService<AddressOverride>()?.Invoke(options) ?? WarnOfUnread(RequireSome(addresses(provider)), provider);
             var isStrict = options.Strict || HostedConnection.IsConfiguredStrict(provider);
             return new HostedClient(
                 WetwareClient.Create(nodes, options),
@@ -77,12 +82,31 @@ public static class ClientServiceCollectionExtensions
                 provider.GetRequiredService<IHostApplicationLifetime>(),
                 provider.GetRequiredService<ApplicationConditions>(),
                 isStrict
-            );
+            ).ConnectOnDemand();
         });
         services.TryAddSingleton(static provider => provider.GetRequiredService<HostedClient>().Client);
         services.TryAddSingleton(static provider => provider.GetRequiredService<WetwareClient>().Session);
         return services;
     }
+
+    private static string[] WarnOfUnread(string[] nodes, IServiceProvider provider)
+    {
+        var join = provider.GetService<IConfiguration>()?.GetSection($"{WetwareBuilder.Section}:Join").AsEnumerable() ?? [];
+        var configured = string.Join(',', join.Select(static pair => pair.Value).Where(static text => !string.IsNullOrEmpty(text)));
+        if (configured.Length > 0 && !Array.Exists(nodes, node => configured.Contains(node, StringComparison.Ordinal)))
+        {
+            UnreadJoin(provider.GetRequiredService<ILoggerFactory>().CreateLogger("Wetware"));
+        }
+
+        return nodes;
+    }
+
+    [LoggerMessage(
+        3104,
+        LogLevel.Warning,
+        "this call of AddWetwareClient does not read the section 'Wetware', so 'Wetware:Join' has no effect; call builder.AddWetwareClient()"
+    )]
+    private static partial void UnreadJoin(ILogger logger);
 
     private static IEnumerable<string> Read(IConfigurationSection section) =>
         section.Value is { Length: > 0 } text

@@ -28,6 +28,13 @@ internal sealed partial class HostedClient(
 
     protected override string? EndReason => client.IsDisposed ? client.Outage?.Message : null;
 
+    /// <summary>Lets a call that comes before the start of the host connect the client.</summary>
+    public HostedClient ConnectOnDemand()
+    {
+        client.Owner.OnWait = StartSoon;
+        return this;
+    }
+
     public override Task StoppedAsync(CancellationToken cancellationToken) => DisposeAsync().AsTask();
 
     public override ValueTask DisposeAsync() => client.DisposeAsync();

@@ -15,7 +15,12 @@ namespace Wetware.Client.Hosting;
 /// <param name="lifetime">Tells when the host begins to stop.</param>
 internal abstract class HostedConnection(IHostApplicationLifetime lifetime) : IHostedLifecycleService, IAsyncDisposable
 {
-    private Task? _start;
+    /// <summary>How long a call waits for the start of the host, before the connection starts without it.</summary>
+    private static readonly TimeSpan s_hostPatience = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _gate = new();
+    private volatile Task? _start;
+    private int _isAwaited;
 
     /// <summary>Why the node or client has ended for good; null if it runs, starts or restarts.</summary>
     protected abstract string? EndReason { get; }
@@ -77,14 +82,20 @@ internal abstract class HostedConnection(IHostApplicationLifetime lifetime) : IH
             .Add(new(name + "-live", static provider => new Check(provider.GetRequiredService<T>().CheckLive), null, ["live"]));
     }
 
-    public Task StartingAsync(CancellationToken cancellationToken) => _start ??= OpenAsync(cancellationToken);
+    public Task StartingAsync(CancellationToken cancellationToken)
+    {
+        lock (_gate)
+        {
+            return _start ??= OpenAsync(cancellationToken);
+        }
+    }
 
     /// <remarks>
     /// Starts the connection for callers that use only <see cref="IHostedService"/>, and so never call <c>StartingAsync</c>.
     /// </remarks>
     public Task StartAsync(CancellationToken cancellationToken) => StartingAsync(cancellationToken);
 
-    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    public virtual Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public virtual Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -93,6 +104,30 @@ internal abstract class HostedConnection(IHostApplicationLifetime lifetime) : IH
     public abstract Task StoppedAsync(CancellationToken cancellationToken);
 
     public abstract ValueTask DisposeAsync();
+
+    /// <summary>
+    /// Called when a call waits for the connection. A program that awaits a publish between <c>Build</c> and <c>Run</c> never reaches the
+    /// start of its host. So unless that start follows in a moment, the connection starts by itself.
+    /// </summary>
+    protected void StartSoon()
+    {
+        if (_start is null && Interlocked.Exchange(ref _isAwaited, 1) == 0)
+        {
+            _ = StartLateAsync();
+        }
+
+        async Task StartLateAsync()
+        {
+            // The node's background work does not belong to the trace of this caller.
+            System.Diagnostics.Activity.Current = null;
+            await Task.Delay(s_hostPatience, CancellationToken.None).ConfigureAwait(false);
+            if (EndReason is null)
+            {
+                // The start of the host gets the same task, and throws its failure.
+                await StartingAsync(CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        }
+    }
 
     /// <summary>Starts the node or client. Does not fail because the cluster is down.</summary>
     protected abstract Task OpenAsync(CancellationToken cancellationToken);

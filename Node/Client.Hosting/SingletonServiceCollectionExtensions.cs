@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -9,6 +10,7 @@ using Wetware.Protocol.Health;
 namespace Wetware.Client.Hosting;
 
 /// <summary>Adds hosted services that run on one instance of an application.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SingletonServiceCollectionExtensions
 {
     /// <summary>
@@ -25,6 +27,7 @@ public static class SingletonServiceCollectionExtensions
     /// </param>
     /// <exception cref="WetwareException">The name or an option is invalid.</exception>
     /// <exception cref="InvalidOperationException">The host already has a singleton with this name.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static IServiceCollection AddWetwareSingleton<
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TService
     >(this IServiceCollection services, string? name = null, LockOptions? options = null)

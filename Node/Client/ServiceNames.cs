@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Wetware.Client;
 
 /// <summary>
 /// The names of Wetware's built-in services. Some belong to optional modules, which a node may lack. The application that embeds a node can
 /// add others.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ServiceNames
 {
     /// <summary>Queries of the routing table.</summary>

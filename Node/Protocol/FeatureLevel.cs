@@ -146,4 +146,16 @@ internal static class FeatureLevel
 
     /// <summary>A message is leased alone only after the second of its leases has expired.</summary>
     public const int RepeatedCrashes = ClusterLevel.Ninth;
+
+    /// <summary>A queue can be paused.</summary>
+    public const int Pauses = ClusterLevel.Ninth;
+
+    /// <summary>
+    /// Failures keep their stack traces, a message that awaits a retry keeps its last failure, a consumer can publish a dead letter itself,
+    /// and one command discards many messages.
+    /// </summary>
+    public const int FailureRecords = ClusterLevel.Ninth;
+
+    /// <summary>A recurring publish can skip occurrences while its last message is unfinished.</summary>
+    public const int SkippedOccurrences = ClusterLevel.Ninth;
 }

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Wetware.Protocol;
 
 /// <summary>The limits of nodes that affect clients.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ProtocolLimits
 {
     /// <summary>

@@ -25,6 +25,12 @@ public sealed record WetwareEndpointOptions
     /// <summary>Whether requests without a token have all rights in the dashboard, from every address, also in a closed cluster.</summary>
     public bool AllowAnonymousDashboard { get; init; }
 
+    /// <summary>
+    /// Whether the endpoints answer 404 unless the connection is on loopback and the request has no forwarding header, whatever addresses
+    /// the application listens on. It grants no right. Use it for development only: a local proxy that adds no header passes.
+    /// </summary>
+    public bool LoopbackOnly { get; init; }
+
     /// <summary>The DNS names under which anonymous requests are served, besides IP addresses and localhost.</summary>
     public IReadOnlyList<string> Hosts { get; init; } = [];
 }

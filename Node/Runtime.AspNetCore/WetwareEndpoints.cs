@@ -40,6 +40,11 @@ public static class WetwareEndpoints
             FindNode(services) ?? throw new InvalidOperationException("MapWetware needs a node; call AddWetware first"),
             services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping
         );
+        if (options is { Dashboard: true })
+        {
+            served.Node.FindDashboard = () => DashboardAddress.Find(services, options.LoopbackOnly);
+        }
+
         var logs = services.GetRequiredService<ILoggerFactory>();
         return Map(
             routes,
@@ -64,6 +69,11 @@ public static class WetwareEndpoints
     {
         var all = routes.MapGroup("").ExcludeFromDescription();
         ((IEndpointConventionBuilder)all).Add(static endpoint => endpoint.RequestDelegate = WithHeaders(endpoint.RequestDelegate!));
+        if (options.LoopbackOnly)
+        {
+            ((IEndpointConventionBuilder)all).Add(static endpoint => endpoint.RequestDelegate = Loopback.Only(endpoint.RequestDelegate!));
+        }
+
         var gate = new HttpGate(options, current);
         var dashboard = new HttpApi(all, gate, logs.CreateLogger(Category));
         if (options.Api)
@@ -84,7 +94,10 @@ public static class WetwareEndpoints
             NodeRoutes.Map(dashboard, recent);
             ClusterRoutes.Map(dashboard);
             ChangeRoutes.Map(dashboard);
-            QueueRoutes.Map(dashboard);
+            var history = new QueueHistory();
+            _ = history.RunAsync(current, routes.ServiceProvider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping);
+            QueueRoutes.Map(dashboard, history);
+            QueueActions.Map(dashboard);
             RecurringRoutes.Map(dashboard);
             CrawlRoutes.Map(dashboard);
             ProgramRoutes.Map(dashboard);

@@ -78,6 +78,9 @@ public class WetwareRuntime : IAsyncDisposable
     /// </summary>
     public bool IsReady => CheckHealth().IsReady;
 
+    /// <summary>Returns the URL of the dashboard, after the host has started; null if the application maps none.</summary>
+    internal Func<string?>? FindDashboard { get; set; }
+
     /// <summary>The consensus of the current run.</summary>
     internal ConsensusLayer Consensus => _supervisor.Run.Consensus;
 
@@ -123,6 +126,7 @@ public class WetwareRuntime : IAsyncDisposable
                 return;
             }
 
+            _supervisor.Session.Owner.OnWait?.Invoke();
             await Task.WhenAny(changed, Completion).WaitAsync(cancellationToken).ConfigureAwait(false);
         }
     }

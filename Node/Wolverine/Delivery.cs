@@ -18,6 +18,7 @@ internal sealed class Delivery : Envelope
     public Delivery(QueueMessage leased, HeaderMapper mapper)
     {
         _leased = leased;
+        Origin = (leased.QueueName, leased.Offset);
         mapper.Read(leased, this);
         _attemptsAtReceipt = Attempts;
     }
@@ -43,6 +44,9 @@ internal sealed class Delivery : Envelope
     /// backoff.
     /// </summary>
     internal Task Settled => _settled.Task;
+
+    /// <summary>The queue or partition of the message, and its offset there.</summary>
+    internal (string Queue, ulong Offset) Origin { get; }
 
     /// <summary>Whether no Wolverine handler has run for the message since it was leased.</summary>
     internal bool IsUntried => Attempts == _attemptsAtReceipt;

@@ -38,7 +38,7 @@ internal sealed class EndpointSender(WetwareEndpoint endpoint, bool isForDeadLet
         {
             // Serialize the body before mapping the headers, because a serializer can be asynchronous and can add headers.
             await envelope.GetDataAsync().ConfigureAwait(false);
-            var message = isForDeadLetters ? endpoint.Mapper.WriteDeadLetter(envelope) : endpoint.Mapper.Write(envelope);
+            var message = isForDeadLetters ? endpoint.Mapper.WriteDeadLetter(envelope, envelope.Failure) : endpoint.Mapper.Write(envelope);
             await endpoint.PublishAsync(message).ConfigureAwait(false);
         }
         catch (Exception failure)

@@ -1,4 +1,5 @@
 using Wetware.Client;
+using Wetware.Protocol.Queues;
 using Wolverine;
 using Wolverine.Configuration;
 using Wolverine.Transports;
@@ -46,13 +47,16 @@ internal sealed class HeaderMapper : EnvelopeMapper<IReadOnlyDictionary<string, 
     }
 
     /// <summary>Converts an envelope to a dead letter, which has neither a scheduled time nor a message group.</summary>
-    public OutgoingMessage WriteDeadLetter(Envelope envelope)
+    public OutgoingMessage WriteDeadLetter(Envelope envelope, Exception? failure)
     {
         var message = Write(envelope);
         return message with
         {
             Options = new() { Headers = message.Options.Headers },
             IsRepeat = true,
+            Letter = envelope is Delivery { Origin: var (queue, offset) }
+                ? Describe(queue, offset, (uint)envelope.Attempts, failure, envelope)
+                : null,
         };
     }
 
@@ -67,7 +71,11 @@ internal sealed class HeaderMapper : EnvelopeMapper<IReadOnlyDictionary<string, 
             headers[key] = value ?? "";
         }
 
-        return new(message.Payload, new() { Headers = headers }) { IsRepeat = true };
+        return new(message.Payload, new() { Headers = headers })
+        {
+            IsRepeat = true,
+            Letter = Describe(message.QueueName, message.Offset, message.Attempts, failure, reason),
+        };
     }
 
     /// <summary>
@@ -81,6 +89,14 @@ internal sealed class HeaderMapper : EnvelopeMapper<IReadOnlyDictionary<string, 
         envelope.ContentType ??= _endpoint.DefaultSerializer?.ContentType;
         envelope.Id = envelope.Id == Guid.Empty ? Guid.CreateVersion7() : envelope.Id;
         envelope.SentAt = envelope.SentAt == default ? DateTimeOffset.UtcNow : envelope.SentAt;
+
+        if (
+            envelope.Headers.TryGetValue(DeadLetterQueueConstants.OriginalDestinationHeader, out var source)
+            && source == _endpoint.Uri.ToString()
+        )
+        {
+            BeginAgain(envelope, message.Offset);
+        }
 
         // Subtract one, because Wolverine counts the present attempt itself when it runs the handler.
         envelope.Attempts += (int)message.Attempts - 1;
@@ -103,6 +119,33 @@ internal sealed class HeaderMapper : EnvelopeMapper<IReadOnlyDictionary<string, 
         foreach (var (key, value) in incoming)
         {
             envelope.Headers[key] = value;
+        }
+    }
+
+    /// <summary>Describes a failure. Without its exception, the headers that Wolverine has stamped tell it.</summary>
+    private static DeadLetter Describe(string queue, ulong offset, uint attempts, Exception? failure, Envelope stamped)
+    {
+        var error = failure is null
+            ? $"{Header(DeadLetterQueueConstants.ExceptionTypeHeader)}: {Header(DeadLetterQueueConstants.ExceptionMessageHeader)}"
+            : ExceptionText.Summary(failure);
+        var stack = failure is null ? Header(DeadLetterQueueConstants.ExceptionStackHeader) : ExceptionText.Stack(failure);
+        return new(queue, offset, attempts, ExceptionText.Shorten(error, QueueLimits.ErrorBytesMax), Time: default) { StackTrace = stack };
+
+        string Header(string name) => stamped.Headers.GetValueOrDefault(name) ?? "";
+    }
+
+    /// <summary>Gives a dead letter that an operator has moved back all its attempts again.</summary>
+    private void BeginAgain(Envelope envelope, ulong offset)
+    {
+        // Without the header, a copy for a later attempt does not begin again too.
+        envelope.Headers.Remove(DeadLetterQueueConstants.OriginalDestinationHeader);
+        envelope.Attempts = 0;
+        if (_endpoint.Mode == EndpointMode.Durable)
+        {
+            // The inbox may still know the id, and would discard the message. The new id is the same for each delivery.
+            envelope.Id = new(
+                System.Security.Cryptography.SHA256.HashData([.. envelope.Id.ToByteArray(), .. BitConverter.GetBytes(offset)]).AsSpan(0, 16)
+            );
         }
     }
 }

@@ -1,4 +1,5 @@
 using Wetware.Client;
+using Wetware.Protocol.Queues;
 using Wolverine;
 
 namespace Wetware.Wolverine;
@@ -11,6 +12,9 @@ internal readonly record struct OutgoingMessage(ReadOnlyMemory<byte> Payload, Pu
     /// message that is due.
     /// </summary>
     public bool IsRepeat { get; init; }
+
+    /// <summary>Where and why it has failed, if it is a dead letter.</summary>
+    public DeadLetter? Letter { get; init; }
 
     /// <summary>
     /// Chooses the partition for the message, and returns it with the options for publishing there. A queue with deduplication requires a
@@ -26,6 +30,22 @@ internal readonly record struct OutgoingMessage(ReadOnlyMemory<byte> Payload, Pu
     {
         var (partition, options) = For(queue);
         return transaction.Publish(partition, Payload, options);
+    }
+
+    /// <summary>Commits a transaction with this message. A dead letter gets its record, if the cluster can keep one.</summary>
+    public async ValueTask CommitAsync(QueueTransaction transaction, PartitionedQueue queue)
+    {
+        var (partition, options) = For(queue);
+        transaction.Publish(partition, Payload, options);
+        if (
+            Letter is { } letter
+            && await DeadLetterCheck.CanMarkAsync(partition, letter.Queue, CancellationToken.None).ConfigureAwait(false)
+        )
+        {
+            transaction.MarkDead(partition, letter);
+        }
+
+        await transaction.CommitAsync().ConfigureAwait(false);
     }
 
     private string DedupeKey() =>

@@ -67,6 +67,13 @@ internal class QueueEndpoint : WetwareEndpoint
 
     public override async ValueTask PublishAsync(OutgoingMessage message)
     {
+        if (message.Letter is not null)
+        {
+            await UseAsync(message, (message, queue) => message.CommitAsync(Transport.Session.Queues.Transaction(), queue))
+                .ConfigureAwait(false);
+            return;
+        }
+
         try
         {
             await UseAsync(message, static async (message, queue) =>
@@ -88,9 +95,7 @@ internal class QueueEndpoint : WetwareEndpoint
 
     /// <summary>Acks a message and publishes another one to this queue, atomically.</summary>
     public ValueTask ReplaceAsync(Lease lease, OutgoingMessage message) =>
-        UseAsync(message, async (message, queue) =>
-            await message.AddTo(Transport.Session.Queues.Transaction().Ack(lease), queue).CommitAsync().ConfigureAwait(false)
-        );
+        UseAsync(message, (message, queue) => message.CommitAsync(Transport.Session.Queues.Transaction().Ack(lease), queue));
 
     public override Task ResolveAsync() => FindAsync(CancellationToken.None);
 

@@ -98,7 +98,7 @@ internal sealed class QueueListener(QueueEndpoint endpoint, IReceiver receiver, 
         }
 
         DeadLetterQueueConstants.StampFailureMetadata(envelope, exception);
-        var (queue, letter) = (endpoint.DeadLetters!, endpoint.Mapper.WriteDeadLetter(envelope));
+        var (queue, letter) = (endpoint.DeadLetters!, endpoint.Mapper.WriteDeadLetter(envelope, exception));
         return SettleOrPublishAsync(envelope, leased => queue.ReplaceAsync(leased.Lease, letter), () => queue.PublishAsync(letter));
     }
 

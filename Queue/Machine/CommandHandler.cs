@@ -158,7 +158,10 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
                 Purge(command.PurgeQueue, command.PurgeBelow);
                 break;
             case CommandKind.Discard when state.Level >= FeatureLevel.DamageTolerance:
-                Discard(command.DiscardQueue, command.DiscardOffset);
+                Discard(command.DiscardQueue, command.ReadDiscarded(state.Level));
+                break;
+            case CommandKind.Pause when state.Level >= FeatureLevel.Pauses:
+                reply.Status(Pause(new(command.Raw.Pause.Queue), command.Raw.Pause.IsPaused), 0, state.Clock);
                 break;
             case CommandKind.UpdateQueue when state.Level >= FeatureLevel.QueueUpdates:
                 reply.Status(UpdateQueue(command.Raw), 0, state.Clock);
@@ -313,21 +316,48 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
         }
     }
 
-    private void Discard(QueueId id, ulong offset)
+    private QueueStatus Pause(QueueId id, bool isPaused)
     {
+        if (state.Queues.Find(id) is not { } queue)
+        {
+            return state.Queues.WhyAbsent(id);
+        }
+
+        if (!queue.IsOfClients)
+        {
+            return QueueStatus.Malformed;
+        }
+
+        queue.IsPaused = isPaused;
+        state.Dirty.Add(queue);
+        return QueueStatus.Ok;
+    }
+
+    private void Discard(QueueId id, ulong[]? offsets)
+    {
+        if (offsets is null)
+        {
+            Refuse(QueueStatus.Malformed);
+            return;
+        }
+
         if (state.Queues.Find(id) is not { } queue)
         {
             Refuse(state.Queues.WhyAbsent(id));
             return;
         }
 
-        var slot = queue.Index.Find(offset);
-        if (slot != 0)
+        var removed = 0U;
+        foreach (var offset in offsets)
         {
-            state.Lifecycle.Discard(queue, slot);
+            if (queue.Index.Find(offset) is not 0 and var slot)
+            {
+                state.Lifecycle.Discard(queue, slot);
+                removed++;
+            }
         }
 
-        reply.Purged(slot == 0 ? 0U : 1U, state.Clock);
+        reply.Purged(removed, state.Clock);
     }
 
     private void DeleteQueue(QueueId id)

@@ -72,8 +72,6 @@ internal readonly ref struct CommandReader
 
     public QueueId DiscardQueue => new(_raw.Discard.Queue);
 
-    public ulong DiscardOffset => _raw.Discard.Offset;
-
     public QueueId DeletedQueue => new(_raw.DeleteQueue);
 
     public int Level => _raw.RaiseLevel;
@@ -95,6 +93,32 @@ internal readonly ref struct CommandReader
         }
 
         return Math.Min(count + joined, QueueLimits.OperationsMax);
+    }
+
+    /// <summary>The offsets of a discard; null if they are malformed or too many.</summary>
+    public ulong[]? ReadDiscarded(int level)
+    {
+        try
+        {
+            var more = level >= Protocol.FeatureLevel.FailureRecords ? _raw.Discard.More : default;
+            if (more.Count > QueueLimits.RedriveCountMax)
+            {
+                return null;
+            }
+
+            var offsets = new ulong[1 + more.Count];
+            offsets[0] = _raw.Discard.Offset;
+            for (var i = 0; i < more.Count; i++)
+            {
+                offsets[i + 1] = more[i];
+            }
+
+            return offsets;
+        }
+        catch (DecodeException)
+        {
+            return null;
+        }
     }
 
     /// <summary>A command of this batch, with the batch's session and account.</summary>

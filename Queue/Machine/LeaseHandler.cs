@@ -49,6 +49,7 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
         var (mark, isAlone) = (sharing == LeaseSharing.Unknown ? LeaseMark.None : LeaseMark.Shared, false);
         while (
             count < command.LeaseCount
+            && !queue.IsPaused
             && !isAlone
             && skipped < QueueLimits.LeaseCountMax
             && !(command.LeaseIdleOnly && queue.Lanes?.HasIdle == false)
@@ -84,7 +85,7 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
         }
 
         var hasWindows = state.Level >= FeatureLevel.PrefetchWindows;
-        var left = queue.Ready > 0 ? LeaseHint.Backlog : LeaseHint.Drained;
+        var left = queue is { Ready: > 0, IsPaused: false } ? LeaseHint.Backlog : LeaseHint.Drained;
         _hint = hasWindows && command.LeaseReportsBacklog ? left : LeaseHint.None;
         if (count == 1 && (sharing == LeaseSharing.Batch || (hasWindows && sharing == LeaseSharing.Window && queue.Ready == 0)))
         {

@@ -84,6 +84,12 @@ internal readonly struct OperationReader(Wire.Operation.Reader raw)
     /// <summary>The error text of a nack (a negative acknowledgement, which gives a leased message back).</summary>
     public ReadOnlySpan<byte> Error => raw.Nack.Error.Utf8;
 
+    public ReadOnlySpan<byte> Stack => raw.Nack.Stack.Span;
+
+    public bool ReportsFate => raw.Nack.ReportsFate;
+
+    public Wire.DeadLetter.Reader Letter => raw.MarkDead;
+
     public bool HasKey => raw.Enqueue.HasKey;
 
     public ReadOnlySpan<byte> Key =>

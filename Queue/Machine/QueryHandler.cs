@@ -79,6 +79,9 @@ internal sealed class QueryHandler : IDisposable
         wire.Id = (uint)queue.Number;
         wire.SetName(queue.Name);
         wire.IsUsedWithKeys = queue.IsUsedWithKeys;
+        wire.IsPaused = queue.IsPaused;
+        wire.Level = (ushort)state.Level;
+        FailureQueries.FillCounts(wire, state, queue);
         wire.DedupeKeys = (uint)(queue.Keys?.Count ?? 0);
         wire.Dedupe = queue.Options.Dedupe;
         wire.AttemptsMax = queue.Options.AttemptsMax;
@@ -108,32 +111,6 @@ internal sealed class QueryHandler : IDisposable
         wire.Bytes = stats.Bytes;
         wire.Oldest = state.Dates.DateOf(stats.Oldest);
         wire.Waiting = stats.Waiting;
-    }
-
-    /// <summary>
-    /// Lists the bytes of moved dead letters by source queue. Deleted queues can leave any number of sources, so only the largest are
-    /// listed.
-    /// </summary>
-    private static void FillMoved(Wire.Answer.Builder answer, DeadLetterLedger letters)
-    {
-        if (letters.Moved.Count == 0)
-        {
-            return;
-        }
-
-        var largest = letters
-            .Moved.OrderByDescending(static one => one.Value)
-            .ThenBy(static one => one.Key.Source, StringComparer.Ordinal)
-            .Take(QueueLimits.QueuesMax)
-            .ToArray();
-        var list = answer.InitMovedLetters(largest.Length);
-        for (var i = 0; i < largest.Length; i++)
-        {
-            var wire = list[i];
-            wire.SetSource(largest[i].Key.Source);
-            wire.SetHolder(largest[i].Key.Holder.Name);
-            wire.Bytes = (ulong)largest[i].Value;
-        }
     }
 
     private static (int Count, int Bytes) LimitsOf(Wire.Query.Scan.Reader scan) =>
@@ -198,7 +175,7 @@ internal sealed class QueryHandler : IDisposable
             answer.KeyBytes += (ulong)state.Keys.CostOf(query.KeyPatterns[i].Utf8);
         }
 
-        FillMoved(answer, state.Letters);
+        FailureQueries.FillMoved(answer, state.Letters);
         var list = answer.InitQueues(state.Queues.All.Count);
         for (var i = 0; i < state.Queues.All.Count; i++)
         {
@@ -222,16 +199,22 @@ internal sealed class QueryHandler : IDisposable
             return;
         }
 
+        if (scan.Index != 0)
+        {
+            ScanByIndex(state, queue, scan);
+            return;
+        }
+
         var count = Collect(state, queue, scan, out var next);
         try
         {
-            WriteFound(state, queue, count, next);
+            WriteFound(BeginScan(state, queue), state, queue, count, next);
         }
         catch (DamagedRecordException damage) when (damage.Record.Queue > 0 && damage.Record.Offset > state.Messages.OffsetOf(Found[0]))
         {
             // The messages before a damaged one are returned. The next scan starts at it, and fails.
             next = damage.Record.Offset;
-            WriteFound(state, queue, Array.IndexOf(Found, queue.Index.Find(next), 0, count), next);
+            WriteFound(BeginScan(state, queue), state, queue, Array.IndexOf(Found, queue.Index.Find(next), 0, count), next);
         }
     }
 
@@ -242,9 +225,17 @@ internal sealed class QueryHandler : IDisposable
         return answer;
     }
 
-    private void WriteFound(QueueState state, LiveQueue queue, int count, ulong next)
+    private void ScanByIndex(QueueState state, LiveQueue queue, Wire.Query.Scan.Reader scan)
     {
-        var entries = BeginScan(state, queue).InitEntries();
+        var (countMax, bytesMax) = LimitsOf(scan);
+        var answer = BeginScan(state, queue);
+        var count = FailureQueries.Collect(state, queue, scan, answer, Found.AsSpan(0, countMax), bytesMax);
+        WriteFound(answer, state, queue, count, scan.From + (uint)count);
+    }
+
+    private void WriteFound(Wire.Answer.Builder answer, QueueState state, LiveQueue queue, int count, ulong next)
+    {
+        var entries = answer.InitEntries();
         entries.Next = next;
         var list = entries.InitList(count);
         for (var i = 0; i < count; i++)
@@ -255,15 +246,7 @@ internal sealed class QueryHandler : IDisposable
             entry.State = (ushort)message.State;
             entry.Attempts = state.Messages.TriesOf(slot).Attempts;
             entry.Priority = (byte)message.Priority;
-            if (DeadLetterLedger.Find(queue, entry.Offset) is { } record)
-            {
-                var letter = entry.InitDeadLetter();
-                letter.SetQueue(record.Source);
-                letter.SetError(record.Error);
-                (letter.Offset, letter.Attempts) = (record.Offset, record.Attempts);
-                (letter.Time, letter.Group) = (record.Time, state.Messages.GroupOf(slot));
-            }
-
+            FailureQueries.FillRecords(entry, state, queue, slot);
             var content = state.ReadContent(slot);
             entry.SetPayload(content.Payload);
             if (!content.Headers.IsEmpty)
@@ -302,6 +285,11 @@ internal sealed class QueryHandler : IDisposable
                 ? scan.From
                 : Math.Max(scan.From, queue.Timeline.FindFrom(Math.Max(scan.Since, scan.Since + state.Dates.Offset), queue.NextOffset));
         next = Math.Max(next, Retention.FirstVisible(state, queue));
+        if (scan.DeadOnly && queue.Dead == 0 && queue.Letters.Count == 0 && countMax > 0)
+        {
+            next = Math.Max(next, queue.NextOffset);
+        }
+
         for (var seen = 0; seen < ScannedMax && count < countMax && queue.Index.FindFrom(next) is not 0 and var slot; seen++)
         {
             ref readonly var message = ref state.Messages.Read(slot);
@@ -309,7 +297,7 @@ internal sealed class QueryHandler : IDisposable
             var isDead = message.State == MessageState.Dead || (scan.Letters && record is not null);
             if (scan.DeadOnly ? isDead : !TimerProcessor.HasExpired(state, slot))
             {
-                bytes += message.Payload.Length + DeadLetterSnapshot.Measure(record);
+                bytes += message.Payload.Length + DeadLetterSnapshot.Measure(queue, state.Messages.OffsetOf(slot));
                 if (count > 0 && bytes > bytesMax)
                 {
                     break;

@@ -4,6 +4,7 @@ using Wetware.Core;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 using Wetware.Queue.Keys;
+using Wetware.Queue.Messages;
 using Wetware.Queue.Sessions;
 using Wire = Wetware.Protocol.Queues.Generated;
 
@@ -91,6 +92,10 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
                 var stored = _runs.Enqueue(operation.Queue, operation.Run, out var first);
                 outcomes.Add(new(OperationOutcome.LimitReached, first, operation.Count, stored));
             }
+            else if (operation.Kind == OperationKind.MarkDead)
+            {
+                outcomes.Add(new(DeadLetterMarks.Perform(state, operation, enqueued: outcomes[^1]), 0));
+            }
             else if (operation.IsAckRange)
             {
                 _runs.Ack(operation.Queue, operation.Token.Offset, operation.Count);
@@ -131,6 +136,11 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
             for (var i = start; i < end; i++)
             {
                 var operation = new OperationReader(operations[i]);
+                if (operation.Kind == OperationKind.MarkDead && (i == start || !DeadLetterMarks.Follows(operation, new(operations[i - 1]))))
+                {
+                    return QueueStatus.Malformed;
+                }
+
                 var status = Check(operation, ref failed, out var beyond);
                 if (status != QueueStatus.Ok)
                 {
@@ -211,6 +221,7 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
             OperationKind.Revive => _transaction.CheckDead(operation.Queue, operation.Offset, leaves: false),
             OperationKind.Drop => _transaction.CheckDead(operation.Queue, operation.Offset, leaves: true),
             OperationKind.Expect or OperationKind.Put or OperationKind.Delete => CheckKey(operation),
+            OperationKind.MarkDead when state.Level >= FeatureLevel.FailureRecords => DeadLetterMarks.Check(state, operation),
             OperationKind.Pace => CheckPace(operation),
             OperationKind.ExpectOffset when state.Level >= FeatureLevel.ExpectedOffsets => CheckOffset(operation),
             _ => QueueStatus.Malformed,
@@ -223,7 +234,8 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
         return _transaction.CheckKeep(operation.Queue, operation.Token, operation.NackDelay);
     }
 
-    private ReadOnlySpan<byte> ErrorOf(in OperationReader operation) => state.IsBounded ? operation.Error : default;
+    private AttemptFailure ErrorOf(in OperationReader operation) =>
+        new(state.IsBounded ? operation.Error : default, state.Level >= FeatureLevel.FailureRecords ? operation.Stack : default);
 
     private QueueStatus CheckKey(in OperationReader operation)
     {
@@ -282,14 +294,14 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
             case OperationKind.Expect or OperationKind.ExpectOffset:
                 break;
             default:
-                ChangeMessage(operation);
+                offset = (ulong)ChangeMessage(operation);
                 break;
         }
 
         return OperationOutcome.Done;
     }
 
-    private void ChangeMessage(in OperationReader operation)
+    private NackFate ChangeMessage(in OperationReader operation)
     {
         var queue = state.Queues.Find(operation.Queue)!;
         var slot = queue.Index.Find(operation.Offset);
@@ -302,8 +314,8 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
                 state.Lifecycle.Return(queue, slot);
                 break;
             case OperationKind.Nack:
-                state.Lifecycle.Nack(queue, slot, operation.NackDelay, operation.GivesBack, ErrorOf(operation));
-                break;
+                var fate = state.Lifecycle.Nack(queue, slot, operation.NackDelay, operation.GivesBack, ErrorOf(operation));
+                return operation.ReportsFate && state.Level >= FeatureLevel.FailureRecords ? fate : NackFate.Unknown;
             case OperationKind.Extend:
                 state.Lifecycle.Extend(queue, slot, operation.Visibility);
                 break;
@@ -315,5 +327,7 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
                 state.Lifecycle.Drop(queue, slot);
                 break;
         }
+
+        return NackFate.Unknown;
     }
 }

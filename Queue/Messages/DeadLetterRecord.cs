@@ -4,7 +4,8 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Queue.Messages;
 
 /// <summary>
-/// Where and why a message has died (used up its attempts): the replicated form of a <see cref="DeadLetter"/>. Its arrays never change.
+/// Where and why a message has died (used up its attempts): the replicated form of a <see cref="DeadLetter"/>. The last failure of a
+/// message that is retried has the same form. Its arrays never change.
 /// </summary>
 /// <param name="Source">The name of its source queue.</param>
 /// <param name="Offset">Its offset there.</param>
@@ -19,16 +20,20 @@ internal sealed record DeadLetterRecord(byte[] Source, ulong Offset, uint Attemp
     /// <summary>The stored length of the dead message in bytes. Not replicated.</summary>
     public int PayloadBytes { get; init; }
 
-    public ulong Hash => StateHash.Mix(StateHash.Mix(StateHash.Of(Source) ^ Offset, Attempts) ^ Time, StateHash.Of(Error));
+    /// <summary>The stack trace, which comes from the <see cref="StackTraces"/>; null for none.</summary>
+    public StackTraces.Entry? Stack { get; init; }
+
+    public ulong Hash =>
+        StateHash.Mix(StateHash.Mix(StateHash.Of(Source) ^ Offset, Attempts) ^ Time, StateHash.Of(Error)) + (Stack?.Hash ?? 0);
 
     /// <summary>
     /// Truncates a UTF-8 error text for a record. It cuts at a character boundary, at the size limit or the first invalid byte.
     /// </summary>
-    public static byte[] Shorten(ReadOnlySpan<byte> error)
+    public static ReadOnlySpan<byte> Shorten(ReadOnlySpan<byte> error, int bytesMax)
     {
-        Span<char> text = stackalloc char[QueueLimits.ErrorBytesMax];
-        Utf8.ToUtf16(error[..Math.Min(error.Length, text.Length)], text, out var valid, out _, replaceInvalidSequences: false);
-        return error[..valid].ToArray();
+        Span<char> text = stackalloc char[Math.Min(error.Length, bytesMax)];
+        Utf8.ToUtf16(error[..text.Length], text, out var valid, out _, replaceInvalidSequences: false);
+        return error[..valid];
     }
 
     public bool IsFrom(LiveQueue queue) => Source.AsSpan().SequenceEqual(queue.Name);

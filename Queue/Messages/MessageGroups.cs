@@ -12,6 +12,9 @@ internal sealed class MessageGroups(MessageStore messages)
 {
     private readonly GroupTable _table = new(messages);
 
+    /// <summary>The slot of the message of a group that is ready, delayed or leased; 0 if there is none.</summary>
+    public int LeaderOf(ulong group) => group == 0 ? 0 : _table.Find(group, isWaiting: false);
+
     /// <summary>Adds a message to its group. The caller must set the message's state before it calls this object again.</summary>
     /// <returns>Whether it leads the group. Otherwise, it waits.</returns>
     public bool Enter(ulong group, int slot)

@@ -14,7 +14,8 @@ internal sealed class FrozenQueue(LiveQueue queue)
 
     public readonly FrozenBacklog? Backlog = queue.Backlog is { } backlog ? new(backlog) : null;
 
-    public readonly IReadOnlyCollection<KeyValuePair<ulong, DeadLetterRecord>> Letters = queue.Letters;
+    public readonly RecordSet Letters = queue.Letters;
+    public readonly RecordSet Retries = queue.Retries;
 
     public readonly ulong NextOffset = queue.NextOffset;
 

@@ -32,7 +32,7 @@ internal static class QueueExport
                 new QueueHeader(queue).SaveOptions(ref writer);
                 break;
             case TransferStep.Draft or TransferStep.Messages:
-                entries.Next = WriteMessages(ref writer, state.Messages, queue, query, slots);
+                entries.Next = WriteMessages(ref writer, state, queue, query, slots);
                 break;
             case TransferStep.Fingerprints:
                 entries.Next = WriteFingerprints(ref writer, queue.Keys, query.From);
@@ -66,14 +66,15 @@ internal static class QueueExport
 
     private static ulong WriteMessages(
         ref SnapshotWriter writer,
-        MessageStore messages,
+        QueueState state,
         LiveQueue queue,
         Wire.Transfer.Reader query,
         List<int> slots
     )
     {
+        var messages = state.Messages;
         var (next, bytes, format) = (queue.Index.FindFrom(query.From), 0, default(SavedMessageFormat));
-        var (letters, letterBytes) = (new List<KeyValuePair<ulong, DeadLetterRecord>>(), 0);
+        var letterBytes = 0;
         for (; next != 0 && slots.Count < Limits.TransferCountMax; next = queue.Index.After(next))
         {
             var length = messages.OffsetOf(next) < query.Copied ? 0 : messages.Read(next).Payload.Length;
@@ -84,10 +85,9 @@ internal static class QueueExport
 
             bytes += length;
             slots.Add(next);
-            if ((TransferStep)query.Step == TransferStep.Messages && DeadLetterLedger.Find(queue, messages.OffsetOf(next)) is { } record)
+            if ((TransferStep)query.Step == TransferStep.Messages)
             {
-                letters.Add(new(messages.OffsetOf(next), record));
-                letterBytes += DeadLetterSnapshot.Measure(record);
+                letterBytes += DeadLetterSnapshot.Measure(queue, messages.OffsetOf(next));
             }
         }
 
@@ -100,12 +100,20 @@ internal static class QueueExport
             writer.Message(ref format, SavedMessage.Of(messages, slot), new(0, 0, (uint)messages.Read(slot).Payload.Length));
         }
 
-        if (letters.Count > 0)
+        if (letterBytes > 0)
         {
-            DeadLetterSnapshot.Save(ref writer, letters);
+            DeadLetterSnapshot.Save(ref writer, state.Level, Among(queue.Letters), Among(queue.Retries));
         }
 
         return next == 0 ? 0 : messages.OffsetOf(next);
+
+        KeyValuePair<ulong, DeadLetterRecord>[] Among(RecordSet all) =>
+            [
+                .. from offset in slots.Select(messages.OffsetOf)
+                let record = all.Find(offset)
+                where record is not null
+                select KeyValuePair.Create(offset, record),
+            ];
     }
 
     /// <summary>

@@ -25,7 +25,7 @@ internal sealed class QueueHeader(LiveQueue queue)
         | (queue.IsUsedWithKeys ? IsUsedWithKeys : 0)
         | ((int)queue.Phase << PhaseShift)
         | (queue.Recovery.Count > 0 ? IsRecovered : 0)
-        | (queue.Lanes is { IsPaused: true } ? IsPaused : 0);
+        | (queue.IsPaused || queue.Lanes is { IsPaused: true } ? IsPaused : 0);
     private readonly IReadOnlyList<Timeline.Span> _times = queue.Timeline.Freeze();
     private readonly ulong _keysSince = queue.Keys?.Since ?? 0;
     private readonly ulong[] _counters =
@@ -55,6 +55,7 @@ internal sealed class QueueHeader(LiveQueue queue)
         var added = state.AddQueue(number, name, options, account);
         (added.Phase, added.IsUsedWithKeys) = (phase, (flags & IsUsedWithKeys) != 0);
         added.Lanes?.IsPaused = (flags & IsPaused) != 0;
+        added.IsPaused = added.Lanes is null && (flags & IsPaused) != 0;
         added.Recovery = (flags & IsRecovered) == 0 ? default : new(reader.UInt32(), reader.UInt64());
         return added;
     }
@@ -62,11 +63,13 @@ internal sealed class QueueHeader(LiveQueue queue)
     /// <summary>Updates a copied queue to the final options of its source, which may have changed during the copy.</summary>
     public static void ReloadOptions(SnapshotReader reader, QueueState state, LiveQueue queue)
     {
-        var (number, options) = (reader.UInt32(), ReadOptions(reader, QueueSnapshot.Format).Options);
+        var number = reader.UInt32();
+        var (_, _, options, flags) = ReadOptions(reader, QueueSnapshot.Format);
         SnapshotReader.Require(
             number == queue.Number && options is { Lanes: null, IsPacked: false } && options.Dedupe == queue.Options.Dedupe,
             "the options belong to another queue"
         );
+        queue.IsPaused = (flags & IsPaused) != 0;
         state.SetOptions(queue, options);
     }
 

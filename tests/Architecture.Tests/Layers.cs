@@ -35,6 +35,7 @@ internal static class Layers
             "Wetware.Core",
             "Wetware.Protocol",
             "Wetware.Client",
+            "Wetware.Client.Hosting",
             "Wetware.Runtime",
             "Wetware.Host",
         ],

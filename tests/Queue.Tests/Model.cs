@@ -185,6 +185,10 @@ internal class Model
                 return Status(Update(command));
             case CommandKind.Redrive when _level > 1:
                 return Redrive(command);
+            case CommandKind.Pause when _level >= 9:
+                var paused = _queues.Find(t => t.Number == command.Queue.Value);
+                paused?.IsPaused = command.IsPaused;
+                return Status(paused is null ? QueueStatus.QueueUnknown : QueueStatus.Ok);
             case CommandKind.DeleteQueue:
                 return Status(_queues.RemoveAll(t => t.Number == (int)command.Queue.Value) > 0 ? QueueStatus.Ok : QueueStatus.QueueUnknown);
             case CommandKind.RaiseLevel:
@@ -209,7 +213,7 @@ internal class Model
             .Messages.Where(m => m.State == MessageState.Ready)
             .OrderByDescending(m => m.Priority)
             .ThenBy(m => m.IsReturned ? -(long)m.Order : (long)m.Order)
-            .Take(command.Count)
+            .Take(queue.IsPaused ? 0 : command.Count)
             .ToList();
         var sharing = _level > 1 ? command.Sharing : LeaseSharing.Unknown;
         if (sharing != LeaseSharing.Unknown && taken.FindIndex(m => m.IsSuspect) is >= 0 and var suspect)
@@ -458,6 +462,11 @@ internal class Model
                 break;
             case OperationKind.Nack:
                 queue.Nacked++;
+                if (_level >= 9 && operation is { Error: not null } or { Milliseconds: > 0, GivesBack: false })
+                {
+                    message.LastError = operation.Error ?? "";
+                }
+
                 End(queue, message, operation.Milliseconds, operation.GivesBack, operation.Error ?? "");
                 break;
             case OperationKind.Extend:
@@ -551,10 +560,12 @@ internal class Model
 
     private void End(ModelQueue queue, ModelMessage message, ulong delay, bool givesBack, string error)
     {
+        givesBack |= queue.IsPaused;
         message.Attempts -= givesBack ? 1u : 0;
         if (!givesBack && queue.Options.AttemptsMax > 0 && message.Attempts >= queue.Options.AttemptsMax)
         {
             (message.State, message.At) = (MessageState.Dead, 0);
+            message.LastError = null;
             Bury(queue, message, error);
             Pass(queue, message.Group);
         }

@@ -50,6 +50,9 @@ internal sealed class ModelMessage
     /// <summary>Whether it is at the front of its priority, where the last one to come back is the first.</summary>
     public bool IsReturned { get; set; }
 
+    /// <summary>The error of its pending retry; null for none.</summary>
+    public string? LastError { get; set; }
+
     public DeadLetter? Letter { get; set; }
 
     public ModelMessage Copy() => (ModelMessage)MemberwiseClone();

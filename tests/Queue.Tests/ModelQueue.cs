@@ -39,6 +39,8 @@ internal sealed class ModelQueue
         return Times.FindLast(time => time < second + 1_000) + Options.RetentionMilliseconds <= clock;
     }
 
+    public bool IsPaused { get; set; }
+
     public ulong NextOffset { get; set; }
 
     public ulong NextOrder { get; set; } = 1;
@@ -106,6 +108,7 @@ internal sealed class ModelQueue
             Name = Name,
             Options = Options,
             Number = Number,
+            IsPaused = IsPaused,
             Messages = Messages.ConvertAll(m => m.Copy()),
             Times = [.. Times],
             Keys = [.. Keys],

@@ -130,6 +130,29 @@ public sealed class TransportTests : IAsyncLifetime
         Assert.Equal(s_work.ToString(), letter.Headers["original-destination"]);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_dead_letter_is_counted_listed_and_retried_with_all_its_attempts(bool isBuffered)
+    {
+        await using var app = await StartAsync(_journal, options =>
+        {
+            var listener = options.ListenToWetwareQueue("work");
+            _ = isBuffered ? listener.BufferedInMemory() : listener;
+        });
+        await app.SendAsync(s_work, new("doomed", Failure.Requeue, 99));
+        var letters = Queues.DeadLettersOf(await Queues.FindAsync("work"));
+        await Eventually.TrueAsync(async () => (await Queues.DescribeAsync("work")).DeadLetterCount == 1);
+        var attempts = _journal.Attempts.ToArray();
+
+        var letter = (await letters.ListAsync().SingleAsync()).DeadLetter!;
+        Assert.Equal(("PlannedException: planned: Requeue", attempts.Length), (letter.Error, (int)letter.Attempts));
+        Assert.Contains(nameof(NoteHandler), letter.StackTrace, StringComparison.Ordinal);
+        Assert.Equal(new RetryResult(1, 0, 0), await letters.RetryAllAsync());
+        await Eventually.TrueAsync(async () => (await Queues.DescribeAsync("work")).DeadLetterCount == 1);
+        Assert.Equal([.. attempts, .. attempts], _journal.Attempts);
+    }
+
     [Fact]
     public async Task Messages_from_outside_are_handled_or_become_dead_letters()
     {

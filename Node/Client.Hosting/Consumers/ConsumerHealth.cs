@@ -12,6 +12,9 @@ internal sealed class ConsumerHealth(string queue, ApplicationConditions applica
 
     public bool HasHandlerFailed => _handler is not null;
 
+    /// <summary>Whether the consumer runs, and holds no message.</summary>
+    public bool IsIdle => _pool is { Held: 0 };
+
     public HealthCondition? Read() =>
         _handler
         ?? _pool switch

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -7,6 +8,7 @@ using Wetware.Core;
 namespace Wetware.Client.Hosting;
 
 /// <summary>Adds consumers of queues to a host that has a node or a client.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ConsumerServiceCollectionExtensions
 {
     /// <summary>
@@ -17,6 +19,7 @@ public static class ConsumerServiceCollectionExtensions
     /// <param name="queue">The name of the queue.</param>
     /// <param name="options">How the queue is opened and processed; the defaults if null.</param>
     /// <exception cref="WetwareOptionsException">The message names the first invalid option.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static IServiceCollection AddQueueConsumer<
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] THandler
     >(this IServiceCollection services, string queue, QueueConsumerOptions? options = null)
@@ -36,6 +39,7 @@ public static class ConsumerServiceCollectionExtensions
     /// <param name="serializer">Reads the values.</param>
     /// <param name="options">How the queue is opened and processed; the defaults if null.</param>
     /// <exception cref="WetwareOptionsException">The message names the first invalid option.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static IServiceCollection AddQueueConsumer<
         T,
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] THandler
@@ -54,6 +58,7 @@ public static class ConsumerServiceCollectionExtensions
         ArgumentNullException.ThrowIfNull(services);
         ServiceGraph.AddTo(services);
         ApplicationConditions.AddTo(services);
+        DeclarationAudit.AddTo(services);
 
         // AddHostedService would keep only the first consumer.
         services.AddSingleton<IHostedService>(provider => new HostedConsumer(plan(provider), provider));

@@ -21,6 +21,7 @@ internal sealed partial class HostedConsumer : BackgroundService
     private readonly ILogger _logger;
     private readonly ConsumerHealth _health;
     private object? _shared;
+    private Exception? _failure;
 
     /// <exception cref="InvalidOperationException">
     /// The host has no session, or the handler needs a service that is not registered.
@@ -36,6 +37,7 @@ internal sealed partial class HostedConsumer : BackgroundService
         var application = services.GetRequiredService<ApplicationConditions>();
         _health = new(plan.Queue, application);
         application.Add(_health.Read);
+        services.GetRequiredService<DeclarationAudit>().Declare(QueueOwners.KeyOf(plan.Queue), needsRecord: false);
         _queue = new(plan.Queue, plan.Options.CreateWith, session, _logger);
         application.Add(() => _queue.Condition);
         if (plan.Options.CreateWith is { } owned && owned != default)
@@ -43,6 +45,14 @@ internal sealed partial class HostedConsumer : BackgroundService
             session.Queues.Commands.Owners.Add(plan.Queue, owned);
         }
     }
+
+    public string Queue => _plan.Queue;
+
+    /// <inheritdoc cref="ConsumerHealth.IsIdle"/>
+    public bool IsIdle => _health.IsIdle;
+
+    /// <summary>Returns the first failure of a handler since the last call, for a test; null if there was none.</summary>
+    public Exception? TakeFailure() => Interlocked.Exchange(ref _failure, null);
 
     /// <exception cref="InvalidOperationException">The container cannot resolve the handler.</exception>
     public override async Task StartAsync(CancellationToken cancellationToken)
@@ -97,7 +107,13 @@ internal sealed partial class HostedConsumer : BackgroundService
     private async Task ProcessAsync(CancellationToken stop)
     {
         var ended = (Exception?)null;
-        var handling = _plan.Options.Handling with { OnError = Report, DrainLimit = _shutdownTimeout.Token, Observe = _health.Observe };
+        var handling = _plan.Options.Handling with
+        {
+            OnError = Report,
+            OnDead = SessionLog.For(_logger),
+            DrainLimit = _shutdownTimeout.Token,
+            Observe = _health.Observe,
+        };
         var retry = QueueProcessor.OutageRetry();
         while (!stop.IsCancellationRequested)
         {
@@ -128,6 +144,11 @@ internal sealed partial class HostedConsumer : BackgroundService
 
         void Report(WetwareException failure)
         {
+            if (failure is MessageException { Reason: FailureReason.Failed or FailureReason.TimedOut })
+            {
+                Interlocked.CompareExchange(ref _failure, failure.Reason == FailureReason.Failed ? failure.InnerException : failure, null);
+            }
+
             Failed(_logger, failure is MessageException { Reason: FailureReason.Failed } ? failure.InnerException : null, failure.Message);
             try
             {
@@ -172,6 +193,7 @@ internal sealed partial class HostedConsumer : BackgroundService
         catch (Exception failure)
         {
             CannotCreate(_logger, _plan.Queue, failure);
+            Interlocked.CompareExchange(ref _failure, failure, null);
             _health.OnHandlerFailed(failure);
             return failure;
         }

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client.Hosting;
 
 /// <summary>How a hosted consumer opens and processes its queue. Immutable. Use a <c>with</c> expression to change an option.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record QueueConsumerOptions
 {
     /// <summary>The defaults.</summary>

@@ -31,6 +31,10 @@ internal sealed partial record DeclarationRecord(
     /// </summary>
     private const int FormerMax = 16;
 
+    /// <summary>Whether a <see cref="DeclarationAudit"/> asks if any running build still declares it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsQuestioned { get; init; }
+
     /// <exception cref="WetwareException">The key's value is not a declaration record, so it must not be overwritten.</exception>
     public static DeclarationRecord Read(KeyEntry? entry)
     {

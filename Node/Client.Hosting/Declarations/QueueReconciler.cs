@@ -50,6 +50,18 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
         }
 
         _recurring = [.. services.GetKeyedServices<RecurringPublish>(name).Select(one => new RecurringDeclaration(one, session, _logger))];
+        var audit = services.GetRequiredService<DeclarationAudit>();
+        audit.Declare(QueueOwners.KeyOf(name), needsRecord: options is null);
+        if (options is { DeadLetters: [_, ..] letters })
+        {
+            audit.Declare(QueueOwners.KeyOf(letters), needsRecord: false);
+        }
+
+        foreach (var job in services.GetKeyedServices<RecurringPublish>(name))
+        {
+            audit.Declare(RecurringDeclaration.Prefix + job.Name, needsRecord: false);
+        }
+
         _condition = ApplicationConditions.Starting(name, $"queue '{name}'");
         _run = new(() => Task.Run(RunAsync));
         services.GetRequiredService<ApplicationConditions>().Add(() => _condition);

@@ -10,8 +10,10 @@ namespace Wetware.Client.Hosting;
 /// </summary>
 internal sealed class RecurringDeclaration(RecurringPublish definition, WetwareSession session, ILogger logger)
 {
+    public const string Prefix = "declarations/recurring/";
+
     private readonly DeclarationKeeper _keeper = new(
-        $"declarations/recurring/{definition.Name}",
+        Prefix + definition.Name,
         $"recurring publish '{definition.Name}'",
         new(StringComparer.Ordinal) { ["sha256"] = HashOf(definition) },
         session.Keys,

@@ -18,7 +18,7 @@ public sealed class WetwareBuilder(IServiceCollection services)
     internal const string Section = "Wetware";
 
     /// <summary>The host's services.</summary>
-    public IServiceCollection Services { get; } = services ?? throw new ArgumentNullException(nameof(services));
+    public IServiceCollection Services { get; } = DeclarationAudit.AddTo(services ?? throw new ArgumentNullException(nameof(services)));
 
     /// <summary>Takes the JSON of all queues and machines from a generated context instead of reflection, as Native AOT requires.</summary>
     /// <remarks>As by default, names are read in any case, fields are included, and a missing or null value that is required is an error.</remarks>
@@ -57,15 +57,17 @@ public sealed class WetwareBuilder(IServiceCollection services)
             throw new WetwareOptionsException($"cannot declare queue '{name}': {problem}");
         }
 
-        ApplicationConditions.AddTo(Services);
-        Services.AddSingleton(new Declared(name, typeof(T)));
+        QueueChoice.AddTo(Services);
+        Services.AddSingleton(new QueueChoice.Declared(name, typeof(IMessageQueue<T>), options?.DeadLetters));
         Services.AddKeyedSingleton(name, (provider, _) => new QueueReconciler(name, options, provider));
         Services.AddSingleton(provider => provider.GetRequiredKeyedService<QueueReconciler>(name));
         Services.AddKeyedSingleton(name, (provider, _) =>
             new DeclaredQueue<T>(provider.GetRequiredKeyedService<QueueReconciler>(name), SerializerOf(provider))
         );
         Services.TryAddKeyedSingleton<IMessageQueue<T>>(name, (provider, _) => provider.GetRequiredKeyedService<DeclaredQueue<T>>(name));
-        Services.TryAddSingleton(static provider => provider.GetRequiredKeyedService<IMessageQueue<T>>(OnlyName(provider, typeof(T))));
+        Services.TryAddSingleton(static provider =>
+            provider.GetRequiredKeyedService<IMessageQueue<T>>(provider.GetRequiredService<QueueChoice>().NameOf(typeof(IMessageQueue<T>)))
+        );
 
         // Resolve the reconciler through the typed handle, so that a type without JSON metadata fails the start.
         Services.AddSingleton<IHostedService>(provider => provider.GetRequiredKeyedService<DeclaredQueue<T>>(name).Reconciler);
@@ -125,25 +127,15 @@ public sealed class WetwareBuilder(IServiceCollection services)
         }
     }
 
-    private static string OnlyName(IServiceProvider provider, Type type)
-    {
-        string[] names = [.. provider.GetServices<Declared>().Where(one => one.Type == type).Select(static one => one.Name)];
-        return names is [var only]
-            ? only
-            : throw new InvalidOperationException(
-                $"the queues '{string.Join("', '", names)}' have the same type; choose one with [FromKeyedServices(\"{names[0]}\")]"
-            );
-    }
-
     private void ReviewTypes(string part, params Type[] types) =>
         StartCheck.Add(Services, provider => ReportRisks(provider, part, types.SelectMany(type => JsonOf(provider).FindRisks(type))));
 
     private string? FindProblem(string name, QueueOptions options) =>
-        Services.Any(one => one.ServiceType == typeof(Declared) && ((Declared)one.ImplementationInstance!).Name == name)
+        Services.Any(one =>
+            one.ServiceType == typeof(QueueChoice.Declared) && ((QueueChoice.Declared)one.ImplementationInstance!).Name == name
+        )
             ? "it is declared already; keep the result of AddQueue to add to it"
         : options.DeadLetters == name ? "the dead-letter queue must be another one"
         : options is { DeadLetters.Length: > 0, AttemptsMax: 0 } ? "without AttemptsMax, no message becomes a dead letter"
         : QueueUpdate.Problem(options, options);
-
-    private sealed record Declared(string Name, Type Type);
 }

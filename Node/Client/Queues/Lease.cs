@@ -26,6 +26,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     private IReadOnlyDictionary<string, string>? _headers;
     private CancellationTokenSource? _lost;
     private volatile bool _isLost;
+    private NackFate _fate;
 
     internal Lease(QueueBinding binding, LeaseRenewer renewer, in LeasedMessage message) => Begin(binding, renewer, message);
 
@@ -166,7 +167,8 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     public ValueTask FailAsync(string error, TimeSpan delay = default, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(error);
-        return SettleAsync(Nack(delay) with { Error = ConsumerErrors.Shorten(error) }, cancellationToken).Preserve();
+        return SettleAsync(Nack(delay) with { Error = ExceptionText.Shorten(error, QueueLimits.ErrorBytesMax) }, cancellationToken)
+            .Preserve();
     }
 
     /// <summary>Asks in which queue and why the message used up its attempts. This is for the consumer of a dead-letter queue.</summary>
@@ -218,6 +220,17 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
         _isLost = false;
         _lost = _lost?.TryReset() == true ? _lost : null;
         renewer.Add(_token, this, _lost);
+    }
+
+    /// <summary>Nacks the message with a handler's exception, and returns whether it has become a dead letter.</summary>
+    internal async ValueTask<bool> FailAttemptAsync(string error, Exception? failure, TimeSpan delay)
+    {
+        var stack = failure is null ? [] : System.Text.Encoding.UTF8.GetBytes(ExceptionText.Stack(failure));
+        await SettleAsync(Nack(delay) with { Error = error, Stack = stack, ReportsFate = true }, CancellationToken.None)
+            .ConfigureAwait(false);
+
+        // Below cluster level 9, only the handle's options tell, which miss an update since it was opened.
+        return _fate == NackFate.Unknown ? Attempts == Queue.Options.AttemptsMax : _fate == NackFate.Dead;
     }
 
     internal QueueOperation Ack() => QueueOperation.Ack(_binding?.Id ?? default, _token);
@@ -302,6 +315,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
             var commands = Binding.Commands;
             var status = await commands.SenderOf(command.Group).ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
             status = await commands.FollowAsync(command, status, cancellationToken).ConfigureAwait(false);
+            _fate = operation.ReportsFate && command.Outcomes is [var outcome] ? (NackFate)outcome.Offset : NackFate.Unknown;
             command.Return();
             QueueFailures.ThrowUnlessOk(status, Queue.Name);
         }

@@ -177,6 +177,19 @@ public sealed class QueueClient : IQueueClient
         return await QueueUpdate.RunAsync(queue.Partitions[0].Binding.Commands, queue, change, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>
+    /// Pauses a queue in all its partitions, until <see cref="ResumeAsync"/>. It accepts messages, and delivers none. Handlers finish the
+    /// messages that they hold, and a failure of those is no attempt. Needs the right to manage the queue, and cluster level 9.
+    /// </summary>
+    /// <exception cref="WetwareException">There is no such queue, the cluster's level is too low, or no quorum answered.</exception>
+    public Task PauseAsync(string name, CancellationToken cancellationToken = default) =>
+        QueuePause.SetAsync(this, name, isPaused: true, cancellationToken);
+
+    /// <summary>Lets a paused queue deliver its messages again.</summary>
+    /// <inheritdoc cref="PauseAsync" path="/exception"/>
+    public Task ResumeAsync(string name, CancellationToken cancellationToken = default) =>
+        QueuePause.SetAsync(this, name, isPaused: false, cancellationToken);
+
     /// <summary>Lists, retries and removes the dead letters of a queue.</summary>
     [SuppressMessage("Performance", "CA1822", Justification = "Users find it on the client, beside the other verbs.")]
     public DeadLetterClient DeadLettersOf(MessageQueue queue)

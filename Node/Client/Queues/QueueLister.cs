@@ -15,13 +15,25 @@ internal static class QueueLister
     /// <summary>
     /// Lists all queues. Once no group has answered for <paramref name="patience"/>, the remaining groups count as unavailable.
     /// </summary>
-    public static async Task<IReadOnlyList<QueueInfo>> ListAsync(PinnedCommands commands, TimeSpan patience, CancellationToken stop)
+    public static Task<IReadOnlyList<QueueInfo>> ListAsync(PinnedCommands commands, TimeSpan patience, CancellationToken stop) =>
+        ListAsync(commands, QueueQuery.Queues, patience, stop);
+
+    /// <summary>Lists all queues as some replica has them, which wakes no idle group.</summary>
+    public static Task<IReadOnlyList<QueueInfo>> ListStaleAsync(PinnedCommands commands, CancellationToken stop) =>
+        ListAsync(commands, QueueQuery.Queues with { IsStale = true }, Brief, stop);
+
+    private static async Task<IReadOnlyList<QueueInfo>> ListAsync(
+        PinnedCommands commands,
+        QueueQuery query,
+        TimeSpan patience,
+        CancellationToken stop
+    )
     {
         var located = await commands.LocateAsync("", stop).ConfigureAwait(false);
         var homes = located.ConvertAll(static home => (home.Name, home.Id.Group));
         var groups = homes.Select(static home => home.Group).Distinct().Order().ToArray();
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var first = await commands.QueryAsync(QueueQuery.Queues, stop).ConfigureAwait(false);
+        var first = await commands.QueryAsync(query, stop).ConfigureAwait(false);
         Extend();
         var answers = await Task.WhenAll(groups.Select(AskAsync)).ConfigureAwait(false);
 
@@ -46,7 +58,7 @@ internal static class QueueLister
         {
             try
             {
-                var answer = await commands.QueryAsync(QueueQuery.Queues.In(group), limit.Token).ConfigureAwait(false);
+                var answer = await commands.QueryAsync(query.In(group), limit.Token).ConfigureAwait(false);
                 Extend();
                 return answer;
             }

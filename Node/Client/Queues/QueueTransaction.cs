@@ -238,6 +238,10 @@ public sealed class QueueTransaction : IQueueTransaction
     internal QueueTransaction ExpectOffset(MessageQueue queue, ulong offset) =>
         Add(QueueOperation.ExpectOffset(queue.Id, offset), queue.Binding);
 
+    /// <summary>Makes the message that was just added a dead letter. See <see cref="DeadLetterCheck.CanMarkAsync"/>.</summary>
+    internal QueueTransaction MarkDead(MessageQueue holder, DeadLetter letter) =>
+        Add(QueueOperation.MarkDead(holder.Binding.Id, letter), holder.Binding);
+
     /// <summary>
     /// Requires that a key still has the revision at which the caller read it and found its own condition true. If the condition was false,
     /// pass <see cref="Never"/>.

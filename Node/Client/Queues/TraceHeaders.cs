@@ -79,6 +79,18 @@ internal static class TraceHeaders
     public static IEnumerable<KeyValuePair<string, string?>> BaggageOf(IReadOnlyDictionary<string, string>? headers) =>
         DistributedContextPropagator.Current.ExtractBaggage(headers, Get) ?? [];
 
+    /// <summary>The id of the trace that has published a message; null for none. Wolverine keeps its context in the header parent-id.</summary>
+    public static string? FindTraceId(ReadOnlyMemory<byte> encoded) =>
+        HeaderCodec.IsWellFormed(encoded)
+        && HeaderCodec.Decode(encoded) is var headers
+        && ActivityContext.TryParse(
+            headers.GetValueOrDefault("traceparent") ?? headers.GetValueOrDefault("parent-id"),
+            traceState: null,
+            out var context
+        )
+            ? context.TraceId.ToHexString()
+            : null;
+
     private static void Get(object? headers, string name, out string? value, out IEnumerable<string>? values)
     {
         value = (headers as IReadOnlyDictionary<string, string>)?.GetValueOrDefault(name);

@@ -32,6 +32,19 @@ public sealed class RecurringClient
         // Build one message as a test, so that a message that could never be published is refused now.
         var queue = await _queues.FindPartitionedAsync(definition.Queue, cancellationToken).ConfigureAwait(false);
         RecurringMessages.AddOccurrence(_queues.Transaction(), queue, definition, DateTimeOffset.UnixEpoch);
+        if (
+            definition.SkipWhileUnfinished
+            && await _queues.DescribeAsync(queue.Partitions[0].Name, cancellationToken).ConfigureAwait(false)
+                is { Level: < Protocol.FeatureLevel.SkippedOccurrences }
+        )
+        {
+            // A node of an earlier release would ignore the option.
+            throw new WetwareException(
+                FailureReason.Unsupported,
+                $"skipping unfinished runs needs cluster level {Protocol.FeatureLevel.SkippedOccurrences}; see 'ww upgrade finalize'"
+            );
+        }
+
         return await ChangeAsync(definition.Name, wire => RecurringCodec.Write(wire.InitSet(), definition), cancellationToken)
             .ConfigureAwait(false)
             ?? throw Unknown(definition.Name);

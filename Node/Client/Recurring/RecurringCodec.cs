@@ -20,6 +20,7 @@ internal static class RecurringCodec
         wire.Last = Milliseconds(status.Last);
         wire.Next = Milliseconds(status.Next);
         wire.Published = (ulong)status.Published;
+        wire.Skipped = uint.CreateSaturating(status.Skipped);
         wire.Quota = status.Quota ?? -1;
         wire.SetOwner(status.Owner.Bytes);
         wire.SetProblem(status.Problem);
@@ -38,6 +39,7 @@ internal static class RecurringCodec
             Last = Date(wire.Last),
             Next = Date(wire.Next),
             Published = (long)wire.Published,
+            Skipped = wire.Skipped,
             Quota = wire.Quota < 0 ? null : wire.Quota,
             Owner = PeerId.TryFromBytes(wire.Owner.Span, out var owner) ? owner : PeerId.None,
             Problem = NullIfEmpty(wire.Problem.ToString()),
@@ -58,6 +60,7 @@ internal static class RecurringCodec
         var headers = definition.Headers?.OrderBy(static header => header.Key, StringComparer.Ordinal);
         wire.SetHeaders(HeaderCodec.Encode(headers is null ? null : new OrderedDictionary<string, string>(headers)).Span);
         wire.SetGroup(definition.Group ?? "");
+        wire.SkipWhileUnfinished = definition.SkipWhileUnfinished;
     }
 
     public static RecurringPublish Read(Wire.Definition.Reader wire) =>
@@ -73,6 +76,7 @@ internal static class RecurringCodec
             Payload = wire.Payload.ToArray(),
             Headers = wire.Headers.Span.IsEmpty ? null : QueueFailures.Headers(wire.Headers.ToArray()),
             Group = NullIfEmpty(PeerText.Read(wire.Group)),
+            SkipWhileUnfinished = wire.SkipWhileUnfinished,
         };
 
     /// <summary>Makes the checks of a definition that need neither the cluster nor the time zone database.</summary>

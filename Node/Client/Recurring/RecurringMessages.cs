@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
 
@@ -26,6 +27,24 @@ internal static class RecurringMessages
         Add(transaction, queue, definition, Convert.ToHexString(id.Span), HeadersOf(definition));
     }
 
+    /// <summary>Whether the queue has an unfinished message of a definition that skips occurrences meanwhile.</summary>
+    public static async Task<bool> IsUnfinishedAsync(PartitionedQueue queue, RecurringPublish definition, CancellationToken stop)
+    {
+        var group = GroupOf(definition);
+        var partition = await queue.Choose(new() { Group = group }).BindAsync(stop).ConfigureAwait(false);
+        var query = QueueQuery.ScanOf(ScanIndex.Group, partition.Id, QueueFailures.NumberOf(group), count: 0);
+        var answer = await partition.Commands.QueryAsync(query, stop).ConfigureAwait(false);
+        QueueFailures.ThrowUnlessOk(answer.Status, queue.Name);
+        return answer.Total > 0;
+    }
+
+    /// <summary>
+    /// The message group. The queue indexes its open messages by group, so a group finds the last run in any backlog, also one that was
+    /// triggered by hand or has come back from the dead letters.
+    /// </summary>
+    private static string? GroupOf(RecurringPublish definition) =>
+        definition.Group ?? (definition.SkipWhileUnfinished ? $"{RecurringPublish.NameHeader}/{definition.Name}" : null);
+
     /// <summary>
     /// Adds a message to a transaction. A key is made from the definition's name and the <c>id</c>. It chooses the partition unless the
     /// definition has a message group, and is sent as the deduplication key if the queue has deduplication.
@@ -41,7 +60,7 @@ internal static class RecurringMessages
         var options = new PublishOptions
         {
             Key = Encoding.UTF8.GetBytes($"{definition.Name}@{id}"),
-            Group = definition.Group,
+            Group = GroupOf(definition),
             Headers = headers,
         };
         var partition = queue.Choose(options);

@@ -43,4 +43,10 @@ public sealed record RecurringPublish
     /// The <see cref="PublishOptions.Group"/> of each message. If it is set, no two occurrences are handled at the same time.
     /// </summary>
     public string? Group { get; init; }
+
+    /// <summary>
+    /// Whether an occurrence is left out while an earlier message is neither acked nor dead, so that runs do not pile up in an outage. With
+    /// a <see cref="Group"/>, any message of that group counts. Needs cluster level 9.
+    /// </summary>
+    public bool SkipWhileUnfinished { get; init; }
 }

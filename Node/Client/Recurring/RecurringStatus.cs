@@ -18,6 +18,9 @@ public sealed record RecurringStatus
     /// <summary>The number of published occurrences. Triggered messages do not count.</summary>
     public long Published { get; init; }
 
+    /// <summary>The number of occurrences that <see cref="RecurringPublish.SkipWhileUnfinished"/> has left out.</summary>
+    public long Skipped { get; init; }
+
     /// <summary>A human-readable reason why it cannot publish; null if no problem is known.</summary>
     public string? Problem { get; init; }
 

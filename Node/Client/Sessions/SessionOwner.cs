@@ -27,6 +27,9 @@ internal sealed class SessionOwner
     /// </summary>
     public Func<IEnumerable<Protocol.Health.HealthCondition>>? Conditions { get; set; }
 
+    /// <summary>Called when a call begins to wait for the node or the connection; null outside a .NET generic host.</summary>
+    public Action? OnWait { get; set; }
+
     /// <summary>The clock of the node, or else that of the system.</summary>
     public TimeProvider Time { get; set; } = TimeProvider.System;
 

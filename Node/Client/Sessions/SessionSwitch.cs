@@ -127,6 +127,7 @@ internal sealed class SessionSwitch : ISessionSource
                 );
             }
 
+            Owner.OnWait?.Invoke();
             await state
                 .Replaced.Task.WaitAsync(TimeSpan.FromMilliseconds(Math.Min(left, int.MaxValue)), cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -8,6 +9,7 @@ using Wetware.Core;
 namespace Wetware.Host.Hosting;
 
 /// <summary>Embeds a node in an application through dependency injection.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ServiceCollectionExtensions
 {
     /// <summary>
@@ -23,6 +25,7 @@ public static class ServiceCollectionExtensions
     /// </param>
     /// <exception cref="WetwareOptionsException">An option cannot work.</exception>
     /// <exception cref="InvalidOperationException">The host already runs a node, or has a client, whose session would conflict.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static IServiceCollection AddWetware(this IServiceCollection services, Func<WetwareOptions, WetwareOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(services);
@@ -41,6 +44,7 @@ public static class ServiceCollectionExtensions
     /// Changes the options from the section. It is called again when the host starts, if the section, or other configuration that the
     /// function has read, has changed.
     /// </param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static IServiceCollection AddWetware(
         this IServiceCollection services,
         IConfiguration section,
@@ -68,6 +72,7 @@ public static class ServiceCollectionExtensions
     /// <param name="configure">
     /// Changes the default options, with access to other services. It is called, and its result is checked, when the host starts.
     /// </param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static IServiceCollection AddWetware(
         this IServiceCollection services,
         Func<IServiceProvider, WetwareOptions, WetwareOptions> configure
@@ -82,6 +87,7 @@ public static class ServiceCollectionExtensions
 
     /// <inheritdoc cref="ClientServiceCollectionExtensions.AddWetwareClient(IServiceCollection, IEnumerable{string}, Func{WetwareClientOptions, WetwareClientOptions})"/>
     /// <remarks>The package <c>Wetware.Client.Hosting</c> has the same method, and does not need the packages of a node.</remarks>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static IServiceCollection AddWetwareClient(
         this IServiceCollection services,
         IReadOnlyList<string> addresses,

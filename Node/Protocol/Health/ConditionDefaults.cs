@@ -75,6 +75,7 @@ internal static class ConditionDefaults
             ConditionKind.ConsumerFailing => (ConditionSeverity.Error, "deploy a handler that works, or restore its queue or its right"),
             ConditionKind.SingletonFailing => (ConditionSeverity.Error, "read the host's log; deploy a fix, or roll back"),
             ConditionKind.QueueNotAsDeclared => (ConditionSeverity.Error, "correct the declaration or the rights, or create the queue"),
+            ConditionKind.NoLongerDeclared => (ConditionSeverity.Warning, "declare it again, or remove it"),
             ConditionKind.ProgramCrashLoop => (ConditionSeverity.Warning, "read 'ww program logs'; then update or remove the program"),
             ConditionKind.ProgramBlocked => (ConditionSeverity.Warning, "remove the cause, or update or remove the program"),
             ConditionKind.ProgramFolderFull => (ConditionSeverity.Warning, "raise its size with 'ww program update --folder'"),

@@ -159,6 +159,9 @@ public enum ConditionKind
     /// <summary>A queue that the application declares is missing, or cannot get the declared options.</summary>
     QueueNotAsDeclared = 57,
 
+    /// <summary>A recurring publish, or a queue with messages, was once declared, and no running build declares it any more.</summary>
+    NoLongerDeclared = 58,
+
     /// <summary>The cluster survives the loss of a node, but a state machine does not: fewer than three nodes register it.</summary>
     MachineUnderReplicated = 60,
 

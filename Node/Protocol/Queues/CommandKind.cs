@@ -52,4 +52,7 @@ public enum CommandKind
 
     /// <summary>Wraps another command, and gives it an idempotency key. Needs cluster level 5.</summary>
     Idempotent = 15,
+
+    /// <summary>Pauses or resumes a queue. Needs cluster level 9.</summary>
+    Pause = 17,
 }

@@ -12,4 +12,7 @@ public sealed record DeadLetter(string Queue, ulong Offset, uint Attempts, strin
 {
     /// <summary>The number of its message group, as in <see cref="QueueOperation.Group"/>; 0 for none.</summary>
     public ulong Group { get; init; }
+
+    /// <summary>The type and the top frames of the exception and of each inner one; empty if they were not recorded.</summary>
+    public string StackTrace { get; init; } = "";
 }

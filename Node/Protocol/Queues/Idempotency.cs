@@ -45,6 +45,7 @@ internal sealed record Idempotency(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte
         kind switch
         {
             CommandKind.Transact or CommandKind.Lease => true,
+            CommandKind.Pause => level >= FeatureLevel.Pauses,
             CommandKind.CreateQueue
             or CommandKind.UpdateQueue
             or CommandKind.DeleteQueue

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Wetware.Protocol.Queues;
 
 /// <summary>A leased message.</summary>
@@ -9,6 +11,7 @@ namespace Wetware.Protocol.Queues;
 /// <param name="Payload">The payload.</param>
 /// <param name="Headers">The encoded headers; empty for none.</param>
 /// <param name="Priority">The priority.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct LeasedMessage(
     LeaseToken Token,
     uint Attempts,

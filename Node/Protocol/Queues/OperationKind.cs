@@ -38,4 +38,7 @@ public enum OperationKind
 
     /// <summary>Requires that the next message of a queue gets the given offset.</summary>
     ExpectOffset = 10,
+
+    /// <summary>Makes the message of the preceding enqueue a dead letter of another queue. Needs cluster level 9.</summary>
+    MarkDead = 13,
 }

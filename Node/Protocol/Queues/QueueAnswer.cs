@@ -47,4 +47,10 @@ public sealed record QueueAnswer
 
     /// <summary>For Scan, how often the queue was restored or recovered, and from which offset on it may have reused offsets.</summary>
     internal QueueRecovery Recovery { get; init; }
+
+    /// <summary>For the scan of an index, its length; null if the index lacks messages, or the replica's release has none.</summary>
+    internal ulong? Total { get; init; }
+
+    /// <summary>For the scan of <see cref="ScanIndex.Dead"/>, the queues to which dead letters have moved, in the same group.</summary>
+    internal IReadOnlyList<(string Name, ulong Count)> Holders { get; init; } = [];
 }

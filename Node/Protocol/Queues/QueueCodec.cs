@@ -175,8 +175,11 @@ public static class QueueCodec
                 purge.Below = command.Below;
                 break;
             case CommandKind.Discard:
-                var discard = wire.InitDiscard();
-                (discard.Queue, discard.Offset) = (command.Queue.Value, command.Offset);
+                Encode(wire.InitDiscard(), command);
+                break;
+            case CommandKind.Pause:
+                var pause = wire.InitPause();
+                (pause.Queue, pause.IsPaused) = (command.Queue.Value, command.IsPaused);
                 break;
             case CommandKind.UpdateQueue:
                 Encode(wire.InitUpdateQueue(), command);
@@ -249,6 +252,8 @@ public static class QueueCodec
                 scan.Bytes = (uint)query.BytesMax;
                 (scan.DeadOnly, scan.Letters) = (query.DeadOnly, query.IncludesLetters);
                 scan.Since = query.Since;
+                scan.Index = (byte)query.Index;
+                scan.SetSource(query.Name);
                 break;
             default:
                 Invariant.Fail($"QueueCodec.Encode has no case for the query {query.Kind}");
@@ -304,6 +309,8 @@ public static class QueueCodec
                 Entries = Decode(wire.Entries.List),
                 Next = wire.Entries.Next,
                 Recovery = new(wire.Recoveries, wire.ReusedFrom),
+                Total = wire.IsIndexed ? wire.Total : null,
+                Holders = FailureCodec.Read(wire.Holders),
             },
             Generated.Answer.Which.Queues => answer with
             {
@@ -340,6 +347,19 @@ public static class QueueCodec
         wire.Queue = command.Queue.Value;
         OptionsCodec.Write(wire.InitExpected(), command.Expected);
         OptionsCodec.Write(wire.InitOptions(), command.Options);
+    }
+
+    private static void Encode(Generated.Command.Discard.Builder wire, QueueCommand command)
+    {
+        (wire.Queue, wire.Offset) = (command.Queue.Value, command.Offset);
+        if (command.Offsets.Count > 0)
+        {
+            var more = wire.InitMore(command.Offsets.Count);
+            for (var i = 0; i < command.Offsets.Count; i++)
+            {
+                more[i] = command.Offsets[i];
+            }
+        }
     }
 
     private static void Encode(Generated.Redrive.Builder wire, QueueCommand command)
@@ -399,17 +419,10 @@ public static class QueueCodec
                 break;
             case OperationKind.Nack:
                 wire.IsTied = operation.IsTied;
-                var nack = wire.InitNack();
-                nack.Offset = operation.Token.Offset;
-                nack.Lease = operation.Token.Lease;
-                (nack.Delay, nack.DelayHigh) = ((uint)operation.NackDelay, (uint)(operation.NackDelay >> 32));
-                nack.GivesBack = operation.GivesBack;
-                nack.KeepsPlace = operation.KeepsPlace;
-                if (operation.Error is { Length: > 0 } error)
-                {
-                    nack.SetError(error);
-                }
-
+                FailureCodec.Write(wire.InitNack(), operation);
+                break;
+            case OperationKind.MarkDead:
+                FailureCodec.Write(wire.InitMarkDead(), operation);
                 break;
             case OperationKind.Extend:
                 var extend = wire.InitExtend();
@@ -509,17 +522,12 @@ public static class QueueCodec
                 wire.Priority
             )
             {
-                DeadLetter = wire.HasDeadLetter ? Decode(wire.DeadLetter) : null,
+                DeadLetter = wire.HasDeadLetter ? FailureCodec.Read(wire.DeadLetter) : null,
+                Retry = wire.HasLastFailure ? FailureCodec.Read(wire.LastFailure, wire.Due) : null,
             };
         }
 
         return entries;
-    }
-
-    private static DeadLetter Decode(Generated.DeadLetter.Reader wire)
-    {
-        var time = DateTimeOffset.FromUnixTimeMilliseconds((long)Math.Min(wire.Time, QueueLimits.TimeMillisecondsMax));
-        return new(wire.Queue.ToString(), wire.Offset, wire.Attempts, wire.Error.ToString(), time) { Group = wire.Group };
     }
 
     private static KeyValue[] Decode(StructListReader<Generated.KeyValue.Reader> list)
@@ -556,6 +564,11 @@ public static class QueueCodec
         {
             IsUsedWithKeys = wire.IsUsedWithKeys,
             DedupeKeys = wire.DedupeKeys,
+            IsPaused = wire.IsPaused,
+            MovedDead = wire.MovedDead,
+            RetryCount = wire.Retrying,
+            Received = wire.Received,
+            Level = wire.Level,
         };
     }
 

@@ -55,8 +55,11 @@ public sealed record QueueCommand
     /// <summary>The queue to which Redrive moves messages.</summary>
     internal QueueId Source { get; private init; }
 
-    /// <summary>The offsets of the messages that Redrive moves.</summary>
+    /// <summary>The offsets of the messages that Redrive moves, or that Discard removes besides <see cref="Offset"/>.</summary>
     internal IReadOnlyList<ulong> Offsets { get; private init; } = [];
+
+    /// <summary>Whether Pause pauses the queue, or else resumes it.</summary>
+    internal bool IsPaused { get; private init; }
 
     /// <summary>The first offset that Purge keeps.</summary>
     public ulong Below { get; private init; }
@@ -198,4 +201,10 @@ public sealed record QueueCommand
         ArgumentOutOfRangeException.ThrowIfGreaterThan(level, ushort.MaxValue);
         return new(CommandKind.RaiseLevel) { Level = level };
     }
+
+    /// <summary>Pauses or resumes a queue. Below cluster level 9, the status is <see cref="QueueStatus.Malformed"/>.</summary>
+    internal static QueueCommand Pause(QueueId queue, bool isPaused) => new(CommandKind.Pause) { Queue = queue, IsPaused = isPaused };
+
+    /// <summary>Removes 1 to <see cref="QueueLimits.RedriveCountMax"/> messages. Below cluster level 9, it removes only the first.</summary>
+    internal static QueueCommand DiscardAll(QueueId queue, ulong[] offsets) => Discard(queue, offsets[0]) with { Offsets = offsets[1..] };
 }

@@ -12,6 +12,8 @@ namespace Wetware.Protocol.Queues;
 /// <param name="Stats">The counts.</param>
 public sealed record QueueInfo(QueueId Id, string Name, QueueOptions Options, QueueStats Stats)
 {
+    private readonly Uncompared _level;
+
     /// <summary>
     /// False in a listing if the queue's placement group (shard) has not answered. Then only the queue's id and name are known.
     /// </summary>
@@ -32,6 +34,31 @@ public sealed record QueueInfo(QueueId Id, string Name, QueueOptions Options, Qu
         get => Known(field);
         init;
     } = Stats;
+
+    /// <summary>Whether it is paused: it accepts messages, and delivers none.</summary>
+    public bool IsPaused { get; internal init; }
+
+    /// <summary>
+    /// The number of its dead letters, whether they have stayed or moved to a dead-letter queue. Those of a deleted queue count for the
+    /// queue that holds them. <see cref="QueueStats.Dead"/> counts only those that have stayed.
+    /// </summary>
+    /// <exception cref="WetwareException">It is not <see cref="IsAvailable"/>.</exception>
+    public ulong DeadLetterCount => Stats.Dead + MovedDead;
+
+    /// <summary>The number of its messages with a <see cref="PendingRetry"/>.</summary>
+    public ulong RetryCount { get; internal init; }
+
+    internal ulong MovedDead { get; init; }
+
+    /// <summary>The number of dead letters that it holds for other queues.</summary>
+    internal ulong Received { get; init; }
+
+    /// <summary>The cluster level of its group; 0 if a release up to 0.7.0 has answered.</summary>
+    internal int Level
+    {
+        get => _level.Value;
+        init => _level = new(value);
+    }
 
     /// <summary>The number of dedupe keys that it remembers.</summary>
     internal uint DedupeKeys { get; init; }
@@ -56,5 +83,13 @@ public sealed record QueueInfo(QueueId Id, string Name, QueueOptions Options, Qu
         var details = IsAvailable ? $"Options = {Options}, Stats = {Stats}" : "IsAvailable = False";
         builder.Append(CultureInfo.InvariantCulture, $"Id = {Id}, Name = {Name}, {details}");
         return true;
+    }
+
+    /// <summary>A number that describes the cluster and not the queue, and so takes no part in the equality of the record.</summary>
+    private readonly record struct Uncompared(int Value)
+    {
+        public bool Equals(Uncompared other) => true;
+
+        public override int GetHashCode() => 0;
     }
 }

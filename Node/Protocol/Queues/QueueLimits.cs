@@ -183,6 +183,9 @@ public static class QueueLimits
     /// </summary>
     public const int ErrorBytesMax = 512;
 
+    /// <summary>The maximum length of a failure's stack trace in UTF-8 bytes, because it is kept in memory. A longer one is truncated.</summary>
+    internal const int StackBytesMax = 4096;
+
     /// <summary>
     /// The maximum number of messages that a scan returns, so that it takes little time. The answer says where the next scan continues.
     /// </summary>

@@ -85,6 +85,16 @@ public readonly record struct QueueOperation
     /// <summary>The new rate limit of a lane, which is a part of a queue such as one host of a crawl.</summary>
     internal LaneRateLimit? NewPace { get; private init; }
 
+    /// <summary>In a nack or a mark of a dead letter: the stack trace in UTF-8.</summary>
+    internal ReadOnlyMemory<byte> Stack
+    {
+        get => Payload;
+        init => Payload = value;
+    }
+
+    /// <summary>Whether the outcome of a nack has a <see cref="NackFate"/>.</summary>
+    internal bool ReportsFate { get; init; }
+
     /// <summary>In a revive or a drop: the offset of the dead message.</summary>
     internal ulong DeadOffset => Token.Offset;
 
@@ -233,5 +243,17 @@ public readonly record struct QueueOperation
             Kind = OperationKind.Pace,
             Queue = queue,
             NewPace = pace,
+        };
+
+    /// <summary>Makes the message that the preceding operation has enqueued a dead letter. The cluster sets its time.</summary>
+    internal static QueueOperation MarkDead(QueueId queue, DeadLetter letter) =>
+        new()
+        {
+            Kind = OperationKind.MarkDead,
+            Queue = queue,
+            Key = System.Text.Encoding.UTF8.GetBytes(letter.Queue),
+            Token = new(letter.Offset, letter.Attempts),
+            Error = letter.Error,
+            Stack = System.Text.Encoding.UTF8.GetBytes(letter.StackTrace),
         };
 }

@@ -36,6 +36,9 @@ public sealed record QueueQuery
     /// <summary>Whether a scan for dead messages also returns the dead letters that other queues have moved to this one.</summary>
     internal bool IncludesLetters { get; init; }
 
+    /// <summary>The index that Scan reads. <see cref="From"/> is then a position in it, or the number of a message group.</summary>
+    internal ScanIndex Index { get; private init; }
+
     /// <summary>The key for Get, or the key prefix for List and Changes.</summary>
     public ReadOnlyMemory<byte> Key { get; private init; }
 
@@ -131,5 +134,13 @@ public sealed record QueueQuery
             Key = key,
             Queue = queue,
             Count = count,
+        };
+
+    /// <summary>Returns messages from a position of an index on. <c>source</c> is for <see cref="ScanIndex.Received"/>.</summary>
+    internal static QueueQuery ScanOf(ScanIndex index, QueueId queue, ulong from, int count, string source = "") =>
+        Scan(queue, from, count) with
+        {
+            Index = index,
+            Name = source,
         };
 }

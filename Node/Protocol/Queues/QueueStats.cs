@@ -12,7 +12,7 @@ public readonly record struct QueueStats
     /// <summary>Messages that are leased.</summary>
     public ulong Leased { get; init; }
 
-    /// <summary>Messages that have used all their attempts.</summary>
+    /// <summary>Messages that have used all their attempts, and have stayed in this queue. See <see cref="QueueInfo.DeadLetterCount"/>.</summary>
     public ulong Dead { get; init; }
 
     /// <summary>The total number of accepted messages.</summary>

@@ -21,4 +21,7 @@ public readonly record struct ScannedMessage(
     /// records this).
     /// </summary>
     public DeadLetter? DeadLetter { get; init; }
+
+    /// <summary>Its last failed attempt, if it gets another one; otherwise null.</summary>
+    public PendingRetry? Retry { get; init; }
 }

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Wetware.Protocol.Routing;
 
 /// <summary>The limits of queries of the routing table.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class QueryLimits
 {
     /// <summary>

@@ -115,6 +115,9 @@ interface Consensus {
 
   health @23 () -> (report :Member.MemberReport);
   # The health of the callee, and of its links to all members, which it probes first. Releases up to 0.6.3 lack it.
+
+  consumers @24 (queue :Text) -> (accounts :List(Data));
+  # The peer ids that have recently consumed a queue through the callee. Releases up to 0.7.0 lack it.
 }
 
 struct StoredTerm {

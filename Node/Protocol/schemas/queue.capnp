@@ -90,6 +90,8 @@ struct Command {
 
       queue @25 :UInt32;
       offset @26 :UInt64;
+      more @36 :List(UInt64);
+      # From cluster level 9 on: further offsets, at most as many as in a redrive.
     }
 
     updateQueue @28 :Update;
@@ -106,6 +108,13 @@ struct Command {
 
     batch @32 :Batch;
     # From cluster level 9 on.
+
+    pause :group {
+      # A paused queue leases nothing, and a lease that ends there is no attempt. From cluster level 9 on.
+
+      queue @34 :UInt32;
+      isPaused @35 :Bool;
+    }
   }
 
   account @18 :UInt32;
@@ -224,6 +233,7 @@ struct DeadLetter {
   error @3 :Text;
   time @4 :UInt64;
   group @5 :UInt64;
+  stack @6 :Text;
 }
 
 struct Transfer {
@@ -378,6 +388,12 @@ struct Operation {
 
       keepsPlace @43 :Bool;
       # With `givesBack` and no delay, from cluster level 9 on: the message is the next of its priority, and does not count as nacked.
+
+      stack @44 :Data;
+      # From cluster level 9 on: the types and top frames of the exception, in UTF-8. Messages with the same one share it.
+
+      reportsFate @45 :Bool;
+      # From cluster level 9 on, the offset of the outcome is 1 if the message gets another attempt, and 2 if it has died.
     }
 
     extend :group {
@@ -440,6 +456,10 @@ struct Operation {
       count @42 :UInt16;
       # As in `run`.
     }
+
+    markDead @46 :DeadLetter;
+    # Makes the message of the preceding `enqueue` a dead letter of another queue in this group, whose consumer counts the attempts
+    # itself. The time and the group are ignored. From cluster level 9 on.
   }
 
   isRequired @32 :Bool;
@@ -588,6 +608,12 @@ struct Query {
       since @16 :UInt64;
       # Skips messages that were published before this time, in Unix milliseconds. Messages from up to a second before it, or up to a hundredth
       # of their age, can be returned.
+
+      index @27 :UInt8;
+      # Reads an index instead, and `from` is a position in it. 1: the dead letters in this queue; 2: those that came from `source`;
+      # 3: the messages whose last attempt has failed; 4: none, but `total` is 1 if the message group `from` has an open message.
+
+      source @28 :Text;
     }
 
     queues @7 :Void;
@@ -700,6 +726,16 @@ struct Answer {
   reusedFrom @15 :UInt64;
   # For `entries`: how often the queue was restored or recovered, and the first offset that it has given out after the last time.
 
+  isIndexed @16 :Bool;
+  total @17 :UInt64;
+  holders @18 :List(Holder);
+  # For a scan of an index: whether the index is complete, its length, and the queues to which dead letters of this one have moved.
+
+  struct Holder {
+    name @0 :Text;
+    count @1 :UInt64;
+  }
+
   struct MovedLetters {
     source @0 :Text;
     holder @1 :Text;
@@ -715,6 +751,12 @@ struct Answer {
     priority @5 :UInt8;
     deadLetter @6 :DeadLetter;
     # Null unless the message has died, in this queue or another one.
+
+    lastFailure @7 :DeadLetter;
+    # Null unless an attempt has failed, and the message gets another one.
+
+    due @8 :UInt64;
+    # With `lastFailure`: the date at which the delay ends; 0 if it has ended.
   }
 
   struct QueueInfo {
@@ -728,6 +770,17 @@ struct Answer {
     retention @7 :Retention;
     isUsedWithKeys @8 :Bool;
     dedupeKeys @9 :UInt32;
+    isPaused @10 :Bool;
+
+    movedDead @11 :UInt64;
+    # Its dead letters beyond `dead` of the stats: those in other queues, and those here whose source queue is gone.
+
+    retrying @12 :UInt64;
+    received @13 :UInt64;
+    # The dead letters that it holds for other queues.
+
+    level @14 :UInt16;
+    # The cluster level of its group; 0 from releases up to 0.7.0.
   }
 }
 

@@ -18,6 +18,9 @@ struct Definition {
 
   group @8 :Text;
   # The message group; empty for none.
+
+  skipWhileUnfinished @9 :Bool;
+  # From cluster level 9 on.
 }
 
 struct Status {
@@ -39,6 +42,9 @@ struct Status {
 
   owner @8 :Data;
   # The peer id of the account that has set it last. It only informs assessments: the leader publishes with its own rights.
+
+  skipped @9 :UInt32;
+  # The occurrences that `skipWhileUnfinished` has left out.
 }
 
 struct Change {

@@ -10,10 +10,10 @@ namespace Wetware.AspNetCore.Dashboard;
 /// <param name="Bytes">The length of the whole message or value in bytes.</param>
 internal sealed record Preview(string Text, bool Binary, int Bytes)
 {
-    public static Preview Of(ReadOnlyMemory<byte> data)
+    public static Preview Of(ReadOnlyMemory<byte> data, int bytesMax = HttpLimits.PreviewBytesMax)
     {
         var isText = Utf8.IsValid(data.Span) && !data.Span.ContainsAnyInRange((byte)0, (byte)8);
-        var start = data.Span[..Math.Min(data.Length, isText ? HttpLimits.PreviewBytesMax : HttpLimits.PreviewBytesMax / 4)];
+        var start = data.Span[..Math.Min(data.Length, isText ? bytesMax : bytesMax / 4)];
         var text = isText ? Encoding.UTF8.GetString(start) : Convert.ToHexStringLower(start);
         return new Preview(start.Length < data.Length ? text.TrimEnd('\uFFFD') + "…" : text, !isText, data.Length);
     }

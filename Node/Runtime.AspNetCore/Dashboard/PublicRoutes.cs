@@ -29,12 +29,13 @@ internal static class PublicRoutes
         {
             var file = name[PagePrefix.Length..];
             Get(routes, file == Index ? "/" : "/" + file, request =>
-                // Redirect to the path with a trailing slash. The page's relative links need it when the dashboard is mapped under a
-                // prefix.
-                file == Index
-                && (request.PathBase + request.Path).ToUriComponent() is [.., not '/'] path
-                    ? Results.LocalRedirect(path + "/")
-                    : Results.Stream(assembly.GetManifestResourceStream(name)!, MediaType(file)));
+                    // Redirect to the path with a trailing slash. The page's relative links need it when the dashboard is mapped under a
+                    // prefix.
+                    file == Index
+                    && (request.PathBase + request.Path).ToUriComponent() is [.., not '/'] path
+                        ? Results.LocalRedirect(path + "/")
+                        : Results.Stream(assembly.GetManifestResourceStream(name)!, MediaType(file)))
+                .WithMetadata(file == Index ? [new DashboardAddress()] : []);
         }
     }
 
@@ -59,7 +60,7 @@ internal static class PublicRoutes
         return Results.Text(tolerated is null ? "ready\n" : $"ready\n{tolerated}\n");
     }
 
-    private static void Get(IEndpointRouteBuilder routes, string path, Func<HttpRequest, IResult> answer) =>
+    private static IEndpointConventionBuilder Get(IEndpointRouteBuilder routes, string path, Func<HttpRequest, IResult> answer) =>
         routes.MapMethods(path, [HttpMethods.Get, HttpMethods.Head], context =>
             (HttpGate.IsCrawl(context.Request) ? Results.StatusCode(StatusCodes.Status403Forbidden) : answer(context.Request)).ExecuteAsync(
                 context

@@ -1,6 +1,7 @@
 using Wetware.AspNetCore.Display;
 using Wetware.AspNetCore.Requests;
 using Wetware.Client;
+using Wetware.Core;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Queues;
 
@@ -10,11 +11,11 @@ namespace Wetware.AspNetCore.Dashboard;
 internal static class QueueRoutes
 {
     /// <summary>
-    /// The most messages or keys in a view. The limit is lower than for other rows, because their whole values are read every second.
+    /// The most keys in a view. The limit is lower than for other rows, because their whole values are read every second.
     /// </summary>
     private const int ValuesMax = 50;
 
-    public static void Map(HttpApi api)
+    public static void Map(HttpApi api, QueueHistory history)
     {
         api.View("/api/queues", async (call, stop) =>
         {
@@ -32,19 +33,18 @@ internal static class QueueRoutes
         api.View("/api/queue", async (call, stop) =>
         {
             var queue = await call.Session.Queues.FindAsync(call.Text("name"), stop);
-            var messages = queue.ScanAsync(0, deadOnly: call.Text("state", "") == "dead", stop);
+            var consumers = await FindConsumersAsync(call, queue.Name, stop);
+            var info = await call.Session.Queues.DescribeAsync(queue.Name, stop);
             var mayRead = call.May(ServiceNames.Queues, GrantText.Consume, queue.Name);
             return new
             {
-                queue = Describe(call, await call.Session.Queues.DescribeAsync(queue.Name, stop)),
-                messages = mayRead ? await FirstAsync(messages, Describe, static message => message.Payload.Length) : null,
+                queue = Describe(call, info),
+                info.Options,
+                placementGroup = info.Id.Group.Value,
+                history = history.Of(info, DateTimeOffset.UtcNow),
+                consumers,
+                messages = mayRead ? await MessageRows.ReadAsync(call, queue, info, stop) : null,
             };
-        });
-        api.Action("/api/queue/retry", async (call, stop) =>
-        {
-            var queue = await call.Session.Queues.FindAsync(call.Text("name"), stop);
-            var count = (await call.Session.Queues.DeadLettersOf(queue).RetryAllAsync(stop)).Retried;
-            return $"dead letters of '{queue.Name}' that are delivered again: {count}";
         });
         api.View("/api/keys", async (call, stop) =>
         {
@@ -74,18 +74,51 @@ internal static class QueueRoutes
         new
         {
             queue.Name,
-            queue.Stats,
+            stats = queue.Stats with
+            {
+                Dead = queue.DeadLetterCount,
+            },
+            paused = queue.IsPaused,
+            retrying = queue.RetryCount,
+            queue.Received,
             age = AgeDisplay.Oldest(queue.Stats),
             mayManage = call.May(ServiceNames.Queues, GrantText.Manage, queue.Name),
         };
 
-    private static object Describe(ScannedMessage message) =>
+    /// <summary>The accounts that consume a queue, and the members that have not said; null if the caller may not see the members.</summary>
+    private static async Task<object?> FindConsumersAsync(HttpCall call, string queue, CancellationToken stop)
+    {
+        if (!call.May(ServiceNames.MemberAdmin, GrantText.Read) || call.Node.Running is not { } run)
+        {
+            return null;
+        }
+
+        var answers = await run.Services.Consumers.RunAsync(queue, stop);
+        var peers = await call
+            .Node.Session.QueryAsync(Protocol.Routing.Query.All, stop)
+            .ToLookupAsync(static one => one.Peer, cancellationToken: stop);
+        var rows = Rows.Of(
+            answers.SelectMany(answer =>
+                (answer.Accounts ?? []).Select(account => Describe(account, answer.Member, peers[account].FirstOrDefault()))
+            )
+        );
+        return new
+        {
+            rows.Items,
+            rows.More,
+            silent = from answer in answers
+            where answer.Accounts is null
+            select NodeName.Of(answer.Member),
+        };
+    }
+
+    private static object Describe(PeerId account, PeerId member, Protocol.Routing.ClusterRecord? node) =>
         new
         {
-            message.Offset,
-            state = message.State.ToString().ToLowerInvariant(),
-            message.Attempts,
-            payload = Preview.Of(message.Payload),
+            name = NodeName.Of(account),
+            through = NodeName.Of(member),
+            host = node?.Host,
+            address = node?.Addresses is [var first, ..] ? first.ToString() : null,
         };
 
     private static object Describe(KeyEntry entry) =>

@@ -49,6 +49,7 @@ internal static class RecurringRoutes
             status.Next,
             status.Last,
             status.Published,
+            status.Skipped,
             mayManage = call.May(ServiceNames.Queues, GrantText.Manage, status.Definition.Queue),
             mayPublish = call.May(ServiceNames.Queues, GrantText.Publish, status.Definition.Queue),
         };

@@ -15,6 +15,8 @@ namespace Wetware.Host.Hosting;
 /// <summary>A node that starts and stops with the .NET generic host. If the node fails for good, it stops the host.</summary>
 internal sealed class HostedNode : HostedConnection
 {
+    private static readonly TimeSpan s_readinessPoll = TimeSpan.FromMilliseconds(250);
+
     private readonly Func<RuntimeOptions> _options;
     private readonly ILogger _logger;
     private readonly IHostApplicationLifetime _lifetime;
@@ -39,6 +41,7 @@ internal sealed class HostedNode : HostedConnection
         _lifetime = lifetime;
         _supervisor = new NodeSupervisor(isHosted: true, logger);
         _supervisor.Session.Owner.Conditions = application.Read;
+        _supervisor.Session.Owner.OnWait = StartSoon;
         Node = create(_supervisor);
     }
 
@@ -59,7 +62,9 @@ internal sealed class HostedNode : HostedConnection
     {
         Register(services, isNode: true, "wetware", provider => new HostedNode(
             create,
-            () => SectionCheck.Run(options(provider), provider).WithMachinesOf(provider),
+            provider.GetService<OptionsOverride>() is { } replace
+                ? () => replace(options(provider)).WithMachinesOf(provider)
+                : () => SectionCheck.Run(options(provider), provider).WithMachinesOf(provider),
             provider.GetRequiredService<ILoggerFactory>().CreateLogger("Wetware"),
             provider.GetRequiredService<IHostApplicationLifetime>(),
             provider.GetRequiredService<ApplicationConditions>()
@@ -80,6 +85,12 @@ internal sealed class HostedNode : HostedConnection
         await _supervisor.Completion.ConfigureAwait(false);
     }
 
+    public override Task StartedAsync(CancellationToken cancellationToken)
+    {
+        _ = _logger.IsEnabled(LogLevel.Information) ? AnnounceAsync(_lifetime.ApplicationStopping) : null;
+        return Task.CompletedTask;
+    }
+
     public override Task StoppingAsync(CancellationToken cancellationToken)
     {
         _supervisor.Running?.AnnounceStop();
@@ -90,6 +101,17 @@ internal sealed class HostedNode : HostedConnection
 
     protected override async Task OpenAsync(CancellationToken cancellationToken)
     {
+        try
+        {
+            _ = Options;
+        }
+        catch (Exception failure)
+        {
+            // Calls that already wait for the node must learn why it does not come.
+            _supervisor.Session.End($"the node could not start: {failure.Message}");
+            throw;
+        }
+
         await _supervisor.StartAsync(Options, cancellationToken).ConfigureAwait(false);
         _ = StopHostAtEndAsync();
     }
@@ -119,6 +141,23 @@ internal sealed class HostedNode : HostedConnection
 
         var shown = faults.Concat(report.Conditions).DistinctBy(static one => one.Kind);
         return new(status, ConditionText.Join(shown.Select(static one => ConditionText.Reason(one, []))), data: data);
+    }
+
+    /// <summary>Logs one line when this copy has become ready, which says where the node and its dashboard are.</summary>
+    private async Task AnnounceAsync(CancellationToken stop)
+    {
+        while (!stop.IsCancellationRequested && EndReason is null)
+        {
+            if (Node.IsReady)
+            {
+                var dashboard = Node.FindDashboard?.Invoke() is { } url ? $", and its dashboard at {url}" : "";
+                var addresses = string.Join(", ", Node.Addresses.Select(static one => one.ToString().Split("/p2p/")[0]));
+                Startup.Log.HostReady(_logger, addresses, dashboard);
+                return;
+            }
+
+            await Task.Delay(s_readinessPoll, Options.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
     }
 
     private async Task StopHostAtEndAsync()

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
@@ -10,6 +11,7 @@ using Wetware.Protocol.Machines;
 namespace Wetware.Host.Hosting;
 
 /// <summary>Registers state machines by dependency injection.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class MachineServiceCollectionExtensions
 {
     /// <summary>Lets the node of <c>AddWetware</c> host a replicated state machine, and adds its client to the services.</summary>
@@ -21,6 +23,7 @@ public static class MachineServiceCollectionExtensions
     /// <param name="version">The highest version of the machine's behaviour that this build of the application implements.</param>
     /// <param name="replicas">The number of replicas, 3 or 5. The machine has fewer while fewer nodes register it.</param>
     /// <exception cref="WetwareOptionsException">An argument is invalid, or the name is registered already.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static IServiceCollection AddWetwareMachine<
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors | DynamicallyAccessedMemberTypes.Interfaces)] TMachine
     >(this IServiceCollection services, string name, int version = 1, int replicas = 3)
@@ -34,6 +37,7 @@ public static class MachineServiceCollectionExtensions
     /// <param name="configure">Changes the registration, such as <c>machine =&gt; machine with { Version = 2, HoldUpgrade = true }</c>.</param>
     /// <exception cref="WetwareOptionsException">An option is invalid, or the name is registered already.</exception>
     [OverloadResolutionPriority(-1)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static IServiceCollection AddWetwareMachine<
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors | DynamicallyAccessedMemberTypes.Interfaces)] TMachine
     >(this IServiceCollection services, string name, Func<MachineRegistration, MachineRegistration> configure)

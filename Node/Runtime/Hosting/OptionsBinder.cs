@@ -25,6 +25,24 @@ internal static class OptionsBinder
         return options;
     }
 
+    /// <summary>Whether a key names an option of the runtime, and gives it another value than it has in <c>actual</c>.</summary>
+    public static bool Differs(IConfigurationSection key, RuntimeOptions actual)
+    {
+        var configured = new RuntimeOptions();
+        if (configured.TextSettings.FirstOrDefault(one => Setting.IsSame(one.Name, key.Key)) is not { } setting)
+        {
+            return false;
+        }
+
+        if (setting.Read(Texts(key, setting.Kind), out var value) is not null)
+        {
+            return true;
+        }
+
+        setting.Set(configured, value);
+        return !setting.Write(configured).SequenceEqual(setting.Write(actual), StringComparer.Ordinal);
+    }
+
     private static void Bind(RuntimeOptions options, IConfigurationSection section, string name)
     {
         if (options.TextSettings.FirstOrDefault(setting => Setting.IsSame(setting.Name, name)) is { } setting)

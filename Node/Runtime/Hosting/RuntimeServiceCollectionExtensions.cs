@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Wetware.Client;
@@ -5,6 +6,7 @@ using Wetware.Client;
 namespace Wetware.Host.Hosting;
 
 /// <summary>Embeds the runtime (a node without the optional modules) by dependency injection.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class RuntimeServiceCollectionExtensions
 {
     /// <summary>
@@ -16,6 +18,7 @@ public static class RuntimeServiceCollectionExtensions
     /// <param name="services">The host's services.</param>
     /// <param name="configure">Changes the default options, with access to other services.</param>
     /// <exception cref="InvalidOperationException">The host already runs a node, or has a client, whose session would conflict.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static IServiceCollection AddWetwareRuntime(
         this IServiceCollection services,
         Func<IServiceProvider, RuntimeOptions, RuntimeOptions> configure
@@ -33,6 +36,7 @@ public static class RuntimeServiceCollectionExtensions
     /// <inheritdoc cref="AddWetwareRuntime(IServiceCollection, Func{IServiceProvider, RuntimeOptions, RuntimeOptions})" path="/summary|/exception"/>
     /// <param name="services">The host's services.</param>
     /// <param name="configure">Changes the default options.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static IServiceCollection AddWetwareRuntime(this IServiceCollection services, Func<RuntimeOptions, RuntimeOptions> configure)
     {
         ArgumentNullException.ThrowIfNull(configure);
@@ -40,6 +44,7 @@ public static class RuntimeServiceCollectionExtensions
     }
 
     /// <inheritdoc cref="AddWetwareRuntime(IServiceCollection, Func{IServiceProvider, RuntimeOptions, RuntimeOptions})" path="/summary|/exception"/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static IServiceCollection AddWetwareRuntime(this IServiceCollection services) =>
         services.AddWetwareRuntime(static options => options);
 
@@ -47,6 +52,7 @@ public static class RuntimeServiceCollectionExtensions
     /// <param name="services">The host's services.</param>
     /// <param name="section">The section with the options, by their names. Unknown names are rejected.</param>
     /// <param name="configure">Changes the options from the section.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static IServiceCollection AddWetwareRuntime(
         this IServiceCollection services,
         IConfiguration section,

@@ -40,6 +40,7 @@ internal static class SectionCheck
 
         if (options is not { Section: IConfigurationSection section, Join: [], Discover: [], ExpectedNodes: 0 })
         {
+            ReportUnread(options, host);
             return options;
         }
 
@@ -78,8 +79,40 @@ internal static class SectionCheck
         {
             Control.Founding.Log.FoundsAlone(host.GetRequiredService<ILoggerFactory>().CreateLogger(Usual), doubt);
         }
+        else
+        {
+            ReportUnread(options, host);
+        }
 
         return options;
+    }
+
+    /// <summary>
+    /// Warns if the node does not read the usual section, and that has values which the node has not got in another way, such as from a
+    /// callback that reads the configuration.
+    /// </summary>
+    private static void ReportUnread(RuntimeOptions options, IServiceProvider host)
+    {
+        if (options.Section is IConfigurationSection read && IsUsual(read.Path))
+        {
+            return;
+        }
+
+        var children = host.GetService<IConfiguration>()?.GetSection(Usual).GetChildren() ?? [];
+        if (children.Where(child => OptionsBinder.Differs(child, options)).Select(static child => child.Path).ToArray() is not [_, ..] keys)
+        {
+            return;
+        }
+
+        var problem =
+            $"the node does not read the section '{Usual}', so '{string.Join("', '", keys)}' has no effect; "
+            + "call AddWetware or AddWetwareRuntime on the builder, and not on its Services";
+        if (options.Strict || Client.Hosting.HostedConnection.IsConfiguredStrict(host))
+        {
+            throw new WetwareOptionsException(problem);
+        }
+
+        Startup.Log.UnreadSection(host.GetRequiredService<ILoggerFactory>().CreateLogger(Usual), problem);
     }
 
     /// <summary>Refuses a key such as Wetwar:Allow or WETWARE_DATAFOLDER, unless its option has a value from elsewhere.</summary>

@@ -69,6 +69,7 @@ internal sealed class NodeSupervisor(bool isHosted, ILogger logger)
             return run;
         }
 
+        Session.Owner.OnWait?.Invoke();
         Task changed = Task.WhenAny(next, Completion);
         await changed.WaitAsync(Session.OutageMax).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return Running ?? throw new WetwareException(FailureReason.Unavailable, Session.Reason);

@@ -65,6 +65,18 @@ internal static class ApplicationDrills
         await drill.Session.Recurring.RemoveAsync("tick");
     }
 
+    public static async Task RenamedJobAsync(Drill drill)
+    {
+        await drill.StartAsync(1);
+        await DeployAsync(drill, static wetware => wetware.AddQueue<int>(Jobs).AddRecurring("billing", "@yearly", 1));
+        await drill.SettleAsync();
+        await DeployAsync(drill, static wetware => wetware.AddQueue<int>(Jobs).AddRecurring("invoicing", "@yearly", 1));
+        await drill.Nodes[0].ShowsAsync(ConditionKind.NoLongerDeclared, seconds: 90);
+        Expect.That(await drill.Nodes[0].IsReadyAsync());
+        await drill.Session.Recurring.RemoveAsync("billing");
+        await EndAsync(drill);
+    }
+
     private static Task DeployAsync(Drill drill, Action<WetwareBuilder>? application)
     {
         drill.Nodes[0].Application = application;

@@ -44,4 +44,74 @@ internal static class CommandDrills
         await drill.SettleAsync();
         Expect.That(await queue.StatsAsync() is { Ready: 1, Dropped: 2 });
     }
+
+    /// <summary>A pause and the records of failures outlast a failover, a snapshot, a split and a restore.</summary>
+    public static async Task PauseAsync(Drill drill)
+    {
+        const string Name = "paused";
+        drill.HasTrouble = true;
+        var current = drill.Options.Release;
+        drill.Options = drill.Options with { Release = current with { LevelMax = FeatureLevel.Pauses - 1 } };
+        await drill.StartAsync(3);
+        await drill.Session.Queues.OpenAsync("failed");
+        var queue = await drill.Session.Queues.OpenAsync(Name, new(AttemptsMax: 1) { DeadLetters = "failed" });
+        await Expect.FailsAsync(FailureReason.Unsupported, drill.Session.Queues.PauseAsync(Name));
+        drill.Options = drill.Options with { Release = current };
+        foreach (var node in drill.Nodes)
+        {
+            await node.RestartAsync(node.Options with { Release = current });
+            await drill.SettleAsync();
+        }
+
+        await drill.Session.Upgrade.FinalizeAsync();
+        await queue.PublishBatchAsync([new byte[1], new byte[2]]);
+        var held = await queue.ConsumeAsync(new() { Prefetch = 2 }).Take(2).ToArrayAsync();
+        Expect.That(await held[0].FailAttemptAsync("dead", new IOException(), delay: default));
+
+        var leader = drill.Leader;
+        var pausing = drill.Session.Queues.PauseAsync(Name);
+        await Task.Delay(drill.Pick(0, 2, 5, 10, 20));
+        leader.Host.Kill();
+        leader.Host.Start();
+        await pausing;
+        Expect.That(!await held[1].FailAttemptAsync("spared", new FormatException(), delay: default));
+        await queue.PublishAsync(new byte[3]);
+        await drill.SettleAsync();
+        foreach (var node in drill.Nodes)
+        {
+            await node.SnapshotAsync();
+            await node.RestartAsync();
+            await drill.SettleAsync();
+        }
+
+        await CheckAsync();
+        await drill.Session.Groups.SplitAsync(new GroupId(1), new() { Queues = [Name] }, Drill.Timeout);
+        await CheckAsync();
+        await drill.RestoreAsync(await drill.Leader.BackUpAsync());
+        await CheckAsync();
+
+        var waiting = queue.ConsumeAsync(new() { Prefetch = 3 }).Take(2).ToArrayAsync().AsTask();
+        await Task.Delay(TimeSpan.FromSeconds(2));
+        Expect.That(!waiting.IsCompleted);
+        await drill.Session.Queues.ResumeAsync(Name);
+        await Expect.WithinAsync(1, waiting);
+        foreach (var lease in await waiting)
+        {
+            Expect.Equal(1u, lease.Attempts);
+            await lease.AckAsync();
+        }
+
+        await drill.SettleAsync();
+
+        async Task CheckAsync()
+        {
+            queue = await drill.Session.Queues.FindAsync(Name);
+            var letters = drill.Session.Queues.DeadLettersOf(queue);
+            Expect.That(
+                await drill.Session.Queues.DescribeAsync(Name) is { IsPaused: true, DeadLetterCount: 1, RetryCount: 1, Stats.Ready: 2 }
+            );
+            Expect.Equal("System.IO.IOException", (await letters.ListAsync().SingleAsync()).DeadLetter?.StackTrace);
+            Expect.Equal("System.FormatException", (await letters.ListPendingRetriesAsync().SingleAsync()).Retry?.StackTrace);
+        }
+    }
 }

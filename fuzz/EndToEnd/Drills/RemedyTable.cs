@@ -61,6 +61,7 @@ internal static class RemedyTable
         (ConditionKind.ConsumerFailing, "ConsumerWithoutQueue", "restore its queue"),
         (ConditionKind.SingletonFailing, "CrashingSingleton", "deploy a fix"),
         (ConditionKind.QueueNotAsDeclared, "WrongDeclaration", "correct the declaration"),
+        (ConditionKind.NoLongerDeclared, "RenamedJob", "ww recurring rm"),
         (ConditionKind.MachineUnderReplicated, "BuildWithoutMachine", "register the machine on three nodes"),
         (ConditionKind.CertificateExpiring, "ExpiringCertificates", "ww auth renew"),
         (ConditionKind.CertificateExpired, "ExpiredMember", "ww auth renew"),

@@ -36,6 +36,36 @@ public sealed class QueueOperationTests(LiveNode live) : IClassFixture<LiveNode>
         Assert.Equal(1UL, (await jobs.StatsAsync(limit)).Ready);
     }
 
+    [Fact]
+    public async Task Failed_messages_are_counted_explained_and_dropped_and_their_queue_is_paused()
+    {
+        var limit = TestContext.Current.CancellationToken;
+        await using var client = await WetwareClient.ConnectAsync([live.Nodes[0].Address], WetwareClientOptions.Default, limit);
+        await client.Session.Queues.OpenAsync("unpaid", default, limit);
+        var bills = await client.Session.Queues.OpenAsync("bills", new(AttemptsMax: 1) { DeadLetters = "unpaid" }, limit);
+        await bills.PublishBatchAsync(["tea"u8.ToArray(), "milk"u8.ToArray()], cancellationToken: limit);
+        var held = await bills.ConsumeAsync(new() { Prefetch = 2 }, limit).Take(2).ToArrayAsync(limit);
+        await held[0].FailAsync("no\u001bcup", default, limit);
+        (await RunAsync("queue", "pause", "bills")).Succeeded();
+        await held[1].FailAsync("sour", default, limit);
+
+        Assert.Matches(
+            @"(?s)dead +1 \(1 in a dead-letter queue\).*retrying +1.*paused +yes",
+            (await RunAsync("queue", "info", "bills")).Output
+        );
+        var dead = (await RunAsync("queue", "dead", "ls", "bills")).Succeeded();
+        Assert.Equal(["tea"], dead.OutputLines);
+        Assert.Matches(@"^offset 0, attempts 1, failed .*: no\\x1bcup$", Assert.Single(dead.ErrorLines));
+        Assert.Contains(
+            """retry":{"error":"sour""",
+            (await RunAsync("queue", "retries", "bills", "--json")).Output,
+            StringComparison.Ordinal
+        );
+        Assert.Equal(["removed: 1 messages"], (await RunAsync("queue", "dead", "drop", "bills", "--all", "--yes")).OutputLines);
+        (await RunAsync("queue", "resume", "bills")).Succeeded();
+        Assert.True(await client.Session.Queues.DescribeAsync("bills", limit) is { IsPaused: false, DeadLetterCount: 0 });
+    }
+
     [Theory]
     [InlineData("script", "\"$@\" < /dev/null", 0, "warning: no offset is given")]
     [InlineData("strict", "WW_STRICT=true \"$@\"", 1, "repeat the command with --yes")]

@@ -35,6 +35,15 @@ public sealed class ApiAccessTests
                         }
                     );
                 app.MapGroup("/all").MapWetware(new() { Dashboard = true, AllowAnonymous = true });
+                app.MapGroup("/dev")
+                    .MapWetware(
+                        new()
+                        {
+                            Dashboard = true,
+                            AllowAnonymous = true,
+                            LoopbackOnly = true,
+                        }
+                    );
                 app.MapGet("/v1/own", static () => "own");
             },
             prefix: ""
@@ -48,6 +57,8 @@ public sealed class ApiAccessTests
         await web.ExpectAsync(200, "GET /ops/readyz");
         await web.ExpectAsync(200, "GET /ops/trafficz");
         await web.ExpectAsync(200, "GET /all/api/keys");
+        await web.ExpectAsync(200, "GET /dev/api/keys");
+        await web.ExpectAsync(404, "GET /dev/api/keys", "X-Forwarded-For: 127.0.0.1");
         Assert.True((await web.ExpectAsync(200, "GET /ops")).Headers.Contains("Content-Security-Policy"));
         Assert.False((await web.ExpectAsync(200, "GET /v1/own")).Headers.Contains("Content-Security-Policy"));
 
@@ -196,6 +207,62 @@ public sealed class ApiAccessTests
 
         async Task<string> PostAsync(PeerKey account, string key) =>
             (await web.ExpectAsync(200, "POST /machines/length/commands x", Login(account), $"Idempotency-Key: {key}")).Text;
+    }
+
+    [Fact]
+    public async Task Only_the_right_to_manage_pauses_retries_and_drops_on_the_page_and_in_the_api()
+    {
+        using var folder = new Folder();
+        using var worker = PeerKey.Create();
+        var policy = folder.File("policy.toml");
+        await File.WriteAllTextAsync(policy, $"[peer.{worker.Peer}]\nqueues = {{ consume = \"jobs\" }}\n");
+        await using var web = await ApiApp.StartAsync(
+            services => services.AddWetware(_ => Options(folder) with { Allow = [$"{worker.Peer}"], PolicyFile = policy }),
+            static app => app.MapWetware(new() { Dashboard = true }),
+            prefix: ""
+        );
+        var queues = web.Host.Services.GetRequiredService<WetwareSession>().Queues;
+        var jobs = await queues.OpenAsync("jobs", new(AttemptsMax: 1));
+        await jobs.PublishAsync(new byte[1]);
+        await (await jobs.ConsumeAsync().FirstAsync()).FailAsync("broken");
+
+        Assert.Contains(
+            "broken",
+            (await web.ExpectAsync(200, "GET /api/queue?name=jobs&state=dead", Login(worker))).Text,
+            StringComparison.Ordinal
+        );
+        foreach (var verb in (string[])["pause?", "resume?", "retry?letter=0:jobs&", "drop?all=true&"])
+        {
+            await web.ExpectAsync(403, $"POST /api/queue/{verb}name=jobs", Login(worker));
+        }
+
+        await web.ExpectAsync(403, "POST /v1/queues/jobs/pause", Login(worker));
+        await web.ExpectAsync(403, "POST /v1/queues/jobs/dead/drop?all", Login(worker));
+        Assert.True(await queues.DescribeAsync("jobs") is { IsPaused: false, DeadLetterCount: 1 });
+    }
+
+    [Fact]
+    public async Task An_endpoint_that_does_not_choose_between_two_queues_shows_before_its_first_request()
+    {
+        using var folder = new Folder();
+        await using var web = await ApiApp.StartAsync(
+            services =>
+            {
+                var wetware = new WetwareBuilder(services.AddWetware(_ => Options(folder)));
+                wetware.AddQueue<int>("a");
+                wetware.AddQueue<int>("b");
+                wetware.AddQueue<long>("c");
+                wetware.AddQueue<long>("d");
+            },
+            static app =>
+            {
+                app.MapPost("/wrong", static (IMessageQueue<int> queue) => queue.PublishAsync(1));
+                app.MapPost("/right", static ([FromKeyedServices("c")] IMessageQueue<long> queue) => queue.PublishAsync(1));
+            }
+        );
+        Assert.Contains(web.Host.Services.GetRequiredService<WetwareNode>().Conditions, static one =>
+            one.Message.Contains("'a', 'b' have the same type", StringComparison.Ordinal)
+        );
     }
 
     private static WetwareOptions Options(Folder folder) =>

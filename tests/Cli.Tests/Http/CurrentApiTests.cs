@@ -23,6 +23,38 @@ public sealed class CurrentApiTests(ApiCluster cluster) : ApiTests(cluster), ICl
     }
 
     [Fact]
+    public async Task A_queue_is_paused_and_some_or_all_of_its_dead_letters_are_retried_or_dropped()
+    {
+        await Session.Queues.OpenAsync("unpaid");
+        var bills = await Session.Queues.OpenAsync("bills", new(AttemptsMax: 1) { DeadLetters = "unpaid" });
+        await bills.PublishBatchAsync(new ReadOnlyMemory<byte>[8]);
+        var held = await bills.ConsumeAsync(new() { Prefetch = 8 }).Take(8).ToArrayAsync();
+        foreach (var lease in held[..7])
+        {
+            await lease.FailAsync("declined");
+        }
+
+        await A.ExpectAsync(204, "POST /queues/bills/pause", "Idempotency-Key: pause bills");
+        await held[7].FailAsync("spared");
+        var summary = await B.ExpectAsync(200, "GET /queues/bills");
+        Assert.Equal((true, 7, 1), ((bool)summary["paused"], (int)summary["dead"], (int)summary["retrying"]));
+        Assert.Equal("spared", (string?)(await A.ExpectAsync(200, "GET /queues/bills/retries"))["messages"][0]!["retry"]!["error"]);
+        Assert.Equal(5, (int)(await A.ExpectAsync(200, "GET /queues/bills/dead?skip=5&limit=1"))["messages"][0]!["offset"]!);
+
+        await A.ExpectAsync(404, "POST /queues/bills/dead/retry?offsets=0,99", "Idempotency-Key: wrong offset");
+        await A.ExpectAsync(400, "POST /queues/bills/dead/drop");
+        await A.ExpectAsync(400, "POST /queues/bills/dead/drop?offsets=");
+        Assert.Equal(2, (int)(await OnceAsync(200, "POST /queues/bills/dead/retry?offsets=0,2"))["retried"]);
+        Assert.Equal(2, (int)(await A.ExpectAsync(200, "POST /queues/bills/dead/drop?offsets=1,3"))["removed"]);
+        Assert.Equal(3, (int)(await A.ExpectAsync(200, "POST /queues/bills/dead/drop?all", "Idempotency-Key: all"))["removed"]);
+        Assert.Equal(3, (int)(await B.ExpectAsync(200, "POST /queues/bills/dead/drop?all", "Idempotency-Key: all"))["removed"]);
+
+        await A.ExpectAsync(204, "POST /queues/bills/resume");
+        await B.ExpectAsync(204, "POST /queues/bills/pause", "Idempotency-Key: pause bills");
+        Assert.False((await Session.Queues.DescribeAsync("bills")).IsPaused);
+    }
+
+    [Fact]
     public async Task A_recurring_publish_is_set_paused_and_triggered_once()
     {
         var queue = await Session.Queues.OpenAsync("yearly");

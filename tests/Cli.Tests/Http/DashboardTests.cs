@@ -55,6 +55,7 @@ public sealed class DashboardTests(ServedNode served) : IClassFixture<ServedNode
 
         await page.GetByText("delivered again: 1").WaitForAsync();
         Assert.Equal(2UL, (await queue.StatsAsync()).Ready);
+        await DeletesLettersAsync(page, queue);
         await SeesOutputAsync(page);
         served.Node.Kill();
         await page.GetByText("The node does not answer.").WaitForAsync();
@@ -94,7 +95,33 @@ public sealed class DashboardTests(ServedNode served) : IClassFixture<ServedNode
     private static Task<IBrowser> LaunchAsync(IPlaywright playwright, string chromium)
     {
         string[] onlyLoopback = ["--no-proxy-server", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"];
-        return playwright.Chromium.LaunchAsync(new() { ExecutablePath = chromium, Args = onlyLoopback });
+        return playwright.Chromium.LaunchAsync(
+            new() { ExecutablePath = chromium, Args = [.. onlyLoopback, "--disable-gpu", "--disable-quic"] }
+        );
+    }
+
+    private static async Task DeletesLettersAsync(IPage page, Client.MessageQueue queue)
+    {
+        await queue.PublishAsync("third"u8.ToArray());
+        await foreach (var lease in queue.ConsumeAsync().Take(3))
+        {
+            await lease.FailAsync(Hostile);
+        }
+
+        await page.GetByText("See why they died").ClickAsync();
+        await page.GetByLabel("Details: 0").ClickAsync();
+        await page.GetByLabel("Select 1").CheckAsync();
+        await page.Locator(".detail pre").GetByText(Hostile).Nth(1).WaitForAsync();
+        Assert.Equal(0, await page.Locator("main img").CountAsync());
+        Assert.Empty((await page.RunAxe()).Violations.Select(static violation => violation.Help));
+        foreach (var (button, count) in new[] { ("Delete 1 selected", 1), ("Delete all", 2) })
+        {
+            await page.Locator("#view").GetByText(button).ClickAsync();
+            await page.Locator("#yes").ClickAsync();
+            await page.GetByText($"that are deleted: {count}").WaitForAsync();
+        }
+
+        Assert.Equal(0UL, (await queue.StatsAsync()).Dead);
     }
 
     private async Task PausesRecurringAsync(IPage page)

@@ -31,6 +31,7 @@ internal sealed class Workload(WetwareSession session, string dataFolder, string
         await WriteRunsAsync();
         await WriteOptionsAsync();
         await WriteDeadLettersAsync();
+        await WriteFailuresAsync();
         await WriteKeysAsync();
         await WriteIdempotencyKeysAsync();
         await WriteBatchesAsync();
@@ -232,6 +233,28 @@ internal sealed class Workload(WetwareSession session, string dataFolder, string
         await ExecuteAsync(QueueOperation.Extend(queue.Id, new(shared.Offset, shared.Deliveries), 1));
         await UntilAsync(async () => (await queue.StatsAsync(limit)).Expired == 1);
         await session.Queues.DeadLettersOf(queue).RetryAsync([0], limit);
+    }
+
+    /// <summary>A paused queue with a pending retry, a dead letter with a stack trace, and two that one command has dropped.</summary>
+    private async Task WriteFailuresAsync()
+    {
+        var letters = await OpenAsync("traced-letters");
+        var queue = await OpenAsync("paused", new(AttemptsMax: 1) { DeadLetters = letters.Name });
+        await PublishAsync(queue, 3);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(limit);
+        var failing = queue.ProcessAsync(
+            static (_, _) => throw new IOException("declined"),
+            new() { OnError = static _ => { } },
+            stop.Token
+        );
+        await UntilAsync(async () => (await letters.StatsAsync(limit)).Ready == 3);
+        await stop.CancelAsync();
+        await failing;
+        await session.Queues.DeadLettersOf(queue).DropAsync([0, 1], limit);
+        await PublishAsync(queue, 1);
+        var held = (await LeaseAsync(queue, 1))[0];
+        await session.Queues.PauseAsync(queue.Name, limit);
+        await ExecuteAsync(QueueOperation.Nack(queue.Id, held) with { Error = "later" });
     }
 
     private async Task WriteKeysAsync()

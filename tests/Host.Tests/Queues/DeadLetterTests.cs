@@ -70,6 +70,27 @@ public sealed class DeadLetterTests(QueueNode shared) : IClassFixture<QueueNode>
     }
 
     [Fact]
+    public async Task Each_page_is_a_part_of_the_listing_and_dropping_all_spares_other_queues()
+    {
+        var letters = await Queues.OpenAsync("paged-letters", new(MessagesMax: 6), Limit);
+        await DeadAsync("paged-other", letters.Name, 2);
+        var queue = await DeadAsync("paged", letters.Name, 7);
+        foreach (var listed in new[] { queue, letters })
+        {
+            var all = await NumbersAsync(Queues.DeadLettersOf(listed).ListAsync(Limit));
+            for (var skip = 0; skip < 9; skip++)
+            {
+                var (page, total) = await FailurePages.DeadAsync(listed, skip, count: 2, Limit);
+                Assert.Equal(all.Skip(skip).Take(2), page.Select(static one => (int)one.Message.Payload.Span[0]));
+                Assert.Equal(all.Length, total);
+            }
+        }
+
+        Assert.Equal(7, await Queues.DeadLettersOf(queue).DropAllAsync(Limit));
+        Assert.Equal(2UL, (await Queues.DescribeAsync("paged-other", Limit)).DeadLetterCount);
+    }
+
+    [Fact]
     public async Task A_full_source_loses_no_letter_and_an_update_makes_room()
     {
         await Queues.OpenAsync("full-letters", default, Limit);

@@ -126,7 +126,8 @@ internal sealed class QueuePrograms(Func<Model> model, int level = 1) : ModelMac
         from request in Gen.Elements<Request>(
             new Update(queue, like.Options, fields),
             new Redrive(queue, count, IsToSource: count != 3),
-            new Discard(queue, count - 1)
+            new Discard(queue, count - 1),
+            new Plain(QueueCommand.Pause(new(queue), isPaused: count < 3))
         )
         select request;
 

@@ -22,6 +22,7 @@ internal sealed record Plain(QueueCommand Asked) : Request
         Asked.Kind switch
         {
             CommandKind.CreateQueue => $"create queue {Asked.Name}" + (Asked.Options.Dedupe ? " with keys" : ""),
+            CommandKind.Pause => $"{(Asked.IsPaused ? "pause" : "resume")} queue {Asked.Queue}",
             CommandKind.DeleteQueue => $"delete queue {Asked.Queue}",
             CommandKind.Purge => $"purge queue {Asked.Queue} below {Asked.Below}",
             _ => $"{Asked.Kind}",

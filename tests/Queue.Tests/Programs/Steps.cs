@@ -34,6 +34,10 @@ internal sealed class Send(Request request, int session) : Step<ReplicaPair, Que
                     .Select(one => (one.Offset, one.Letter)),
                 actual.Ask(scan).Entries.Select(one => (one.Offset, one.DeadLetter))
             );
+            Assert.Equal(
+                queue.Messages.Where(one => one.LastError is not null).Select(one => (one.Offset, one.LastError)),
+                actual.Ask(QueueQuery.ScanOf(ScanIndex.Retries, scan.Queue, 0, 1_000)).Entries.Select(one => (one.Offset, one.Retry?.Error))
+            );
         }
 
         Assert.Equal(ModelKeys.Text(world.Model.Keys.All.Values), ModelKeys.Text(actual.Ask(QueueQuery.List(default)).Keys));

@@ -1,5 +1,4 @@
 using Wetware.Core;
-using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
 
@@ -22,17 +21,7 @@ internal static class ConsumerErrors
     }
 
     /// <summary>Formats an exception as the error text of a dead letter.</summary>
-    public static string Describe(Exception failure) => Shorten($"{failure.GetType().Name}: {failure.Message}");
-
-    /// <summary>
-    /// Truncates an error text to the size that a dead letter stores, and replaces unpaired surrogates, which UTF-8 cannot encode.
-    /// </summary>
-    public static string Shorten(string error)
-    {
-        Span<byte> bytes = stackalloc byte[QueueLimits.ErrorBytesMax];
-        System.Text.Unicode.Utf8.FromUtf16(error, bytes, out _, out var written);
-        return System.Text.Encoding.UTF8.GetString(bytes[..written]);
-    }
+    public static string Describe(Exception failure) => ExceptionText.Summary(failure);
 
     public static MessageException Lost(Lease lease, Exception? inner = null) =>
         new(lease, FailureReason.Conflict, "the lease is lost, so another consumer may receive the message", inner);

@@ -69,6 +69,9 @@ public sealed record HandlerOptions
     /// <summary>When cancelled, stops the wait for running handlers before the drain timeout.</summary>
     internal CancellationToken DrainLimit { get; init; }
 
+    /// <summary>Logs that a message has become a dead letter; null for the logger of the session.</summary>
+    internal Action<WetwareException>? OnDead { get; init; }
+
     /// <summary>Called with the handler pool when the consumer starts.</summary>
     internal Action<HandlerPool>? Observe { get; init; }
 

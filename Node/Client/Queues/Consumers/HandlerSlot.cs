@@ -213,9 +213,18 @@ internal sealed class HandlerSlot
         return NackAsync(lease, FailureReason.Failed, ConsumerErrors.Describe(failure), failure);
     }
 
-    private ValueTask NackAsync(Lease lease, FailureReason reason, string error, Exception? failure)
+    private async ValueTask NackAsync(Lease lease, FailureReason reason, string error, Exception? failure)
     {
         _pool.Report(new MessageException(lease, reason, error, failure));
-        return lease.IsSettled ? default : lease.FailAsync(error, _pool.Options.DelayAfter(lease.Attempts), CancellationToken.None);
+        if (
+            !lease.IsSettled && await lease.FailAttemptAsync(error, failure, _pool.Options.DelayAfter(lease.Attempts)).ConfigureAwait(false)
+        )
+        {
+            var dead = new MessageException(lease, reason, $"that was the last attempt, and it is a dead letter: {error}", failure)
+            {
+                IsDead = true,
+            };
+            (_pool.Options.OnDead ?? lease.Owner?.Log)?.Invoke(dead);
+        }
     }
 }

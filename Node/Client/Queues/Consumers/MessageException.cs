@@ -20,4 +20,7 @@ public sealed class MessageException : WetwareException
 
     /// <summary>The number of the attempt. The first is 1.</summary>
     public uint Attempts { get; }
+
+    /// <summary>Whether it reports that the message has become a dead letter.</summary>
+    internal bool IsDead { get; init; }
 }

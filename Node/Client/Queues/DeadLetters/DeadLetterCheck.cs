@@ -50,6 +50,15 @@ internal static class DeadLetterCheck
             : null;
     }
 
+    /// <summary>Whether the cluster can record that a message in <c>holder</c> is a dead letter of <c>source</c>, and later move it back.</summary>
+    public static async Task<bool> CanMarkAsync(MessageQueue holder, string source, CancellationToken stop)
+    {
+        var commands = holder.Binding.Commands;
+        var group = commands.Moves.Follow(holder.Binding.Id).Group;
+        var found = await commands.QueryAsync(QueueQuery.Find(source).In(group), stop).ConfigureAwait(false);
+        return source != holder.Name && found.Queue?.Level >= Protocol.FeatureLevel.FailureRecords;
+    }
+
     private static string? Warning(string queue, QueueOptions options, QueueInfo? target)
     {
         var reason =

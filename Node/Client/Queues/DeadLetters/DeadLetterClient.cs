@@ -35,6 +35,31 @@ public sealed class DeadLetterClient
     }
 
     /// <summary>
+    /// Reads the messages that are not dead yet: their last attempt has failed, and they get another. Each has its
+    /// <see cref="ScannedMessage.Retry"/>. While consumers work, the listing can miss some. Below cluster level 9, it is empty.
+    /// </summary>
+    /// <exception cref="WetwareException">The queue was deleted, the session lacks the right to consume it, or no quorum answered.</exception>
+    public async IAsyncEnumerable<ScannedMessage> ListPendingRetriesAsync(
+        [EnumeratorCancellation] CancellationToken cancellationToken = default
+    )
+    {
+        var skip = 0L;
+        var next = 0UL;
+        while (
+            await FailurePages.RetriesAsync(_queue, skip, QueueLimits.RedriveCountMax, cancellationToken).ConfigureAwait(false)
+                is ([_, ..] page, _)
+        )
+        {
+            skip += page.Count;
+            foreach (var message in page.Where(message => message.Offset >= next))
+            {
+                next = message.Offset + 1;
+                yield return message;
+            }
+        }
+    }
+
+    /// <summary>
     /// Delivers all dead letters in their source queue again, each exactly once, even if several callers retry at the same time. Their
     /// attempts start from zero, and they keep their headers, priority and group. A dead letter that had moved to the dead-letter queue
     /// gets a new offset.
@@ -77,12 +102,38 @@ public sealed class DeadLetterClient
         var count = 0L;
         foreach (var page in pages)
         {
-            foreach (var command in DropsOf(page))
-            {
-                var reply = await binding.Commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
-                QueueFailures.ThrowUnlessOk(reply.Status, page[0].Queue.Name);
-                count += reply.Purged + reply.Outcomes.Count;
-            }
+            count += await DropAsync(binding, page, cancellationToken).ConfigureAwait(false);
+        }
+
+        return count;
+    }
+
+    /// <summary>Removes all dead letters that exist now, wherever they are. Those of other queues in the same dead-letter queue stay.</summary>
+    /// <returns>The number of removed messages.</returns>
+    /// <exception cref="WetwareException">
+    /// The session lacks the right to manage a queue that stores some, or no quorum answered. Some may have been removed.
+    /// </exception>
+    public async Task<long> DropAllAsync(CancellationToken cancellationToken = default)
+    {
+        var search = await DeadLetterSearch.BeginAsync(_queue, cancellationToken).ConfigureAwait(false);
+        var count = 0L;
+        await foreach (var page in search.PagesAsync(cancellationToken).ConfigureAwait(false))
+        {
+            count += await DropAsync(search.Binding, page, cancellationToken).ConfigureAwait(false);
+        }
+
+        return count;
+    }
+
+    /// <summary>Removes dead letters that are in one queue.</summary>
+    internal static async Task<long> DropAsync(QueueBinding binding, List<FoundLetter> page, CancellationToken stop)
+    {
+        var count = 0L;
+        foreach (var command in DropsOf(page))
+        {
+            var reply = await binding.Commands.ExecuteAsync(command, stop).ConfigureAwait(false);
+            QueueFailures.ThrowUnlessOk(reply.Status, page[0].Queue.Name);
+            count += reply.Purged + reply.Outcomes.Count;
         }
 
         return count;
@@ -114,11 +165,14 @@ public sealed class DeadLetterClient
         var dead = page.Where(static letter => letter.Source is null)
             .Select(static letter => QueueOperation.Drop(letter.Queue.Id, letter.Offset));
         return page.Where(static letter => letter.Source is not null)
-            .Select(static letter => QueueCommand.Discard(letter.Queue.Id, letter.Offset))
+            .Select(static letter => letter.Offset)
+            .Chunk(page is [{ Queue.Level: >= Protocol.FeatureLevel.FailureRecords }, ..] ? QueueLimits.RedriveCountMax : 1)
+            .Select(offsets => QueueCommand.DiscardAll(page[0].Queue.Id, offsets))
             .Concat(dead.ToArray() is [_, ..] drops ? [QueueCommand.Transact(drops)] : []);
     }
 
-    private async Task<(QueueBinding Binding, List<List<FoundLetter>> Pages)> FindAsync(IEnumerable<ulong> offsets, CancellationToken stop)
+    /// <exception cref="WetwareException">An offset names no dead letter.</exception>
+    internal async Task<(QueueBinding Binding, List<List<FoundLetter>> Pages)> FindAsync(IEnumerable<ulong> offsets, CancellationToken stop)
     {
         ArgumentNullException.ThrowIfNull(offsets);
         var (missing, pages) = (offsets.ToHashSet(), new List<List<FoundLetter>>());

@@ -5,17 +5,17 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>
-/// Finds the dead letters of a queue, in the queue itself and in its dead-letter queue. The search covers only the messages that existed at
-/// its start, so it does not find a retried message again.
+/// Finds the dead letters of a queue, in the queue itself and in the queues to which they have moved. The search covers only the messages
+/// that existed at its start, so it does not find a retried message again.
 /// </summary>
 internal sealed class DeadLetterSearch
 {
     private readonly QueueInfo _own;
-    private readonly QueueInfo? _other;
+    private readonly List<QueueInfo> _holders;
     private readonly WetwareException? _denied;
 
-    private DeadLetterSearch(QueueBinding binding, QueueInfo own, QueueInfo? other, WetwareException? denied) =>
-        (Binding, _own, _other, _denied) = (binding, own, other, denied);
+    private DeadLetterSearch(QueueBinding binding, QueueInfo own, List<QueueInfo> holders, WetwareException? denied) =>
+        (Binding, _own, _holders, _denied) = (binding, own, holders, denied);
 
     public QueueBinding Binding { get; }
 
@@ -27,68 +27,53 @@ internal sealed class DeadLetterSearch
         var binding = await queue.BindAsync(stop).ConfigureAwait(false);
         var own = await binding.Commands.DescribeAsync(queue.Name, stop).ConfigureAwait(false);
         QueueFailures.ThrowUnlessOk(own.Id.Value == binding.Id.Value ? QueueStatus.Ok : QueueStatus.QueueUnknown, queue.Name);
-        try
+        List<string> names = [];
+        if (own.MovedDead > 0)
         {
-            var name = own.Options.DeadLetters;
-            var other =
-                name.Length == 0 || name == own.Name ? null : await binding.Commands.DescribeAsync(name, stop).ConfigureAwait(false);
-            return new(binding, own, other, denied: null);
+            // These include a former dead-letter queue, and one that a message bus has chosen.
+            var index = await binding
+                .Commands.QueryAsync(QueueQuery.ScanOf(ScanIndex.Dead, own.Id, from: 0, count: 0), stop)
+                .ConfigureAwait(false);
+            names.AddRange(index.Holders.Select(static holder => holder.Name));
         }
-        catch (WetwareException failure) when (failure.Reason is FailureReason.NotFound or FailureReason.Denied)
+
+        List<QueueInfo> holders = [];
+        WetwareException? denied = null;
+        foreach (var name in names.Append(own.Options.DeadLetters).Except(["", own.Name], StringComparer.Ordinal))
         {
-            // If the dead-letter queue is missing or denied, the session can still use the dead letters that have stayed in their own
-            // queue.
-            return new(binding, own, other: null, failure.Reason == FailureReason.Denied ? failure : null);
+            try
+            {
+                holders.Add(await binding.Commands.DescribeAsync(name, stop).ConfigureAwait(false));
+            }
+            catch (WetwareException failure) when (failure.Reason is FailureReason.NotFound or FailureReason.Denied)
+            {
+                // The session can still use the other dead letters.
+                denied = failure.Reason == FailureReason.Denied ? failure : denied;
+            }
         }
+
+        return new(binding, own, holders, denied);
     }
 
     /// <summary>The dead letters in pages. Those of a page are in one queue, and small enough for one command.</summary>
     public async IAsyncEnumerable<List<FoundLetter>> PagesAsync([EnumeratorCancellation] CancellationToken stop)
     {
-        await foreach (var page in ScanAsync(_own, stop).ConfigureAwait(false))
+        foreach (var holder in _holders.Where(static one => one.Stats.Open + one.Stats.Dead > 0).Prepend(_own))
         {
-            yield return
-            [
-                .. from message in page
-                let isDead = message.State == MessageState.Dead
-                where isDead || _own.Options.AttemptsMax == 0
-                select new FoundLetter(message, _own, message.Offset, isDead ? null : message.DeadLetter?.Queue),
-            ];
+            var recorded = 0L;
+            await foreach (var page in ScanAsync(holder, stop).ConfigureAwait(false))
+            {
+                recorded += page.Count(static message => message.DeadLetter is not null);
+                yield return FoundLetter.Among(page, holder, _own.Name);
+            }
+
+            Unrecorded += holder == _own ? 0 : Math.Max(0, (long)(holder.Stats.Open + holder.Stats.Dead) - recorded);
         }
 
         if (_denied is not null)
         {
             throw _denied;
         }
-
-        if (_other is null or { Stats: { Open: 0, Dead: 0 } })
-        {
-            yield break;
-        }
-
-        var recorded = 0L;
-        await foreach (var page in ScanAsync(_other, stop).ConfigureAwait(false))
-        {
-            recorded += page.Count(static message => message.DeadLetter is not null);
-            yield return
-            [
-                .. from message in page
-                let letter = message.DeadLetter
-                where letter?.Queue == _own.Name
-                select new FoundLetter(
-                    message with
-                    {
-                        Offset = letter.Offset,
-                        Attempts = letter.Attempts,
-                    },
-                    _other,
-                    message.Offset,
-                    _own.Name
-                ),
-            ];
-        }
-
-        Unrecorded = Math.Max(0, (long)(_other.Stats.Open + _other.Stats.Dead) - recorded);
     }
 
     private async IAsyncEnumerable<ScannedMessage[]> ScanAsync(QueueInfo queue, [EnumeratorCancellation] CancellationToken stop)

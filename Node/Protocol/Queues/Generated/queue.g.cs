@@ -68,6 +68,9 @@ internal static class Command
 
         /// <summary>From cluster level 9 on.</summary>
         Batch = 16,
+
+        /// <summary>A paused queue leases nothing, and a lease that ends there is no attempt. From cluster level 9 on.</summary>
+        Pause = 17,
     }
 
     /// <summary>Reads Command. Valid while its message is open.</summary>
@@ -158,6 +161,9 @@ internal static class Command
 
         /// <summary>From cluster level 9 on.</summary>
         public global::Wetware.Protocol.Queues.Generated.Batch.Reader Batch => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Batch.Reader>();
+
+        /// <summary>A paused queue leases nothing, and a lease that ends there is no attempt. From cluster level 9 on.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Command.Pause.Reader Pause => new(_raw);
 
         /// <summary>
         /// The number of the account that gave the command; 0 for the cluster itself. The node of a client sets it. What an account creates counts
@@ -362,6 +368,7 @@ internal static class Command
         public global::Wetware.Protocol.Queues.Generated.Command.Discard.Builder InitDiscard()
         {
             _raw.SetUInt16(8, 11);
+            _raw.ClearPointer(0);
             _raw.SetUInt32(5, 0);
             _raw.SetUInt64(3, 0);
             return new(_raw);
@@ -516,6 +523,18 @@ internal static class Command
 
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownBatch() => _raw.GetPointer(0).Disown();
+
+        /// <summary>A paused queue leases nothing, and a lease that ends there is no attempt. From cluster level 9 on.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Command.Pause.Builder Pause => new(_raw);
+
+        /// <summary>A paused queue leases nothing, and a lease that ends there is no attempt. From cluster level 9 on.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Command.Pause.Builder InitPause()
+        {
+            _raw.SetUInt16(8, 17);
+            _raw.SetBool(144, false);
+            _raw.SetUInt32(5, 0);
+            return new(_raw);
+        }
 
         /// <summary>
         /// The number of the account that gave the command; 0 for the cluster itself. The node of a client sets it. What an account creates counts
@@ -973,6 +992,12 @@ internal static class Command
             /// <summary>The field offset.</summary>
             public ulong Offset => _raw.GetUInt64(3);
 
+            /// <summary>Whether more is set.</summary>
+            public bool HasMore => _raw.HasPointer(0);
+
+            /// <summary>From cluster level 9 on: further offsets, at most as many as in a redrive.</summary>
+            public global::Wetware.Capnp.ScalarListReader<ulong> More => _raw.GetPointer(0).Get<global::Wetware.Capnp.ScalarListReader<ulong>>();
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -1003,8 +1028,90 @@ internal static class Command
                 set => _raw.SetUInt64(3, value);
             }
 
+            /// <summary>Whether more is set.</summary>
+            public bool HasMore => _raw.HasPointer(0);
+
+            /// <summary>From cluster level 9 on: further offsets, at most as many as in a redrive.</summary>
+            public global::Wetware.Capnp.ScalarListBuilder<ulong> More => _raw.GetPointer(0).Get<global::Wetware.Capnp.ScalarListBuilder<ulong>>();
+
+            /// <summary>Copies a list in.</summary>
+            public void SetMore(global::Wetware.Capnp.ScalarListReader<ulong> value) => _raw.GetPointer(0).Set(value);
+
+            /// <summary>Creates a new list of zeros.</summary>
+            public global::Wetware.Capnp.ScalarListBuilder<ulong> InitMore(int count) => _raw.GetPointer(0).Init<global::Wetware.Capnp.ScalarListBuilder<ulong>>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptMore(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownMore() => _raw.GetPointer(0).Disown();
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Command.Discard.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 2);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(6, 2)));
+        }
+    }
+
+    /// <summary>A paused queue leases nothing, and a lease that ends there is no attempt. From cluster level 9 on.</summary>
+    public static class Pause
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xdb32721c7f817cd8UL;
+
+        /// <summary>Reads Pause. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The field queue.</summary>
+            public uint Queue => _raw.GetUInt32(5);
+
+            /// <summary>The field isPaused.</summary>
+            public bool IsPaused => _raw.GetBool(144);
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes Pause. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>The field queue.</summary>
+            public uint Queue
+            {
+                get => _raw.GetUInt32(5);
+                set => _raw.SetUInt32(5, value);
+            }
+
+            /// <summary>The field isPaused.</summary>
+            public bool IsPaused
+            {
+                get => _raw.GetBool(144);
+                set => _raw.SetBool(144, value);
+            }
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Queues.Generated.Command.Pause.Reader AsReader() => new(_raw.AsReader());
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 2);
 
@@ -1882,6 +1989,12 @@ internal static class DeadLetter
         /// <summary>The field group.</summary>
         public ulong Group => _raw.GetUInt64(3);
 
+        /// <summary>Whether stack is set.</summary>
+        public bool HasStack => _raw.HasPointer(2);
+
+        /// <summary>The field stack.</summary>
+        public global::Wetware.Capnp.TextReader Stack => _raw.GetPointer(2).GetText();
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -1962,14 +2075,32 @@ internal static class DeadLetter
             set => _raw.SetUInt64(3, value);
         }
 
+        /// <summary>Whether stack is set.</summary>
+        public bool HasStack => _raw.HasPointer(2);
+
+        /// <summary>The field stack.</summary>
+        public global::Wetware.Capnp.TextBuilder Stack => _raw.GetPointer(2).Get<global::Wetware.Capnp.TextBuilder>();
+
+        /// <summary>Copies text into the field.</summary>
+        public void SetStack(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(2).SetText(value);
+
+        /// <summary>Copies UTF-8 text into the field.</summary>
+        public void SetStack(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(2).SetText(value);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptStack(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(2).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownStack() => _raw.GetPointer(2).Disown();
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.DeadLetter.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 2);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 3);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(4, 2)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(4, 3)));
     }
 }
 
@@ -2806,6 +2937,12 @@ internal static class Operation
 
         /// <summary>The effect of an `ack` for each of some consecutive offsets whose leases have the same number. From cluster level 8 on.</summary>
         AckRange = 12,
+
+        /// <summary>
+        /// Makes the message of the preceding `enqueue` a dead letter of another queue in this group, whose consumer counts the attempts
+        /// itself. The time and the group are ignored. From cluster level 9 on.
+        /// </summary>
+        MarkDead = 13,
     }
 
     /// <summary>Reads Operation. Valid while its message is open.</summary>
@@ -2869,6 +3006,15 @@ internal static class Operation
 
         /// <summary>The effect of an `ack` for each of some consecutive offsets whose leases have the same number. From cluster level 8 on.</summary>
         public global::Wetware.Protocol.Queues.Generated.Operation.AckRange.Reader AckRange => new(_raw);
+
+        /// <summary>Whether markDead is set.</summary>
+        public bool HasMarkDead => _raw.GetUInt16(4) == 13 && _raw.HasPointer(0);
+
+        /// <summary>
+        /// Makes the message of the preceding `enqueue` a dead letter of another queue in this group, whose consumer counts the attempts
+        /// itself. The time and the group are ignored. From cluster level 9 on.
+        /// </summary>
+        public global::Wetware.Protocol.Queues.Generated.DeadLetter.Reader MarkDead => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.DeadLetter.Reader>();
 
         /// <summary>
         /// Of an enqueue: at `acceptedMax`, the transaction fails with `queueAcceptedFull`. It also does if it has an ack, or keys of clients.
@@ -2951,8 +3097,10 @@ internal static class Operation
         {
             _raw.SetUInt16(4, 2);
             _raw.ClearPointer(0);
+            _raw.ClearPointer(1);
             _raw.SetBool(80, false);
             _raw.SetBool(81, false);
+            _raw.SetBool(82, false);
             _raw.SetUInt32(1, 0);
             _raw.SetUInt32(3, 0);
             _raw.SetUInt32(6, 0);
@@ -3118,6 +3266,39 @@ internal static class Operation
             _raw.SetUInt64(2, 0);
             return new(_raw);
         }
+
+        /// <summary>Whether markDead is set.</summary>
+        public bool HasMarkDead => _raw.GetUInt16(4) == 13 && _raw.HasPointer(0);
+
+        /// <summary>
+        /// Makes the message of the preceding `enqueue` a dead letter of another queue in this group, whose consumer counts the attempts
+        /// itself. The time and the group are ignored. From cluster level 9 on.
+        /// </summary>
+        public global::Wetware.Protocol.Queues.Generated.DeadLetter.Builder MarkDead => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.DeadLetter.Builder>();
+
+        /// <summary>Copies a struct in.</summary>
+        public void SetMarkDead(global::Wetware.Protocol.Queues.Generated.DeadLetter.Reader value)
+        {
+            _raw.SetUInt16(4, 13);
+            _raw.GetPointer(0).Set(value.Raw);
+        }
+
+        /// <summary>Creates a new struct of zeros.</summary>
+        public global::Wetware.Protocol.Queues.Generated.DeadLetter.Builder InitMarkDead()
+        {
+            _raw.SetUInt16(4, 13);
+            return _raw.GetPointer(0).Init<global::Wetware.Protocol.Queues.Generated.DeadLetter.Builder>();
+        }
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptMarkDead(global::Wetware.Capnp.Orphan value)
+        {
+            _raw.SetUInt16(4, 13);
+            _raw.GetPointer(0).Adopt(value);
+        }
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownMarkDead() => _raw.GetPointer(0).Disown();
 
         /// <summary>
         /// Of an enqueue: at `acceptedMax`, the transaction fails with `queueAcceptedFull`. It also does if it has an ack, or keys of clients.
@@ -3453,6 +3634,15 @@ internal static class Operation
             /// <summary>With `givesBack` and no delay, from cluster level 9 on: the message is the next of its priority, and does not count as nacked.</summary>
             public bool KeepsPlace => _raw.GetBool(81);
 
+            /// <summary>Whether stack is set.</summary>
+            public bool HasStack => _raw.HasPointer(1);
+
+            /// <summary>From cluster level 9 on: the types and top frames of the exception, in UTF-8. Messages with the same one share it.</summary>
+            public global::Wetware.Capnp.DataReader Stack => _raw.GetPointer(1).GetData();
+
+            /// <summary>From cluster level 9 on, the offset of the outcome is 1 if the message gets another attempt, and 2 if it has died.</summary>
+            public bool ReportsFate => _raw.GetBool(82);
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -3527,6 +3717,31 @@ internal static class Operation
             {
                 get => _raw.GetBool(81);
                 set => _raw.SetBool(81, value);
+            }
+
+            /// <summary>Whether stack is set.</summary>
+            public bool HasStack => _raw.HasPointer(1);
+
+            /// <summary>From cluster level 9 on: the types and top frames of the exception, in UTF-8. Messages with the same one share it.</summary>
+            public global::Wetware.Capnp.DataBuilder Stack => _raw.GetPointer(1).Get<global::Wetware.Capnp.DataBuilder>();
+
+            /// <summary>Copies bytes into the field.</summary>
+            public void SetStack(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(1).SetData(value);
+
+            /// <summary>Creates new data of zeros.</summary>
+            public global::Wetware.Capnp.DataBuilder InitStack(int count) => _raw.GetPointer(1).Init<global::Wetware.Capnp.DataBuilder>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptStack(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownStack() => _raw.GetPointer(1).Disown();
+
+            /// <summary>From cluster level 9 on, the offset of the outcome is 1 if the message gets another attempt, and 2 if it has died.</summary>
+            public bool ReportsFate
+            {
+                get => _raw.GetBool(82);
+                set => _raw.SetBool(82, value);
             }
 
             /// <summary>A reader of the current content.</summary>
@@ -5071,6 +5286,7 @@ internal static class Query
         public global::Wetware.Protocol.Queues.Generated.Query.Scan.Builder InitScan()
         {
             _raw.SetUInt16(0, 2);
+            _raw.ClearPointer(0);
             _raw.SetBool(16, false);
             _raw.SetBool(17, false);
             _raw.SetUInt32(1, 0);
@@ -5078,6 +5294,7 @@ internal static class Query
             _raw.SetUInt32(5, 0);
             _raw.SetUInt64(1, 0);
             _raw.SetUInt64(3, 0);
+            _raw.SetUInt8(3, 0);
             return new(_raw);
         }
 
@@ -5257,6 +5474,18 @@ internal static class Query
             /// </summary>
             public ulong Since => _raw.GetUInt64(3);
 
+            /// <summary>
+            /// Reads an index instead, and `from` is a position in it. 1: the dead letters in this queue; 2: those that came from `source`;
+            /// 3: the messages whose last attempt has failed; 4: none, but `total` is 1 if the message group `from` has an open message.
+            /// </summary>
+            public byte Index => _raw.GetUInt8(3);
+
+            /// <summary>Whether source is set.</summary>
+            public bool HasSource => _raw.HasPointer(0);
+
+            /// <summary>The field source.</summary>
+            public global::Wetware.Capnp.TextReader Source => _raw.GetPointer(0).GetText();
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -5324,6 +5553,34 @@ internal static class Query
                 get => _raw.GetUInt64(3);
                 set => _raw.SetUInt64(3, value);
             }
+
+            /// <summary>
+            /// Reads an index instead, and `from` is a position in it. 1: the dead letters in this queue; 2: those that came from `source`;
+            /// 3: the messages whose last attempt has failed; 4: none, but `total` is 1 if the message group `from` has an open message.
+            /// </summary>
+            public byte Index
+            {
+                get => _raw.GetUInt8(3);
+                set => _raw.SetUInt8(3, value);
+            }
+
+            /// <summary>Whether source is set.</summary>
+            public bool HasSource => _raw.HasPointer(0);
+
+            /// <summary>The field source.</summary>
+            public global::Wetware.Capnp.TextBuilder Source => _raw.GetPointer(0).Get<global::Wetware.Capnp.TextBuilder>();
+
+            /// <summary>Copies text into the field.</summary>
+            public void SetSource(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Copies UTF-8 text into the field.</summary>
+            public void SetSource(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptSource(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownSource() => _raw.GetPointer(0).Disown();
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Query.Scan.Reader AsReader() => new(_raw.AsReader());
@@ -5915,6 +6172,18 @@ internal static class Answer
         /// <summary>For `entries`: how often the queue was restored or recovered, and the first offset that it has given out after the last time.</summary>
         public ulong ReusedFrom => _raw.GetUInt64(5);
 
+        /// <summary>The field isIndexed.</summary>
+        public bool IsIndexed => _raw.GetBool(33);
+
+        /// <summary>The field total.</summary>
+        public ulong Total => _raw.GetUInt64(6);
+
+        /// <summary>Whether holders is set.</summary>
+        public bool HasHolders => _raw.HasPointer(2);
+
+        /// <summary>For a scan of an index: whether the index is complete, its length, and the queues to which dead letters of this one have moved.</summary>
+        public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Answer.Holder.Reader> Holders => _raw.GetPointer(2).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Answer.Holder.Reader>>();
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -6135,14 +6404,124 @@ internal static class Answer
             set => _raw.SetUInt64(5, value);
         }
 
+        /// <summary>The field isIndexed.</summary>
+        public bool IsIndexed
+        {
+            get => _raw.GetBool(33);
+            set => _raw.SetBool(33, value);
+        }
+
+        /// <summary>The field total.</summary>
+        public ulong Total
+        {
+            get => _raw.GetUInt64(6);
+            set => _raw.SetUInt64(6, value);
+        }
+
+        /// <summary>Whether holders is set.</summary>
+        public bool HasHolders => _raw.HasPointer(2);
+
+        /// <summary>For a scan of an index: whether the index is complete, its length, and the queues to which dead letters of this one have moved.</summary>
+        public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Answer.Holder.Builder> Holders => _raw.GetPointer(2).Get<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Answer.Holder.Builder>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetHolders(global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Answer.Holder.Reader> value) => _raw.GetPointer(2).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Answer.Holder.Builder> InitHolders(int count) => _raw.GetPointer(2).Init<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Answer.Holder.Builder>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptHolders(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(2).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownHolders() => _raw.GetPointer(2).Disown();
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Answer.Reader AsReader() => new(_raw.AsReader());
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 2);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(7, 3);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(6, 2)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(7, 3)));
+    }
+
+    /// <summary>The struct Holder.</summary>
+    public static class Holder
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xb4a2bf44f747ae07UL;
+
+        /// <summary>Reads Holder. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>Whether name is set.</summary>
+            public bool HasName => _raw.HasPointer(0);
+
+            /// <summary>The field name.</summary>
+            public global::Wetware.Capnp.TextReader Name => _raw.GetPointer(0).GetText();
+
+            /// <summary>The field count.</summary>
+            public ulong Count => _raw.GetUInt64(0);
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes Holder. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>Whether name is set.</summary>
+            public bool HasName => _raw.HasPointer(0);
+
+            /// <summary>The field name.</summary>
+            public global::Wetware.Capnp.TextBuilder Name => _raw.GetPointer(0).Get<global::Wetware.Capnp.TextBuilder>();
+
+            /// <summary>Copies text into the field.</summary>
+            public void SetName(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Copies UTF-8 text into the field.</summary>
+            public void SetName(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetText(value);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptName(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownName() => _raw.GetPointer(0).Disown();
+
+            /// <summary>The field count.</summary>
+            public ulong Count
+            {
+                get => _raw.GetUInt64(0);
+                set => _raw.SetUInt64(0, value);
+            }
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Queues.Generated.Answer.Holder.Reader AsReader() => new(_raw.AsReader());
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 1)));
+        }
     }
 
     /// <summary>The struct MovedLetters.</summary>
@@ -6294,6 +6673,15 @@ internal static class Answer
             /// <summary>Null unless the message has died, in this queue or another one.</summary>
             public global::Wetware.Protocol.Queues.Generated.DeadLetter.Reader DeadLetter => _raw.GetPointer(2).Get<global::Wetware.Protocol.Queues.Generated.DeadLetter.Reader>();
 
+            /// <summary>Whether lastFailure is set.</summary>
+            public bool HasLastFailure => _raw.HasPointer(3);
+
+            /// <summary>Null unless an attempt has failed, and the message gets another one.</summary>
+            public global::Wetware.Protocol.Queues.Generated.DeadLetter.Reader LastFailure => _raw.GetPointer(3).Get<global::Wetware.Protocol.Queues.Generated.DeadLetter.Reader>();
+
+            /// <summary>With `lastFailure`: the date at which the delay ends; 0 if it has ended.</summary>
+            public ulong Due => _raw.GetUInt64(2);
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -6392,14 +6780,39 @@ internal static class Answer
             /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
             public global::Wetware.Capnp.Orphan DisownDeadLetter() => _raw.GetPointer(2).Disown();
 
+            /// <summary>Whether lastFailure is set.</summary>
+            public bool HasLastFailure => _raw.HasPointer(3);
+
+            /// <summary>Null unless an attempt has failed, and the message gets another one.</summary>
+            public global::Wetware.Protocol.Queues.Generated.DeadLetter.Builder LastFailure => _raw.GetPointer(3).Get<global::Wetware.Protocol.Queues.Generated.DeadLetter.Builder>();
+
+            /// <summary>Copies a struct in.</summary>
+            public void SetLastFailure(global::Wetware.Protocol.Queues.Generated.DeadLetter.Reader value) => _raw.GetPointer(3).Set(value.Raw);
+
+            /// <summary>Creates a new struct of zeros.</summary>
+            public global::Wetware.Protocol.Queues.Generated.DeadLetter.Builder InitLastFailure() => _raw.GetPointer(3).Init<global::Wetware.Protocol.Queues.Generated.DeadLetter.Builder>();
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptLastFailure(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(3).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownLastFailure() => _raw.GetPointer(3).Disown();
+
+            /// <summary>With `lastFailure`: the date at which the delay ends; 0 if it has ended.</summary>
+            public ulong Due
+            {
+                get => _raw.GetUInt64(2);
+                set => _raw.SetUInt64(2, value);
+            }
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Answer.Entry.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 3);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 4);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(2, 3)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(3, 4)));
         }
     }
 
@@ -6458,6 +6871,21 @@ internal static class Answer
 
             /// <summary>The field dedupeKeys.</summary>
             public uint DedupeKeys => _raw.GetUInt32(3);
+
+            /// <summary>The field isPaused.</summary>
+            public bool IsPaused => _raw.GetBool(34);
+
+            /// <summary>Its dead letters beyond `dead` of the stats: those in other queues, and those here whose source queue is gone.</summary>
+            public ulong MovedDead => _raw.GetUInt64(4);
+
+            /// <summary>The field retrying.</summary>
+            public ulong Retrying => _raw.GetUInt64(5);
+
+            /// <summary>The dead letters that it holds for other queues.</summary>
+            public ulong Received => _raw.GetUInt64(6);
+
+            /// <summary>The cluster level of its group; 0 from releases up to 0.7.0.</summary>
+            public ushort Level => _raw.GetUInt16(3);
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -6578,14 +7006,49 @@ internal static class Answer
                 set => _raw.SetUInt32(3, value);
             }
 
+            /// <summary>The field isPaused.</summary>
+            public bool IsPaused
+            {
+                get => _raw.GetBool(34);
+                set => _raw.SetBool(34, value);
+            }
+
+            /// <summary>Its dead letters beyond `dead` of the stats: those in other queues, and those here whose source queue is gone.</summary>
+            public ulong MovedDead
+            {
+                get => _raw.GetUInt64(4);
+                set => _raw.SetUInt64(4, value);
+            }
+
+            /// <summary>The field retrying.</summary>
+            public ulong Retrying
+            {
+                get => _raw.GetUInt64(5);
+                set => _raw.SetUInt64(5, value);
+            }
+
+            /// <summary>The dead letters that it holds for other queues.</summary>
+            public ulong Received
+            {
+                get => _raw.GetUInt64(6);
+                set => _raw.SetUInt64(6, value);
+            }
+
+            /// <summary>The cluster level of its group; 0 from releases up to 0.7.0.</summary>
+            public ushort Level
+            {
+                get => _raw.GetUInt16(3);
+                set => _raw.SetUInt16(3, value);
+            }
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Answer.QueueInfo.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 3);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(7, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(4, 3)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(7, 3)));
         }
     }
 
@@ -6659,11 +7122,11 @@ internal static class Answer
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Answer.Entries.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 2);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(7, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(6, 2)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(7, 3)));
         }
     }
 
@@ -6747,11 +7210,11 @@ internal static class Answer
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Answer.Keys.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 2);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(7, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(6, 2)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(7, 3)));
         }
     }
 }

@@ -68,6 +68,9 @@ internal static class Definition
         /// <summary>The message group; empty for none.</summary>
         public global::Wetware.Capnp.TextReader Group => _raw.GetPointer(6).GetText();
 
+        /// <summary>From cluster level 9 on.</summary>
+        public bool SkipWhileUnfinished => _raw.GetBool(80);
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -224,6 +227,13 @@ internal static class Definition
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownGroup() => _raw.GetPointer(6).Disown();
 
+        /// <summary>From cluster level 9 on.</summary>
+        public bool SkipWhileUnfinished
+        {
+            get => _raw.GetBool(80);
+            set => _raw.SetBool(80, value);
+        }
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Recurring.Generated.Definition.Reader AsReader() => new(_raw.AsReader());
 
@@ -300,6 +310,9 @@ internal static class Status
 
         /// <summary>The peer id of the account that has set it last. It only informs assessments: the leader publishes with its own rights.</summary>
         public global::Wetware.Capnp.DataReader Owner => _raw.GetPointer(2).GetData();
+
+        /// <summary>The occurrences that `skipWhileUnfinished` has left out.</summary>
+        public uint Skipped => _raw.GetUInt32(1);
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -412,6 +425,13 @@ internal static class Status
 
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownOwner() => _raw.GetPointer(2).Disown();
+
+        /// <summary>The occurrences that `skipWhileUnfinished` has left out.</summary>
+        public uint Skipped
+        {
+            get => _raw.GetUInt32(1);
+            set => _raw.SetUInt32(1, value);
+        }
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Recurring.Generated.Status.Reader AsReader() => new(_raw.AsReader());

@@ -104,12 +104,17 @@ internal sealed record QueueSummary(
     long Delayed,
     long Leased,
     long Waiting,
-    long Dead,
+    [property: Description("The dead letters, also those that have moved to a dead-letter queue.")] long Dead,
     long Accepted,
     long Acked,
     long Bytes
 )
 {
+    public bool Paused { get; init; }
+
+    [Description("The messages whose last attempt has failed, and that get another one.")]
+    public long Retrying { get; init; }
+
     [Description("After a creation: why dead letters cannot move.")]
     public IReadOnlyList<string>? Warnings { get; init; }
 
@@ -123,11 +128,15 @@ internal sealed record QueueSummary(
             Sum(static stats => stats.Delayed),
             Sum(static stats => stats.Leased),
             Sum(static stats => stats.Waiting),
-            Sum(static stats => stats.Dead),
+            partitions.Sum(static one => (long)one.DeadLetterCount),
             Sum(static stats => stats.Accepted),
             Sum(static stats => stats.Acked),
             Sum(static stats => stats.Bytes)
-        );
+        )
+        {
+            Paused = partitions.Any(static one => one.IsPaused),
+            Retrying = partitions.Sum(static one => (long)one.RetryCount),
+        };
 
         long Sum(Func<QueueStats, ulong> count) => partitions.Sum(one => (long)count(one.Stats));
     }

@@ -10,6 +10,7 @@ internal record RecurringSettings : Content
         "A cron expression with five fields, or six of which the first is the second, or a macro such as @daily.";
     public const string IntervalHelp = "The time between occurrences, in place of a cron expression.";
     public const string TimeZoneHelp = "The time zone of the cron expression, such as Europe/Berlin. The default is UTC.";
+    public const string SkipHelp = "Leave an occurrence out while an earlier message is neither acked nor dead.";
     public const string MissedHelp = "Which occurrences are published that are over a minute late. The default is the latest.";
 
     public required string Queue { get; init; }
@@ -26,6 +27,9 @@ internal record RecurringSettings : Content
     [Description(MissedHelp)]
     public MissedRuns? Missed { get; init; }
 
+    [Description(SkipHelp)]
+    public bool? SkipWhileUnfinished { get; init; }
+
     [Description(NewMessage.GroupHelp)]
     public string? Group { get; init; }
 
@@ -40,6 +44,7 @@ internal record RecurringSettings : Content
             Interval = Interval,
             TimeZone = TimeZone ?? "UTC",
             Missed = Missed ?? default,
+            SkipWhileUnfinished = SkipWhileUnfinished ?? false,
             Payload = Bytes,
             Headers = new NewMessage { Headers = Headers }
                 .ToOptions()
@@ -57,6 +62,9 @@ internal sealed record RecurringSummary(string Name, bool Paused, long Published
     [Description("The last occurrence that was published.")]
     public DateTimeOffset? Last { get; init; }
 
+    [Description("The occurrences that skipWhileUnfinished has left out.")]
+    public long? Skipped { get; init; }
+
     [Description("Why it cannot publish.")]
     public string? Problem { get; init; }
 
@@ -68,6 +76,8 @@ internal sealed record RecurringSummary(string Name, bool Paused, long Published
             Interval = status.Definition.Interval,
             TimeZone = status.Definition.TimeZone,
             Missed = status.Definition.Missed,
+            SkipWhileUnfinished = status.Definition.SkipWhileUnfinished ? true : null,
+            Skipped = status.Skipped > 0 ? status.Skipped : null,
             Group = status.Definition.Group,
             Headers = status.Definition.Headers,
             Bytes = status.Definition.Payload,

@@ -16,17 +16,28 @@ internal sealed record StoredMessage(
     [Description("Where and why it has used all its attempts.")]
     public DeadLetterOrigin? DeadLetter { get; init; }
 
+    [Description("Its last failed attempt, if it gets another one.")]
+    public PendingRetry? Retry { get; init; }
+
     public static StoredMessage Of(ScannedMessage message) =>
         new(message.Offset, message.State, message.Attempts, message.Priority, QueueFailures.Headers(message.Headers))
         {
             Bytes = message.Payload,
             DeadLetter = message.DeadLetter is { } letter
                 ? new(letter.Queue, letter.Offset, letter.Attempts, letter.Error, letter.Time)
+                {
+                    StackTrace = letter.StackTrace is [_, ..] stack ? stack : null,
+                }
                 : null,
+            Retry = message.Retry,
         };
 }
 
-internal sealed record DeadLetterOrigin(string Queue, ulong Offset, uint Attempts, string Error, DateTimeOffset Time);
+internal sealed record DeadLetterOrigin(string Queue, ulong Offset, uint Attempts, string Error, DateTimeOffset Time)
+{
+    [Description("The type and the top frames of the exception and of each inner one.")]
+    public string? StackTrace { get; init; }
+}
 
 internal sealed record MessagePage(
     IReadOnlyList<StoredMessage> Messages,

@@ -76,7 +76,7 @@ internal static class ConsumeApi
         var delay = QueueFailures.LongMilliseconds(call.Get(s_delay) ?? default, "a message's delay");
         return QueueOperation.Nack(lease.Queue, lease.Token, delay, call.Get(s_release)) with
         {
-            Error = call.Get(s_error) is { } error ? ConsumerErrors.Shorten(error) : null,
+            Error = call.Get(s_error) is { } error ? ExceptionText.Shorten(error, QueueLimits.ErrorBytesMax) : null,
         };
     }
 

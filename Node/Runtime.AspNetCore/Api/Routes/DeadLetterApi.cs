@@ -18,9 +18,13 @@ internal static class DeadLetterApi
         int.MaxValue - QueueLimits.ScanCountMax
     );
 
+    private static readonly Parameter<bool> s_all = Parameter.Flag("all", "All dead letters, in place of offsets.");
+
     public static Operation[] Operations =>
         [
-            new("listDeadLetters", HttpMethods.Get, "/v1/queues/{name}/dead", "List dead letters with their errors.", ListAsync)
+            new("listDeadLetters", HttpMethods.Get, "/v1/queues/{name}/dead", "List dead letters with their errors.", static call =>
+                ListAsync(call, ReadDeadAsync)
+            )
             {
                 Parameters = [s_skip, ReadApi.Limit, PartitionChoice.Parameter],
                 Returns = typeof(DeadLetterPage),
@@ -29,8 +33,26 @@ internal static class DeadLetterApi
                 new RetryRequest(call).RunAsync()
             )
             {
-                Parameters = [RetryRequest.Offset, PartitionChoice.Parameter],
+                Parameters = [RetryRequest.Offset, RetryRequest.Offsets, PartitionChoice.Parameter],
                 Returns = typeof(RetrySummary),
+            },
+            new("dropDeadLetters", HttpMethods.Post, "/v1/queues/{name}/dead/drop", "Remove some dead letters, or all.", static call =>
+                new DropManyRequest(call).RunAsync()
+            )
+            {
+                Parameters = [RetryRequest.Offsets, s_all, PartitionChoice.Parameter],
+                Returns = typeof(Removal),
+            },
+            new(
+                "listPendingRetries",
+                HttpMethods.Get,
+                "/v1/queues/{name}/retries",
+                "List the messages whose last attempt has failed.",
+                static call => ListAsync(call, FailurePages.RetriesAsync)
+            )
+            {
+                Parameters = [s_skip, ReadApi.Limit, PartitionChoice.Parameter],
+                Returns = typeof(DeadLetterPage),
             },
             new("dropDeadLetter", HttpMethods.Delete, "/v1/queues/{name}/dead/{offset}", "Remove a dead letter.", static call =>
                 new DropRequest(call).RunAsync()
@@ -41,14 +63,71 @@ internal static class DeadLetterApi
             },
         ];
 
-    private static async Task<Reply> ListAsync(ApiCall call)
+    private static async Task<Reply> ListAsync(
+        ApiCall call,
+        Func<MessageQueue, long, int, CancellationToken, Task<(IReadOnlyList<ScannedMessage> Page, long Total)>> read
+    )
     {
         var skip = call.Get(s_skip) ?? 0;
-        var all = (await PartitionChoice.AllAsync(call))
-            .ToAsyncEnumerable()
-            .SelectMany(part => call.Session.Queues.DeadLettersOf(part).ListAsync(call.Stop));
-        var (page, isFull) = await ReadApi.PageAsync(call, all.Skip(skip));
+        var (page, isFull) = await ReadApi.PageAsync(call, ReadFromAsync(skip));
         return Reply.Json(new DeadLetterPage(page) { Next = isFull ? skip + page.Count : null });
+
+        async IAsyncEnumerable<ScannedMessage> ReadFromAsync(long position)
+        {
+            var parts = await PartitionChoice.AllAsync(call);
+            for (var part = 0; part < parts.Count; )
+            {
+                var (some, total) = await read(parts[part], position, call.Get(ReadApi.Limit) ?? ReadApi.PageMessages, call.Stop);
+                foreach (var message in some)
+                {
+                    yield return message;
+                }
+
+                position += some.Count;
+                if (some.Count == 0 || position >= total)
+                {
+                    position = Math.Max(0, position - total);
+                    part++;
+                }
+            }
+        }
+    }
+
+    private static async Task<(IReadOnlyList<ScannedMessage> Page, long Total)> ReadDeadAsync(
+        MessageQueue queue,
+        long skip,
+        int count,
+        CancellationToken stop
+    )
+    {
+        var (page, total) = await FailurePages.DeadAsync(queue, skip, count, stop);
+        return (page.ConvertAll(static letter => letter.Message with { State = MessageState.Dead }), total);
+    }
+
+    /// <summary>It takes many commands, so its idempotency key is recorded after the last.</summary>
+    private sealed class DropManyRequest(ApiCall call) : AdminRequest(call)
+    {
+        protected override int? Partition => Call.Get(PartitionChoice.Parameter);
+
+        protected override Task<QueueReply?> DecideAsync(IdempotentRequest once) => Task.FromResult<QueueReply?>(null);
+
+        protected override async Task<Reply> ApplyAsync(ulong[] intent, IdempotentRequest? once)
+        {
+            var offsets = Call.Get(RetryRequest.Offsets);
+            if (Call.Get(s_all) == (offsets is not null))
+            {
+                throw Values.Invalid("give either 'offsets' or 'all'");
+            }
+
+            var removed = 0L;
+            foreach (var part in offsets is null ? await PartitionChoice.AllAsync(Call) : [await PartitionChoice.OneAsync(Call)])
+            {
+                var letters = Call.Session.Queues.DeadLettersOf(part);
+                removed += await (offsets is null ? letters.DropAllAsync(Call.Stop) : letters.DropAsync(offsets, Call.Stop));
+            }
+
+            return Reply.Json(new Removal(removed));
+        }
     }
 
     private sealed class DropRequest(ApiCall call) : AdminRequest(call)

@@ -32,6 +32,18 @@ internal static class QueueApi
                 Takes = typeof(QueueSettings),
                 Returns = typeof(QueueSummary),
             },
+            new("pauseQueue", HttpMethods.Post, "/v1/queues/{name}/pause", "Deliver no messages, but accept new ones.", static call =>
+                new PauseRequest(call, isPaused: true).RunAsync()
+            )
+            {
+                Statuses = [StatusCodes.Status204NoContent],
+            },
+            new("resumeQueue", HttpMethods.Post, "/v1/queues/{name}/resume", "Deliver the messages of a paused queue again.", static call =>
+                new PauseRequest(call, isPaused: false).RunAsync()
+            )
+            {
+                Statuses = [StatusCodes.Status204NoContent],
+            },
             new("purgeQueue", HttpMethods.Post, "/v1/queues/{name}/purge", "Remove the messages, whatever their state.", static call =>
                 new PurgeQueueRequest(call).RunAsync()
             )

@@ -15,7 +15,7 @@ namespace Wetware.AspNetCore.Api.Routes;
 /// <summary>Reads messages in the order of their offsets, without leasing them.</summary>
 internal static class ReadApi
 {
-    private const int PageMessages = 100;
+    public const int PageMessages = 100;
 
     private static readonly Parameter<QueuePosition?> s_from = new(
         "from",

@@ -6,7 +6,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.AspNetCore.Api.Routes;
 
-/// <summary>Redelivers one dead letter of a queue, or all of them.</summary>
+/// <summary>Redelivers some dead letters of a queue, or all of them.</summary>
 internal sealed class RetryRequest(ApiCall call) : AdminRequest(call)
 {
     /// <summary>For each partition, the search for dead letters and the redelivery that <see cref="DecideAsync"/> has begun.</summary>
@@ -14,13 +14,30 @@ internal sealed class RetryRequest(ApiCall call) : AdminRequest(call)
 
     public static Parameter<ulong?> Offset { get; } = Parameter.Offset("offset", "One dead letter. The default is all.");
 
+    public static Parameter<ulong[]> Offsets { get; } =
+        new("offsets", "Several dead letters, with commas between their offsets.", static text =>
+            Array.ConvertAll(text.Split(','), Core.Text.NumberText.Whole<ulong>)
+        )
+        {
+            Type = typeof(string),
+        };
+
+    /// <summary>The offsets that the request names; null for all.</summary>
+    private ulong[]? Chosen => Call.Get(Offset) is { } one ? [one, .. Call.Get(Offsets) ?? []] : Call.Get(Offsets);
+
     protected override int? Partition => Call.Get(PartitionChoice.Parameter);
 
     protected override async Task<QueueReply?> DecideAsync(IdempotentRequest once)
     {
+        if (Chosen is [_, _, ..] several)
+        {
+            // If one offset is wrong, none is retried.
+            await Call.Session.Queues.DeadLettersOf(await PartitionChoice.OneAsync(Call)).FindAsync(several, Call.Stop);
+        }
+
         // Each batch is held back until the next one is found, because the last batch must carry the idempotency key.
         Batch? last = null;
-        await foreach (var next in BatchesAsync().Take(Call.Get(Offset) is null ? int.MaxValue : 1))
+        await foreach (var next in BatchesAsync().Take(Chosen is [_] ? 1 : int.MaxValue))
         {
             if (last is not null)
             {
@@ -55,7 +72,7 @@ internal sealed class RetryRequest(ApiCall call) : AdminRequest(call)
         foreach (var part in await FindAsync())
         {
             var letters = Call.Session.Queues.DeadLettersOf(part);
-            sum = Add(sum, await (Call.Get(Offset) is { } one ? letters.RetryAsync([one], Call.Stop) : letters.RetryAllAsync(Call.Stop)));
+            sum = Add(sum, await (Chosen is { } some ? letters.RetryAsync(some, Call.Stop) : letters.RetryAllAsync(Call.Stop)));
         }
 
         return Reply.Json(sum);
@@ -69,11 +86,11 @@ internal sealed class RetryRequest(ApiCall call) : AdminRequest(call)
         new(sum.Retried + done.Retried, sum.Leased + done.Leased, Math.Max(sum.WithoutSource, done.WithoutSource));
 
     private async Task<IReadOnlyList<MessageQueue>> FindAsync() =>
-        Call.Get(Offset) is null ? await PartitionChoice.AllAsync(Call) : [await PartitionChoice.OneAsync(Call)];
+        Chosen is null ? await PartitionChoice.AllAsync(Call) : [await PartitionChoice.OneAsync(Call)];
 
     private async IAsyncEnumerable<Batch> BatchesAsync()
     {
-        var offset = Call.Get(Offset);
+        var offsets = Chosen;
         foreach (var part in await FindAsync())
         {
             var search = await DeadLetterSearch.BeginAsync(part, Call.Stop);
@@ -82,7 +99,7 @@ internal sealed class RetryRequest(ApiCall call) : AdminRequest(call)
             var bySource = search
                 .PagesAsync(Call.Stop)
                 .SelectMany(page =>
-                    page.Where(letter => offset is null || letter.Message.Offset == offset).GroupBy(static letter => letter.Source)
+                    page.Where(letter => offsets?.Contains(letter.Message.Offset) != false).GroupBy(static letter => letter.Source)
                 );
             await foreach (var letters in bySource)
             {

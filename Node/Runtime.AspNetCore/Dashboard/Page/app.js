@@ -45,7 +45,7 @@ async function* events(path, signal) {
 }
 
 function draw() {
-  patch($("view"), h("div", {}, page.view.render(page.data, page.memory)));
+  patch($("view"), h("div", {}, page.view.render(page.data, page.memory, page.parameters)));
   $("view").className = "";
   say("problem", "");
 }
@@ -65,7 +65,7 @@ async function receive(route, stop) {
   let timer = setTimeout(() => silence.abort(), silenceMs);
   await introduce(signal);
   if (!route) return;
-  for await (const batch of events(`${route}?${new URLSearchParams(page.parameters)}`, signal)) {
+  for await (const batch of events(`${route}?${new URLSearchParams({ ...page.view.defaults, ...page.parameters })}`, signal)) {
     signal.throwIfAborted();
     clearTimeout(timer);
     if (!page.view.fold) timer = setTimeout(() => silence.abort(), silenceMs);
@@ -110,7 +110,7 @@ function askForLogin() {
 function navigate() {
   const [wanted, query] = location.hash.slice(1).split("?");
   const name = wanted in views ? wanted : "cluster";
-  const [view, before] = [views[name], page?.view];
+  const [view, before, subject] = [views[name], page?.view, page?.parameters.name];
   page = { name, view, parameters: Object.fromEntries(new URLSearchParams(query)), memory: new Map() };
   say("title", view.title(page.parameters));
   document.title = `${$("title").textContent} · Wetware`;
@@ -120,7 +120,9 @@ function navigate() {
     if (before) $("title").focus();
   }
   for (const input of $("filter").elements) input.value = page.parameters[input.name] ?? input.options?.[0].value ?? "";
-  for (const id of ["view", "outcome", "problem"]) $(id).replaceChildren();
+  // Another tab or page of one queue replaces the old one in place, which keeps the scroll position.
+  const isSameSubject = view === before && view.isPaged && subject === page.parameters.name;
+  for (const id of isSameSubject ? [] : ["view", "outcome", "problem"]) $(id).replaceChildren();
   say("link", ...(view.route(page.parameters) ? ["Loading", "badge"] : ["", ""]));
   $("freeze").ariaPressed = false;
   follow();
@@ -140,11 +142,17 @@ function setTheme(theme) {
 }
 
 $("view").onclick = async ({ target }) => {
-  const { post, question } = target.dataset;
+  const { post, question, toggles } = target.dataset;
+  if (toggles && page.data) {
+    const keys = JSON.parse(toggles);
+    const isOn = keys.every((key) => page.memory.get(key));
+    for (const key of keys) page.memory.set(key, !isOn);
+    return draw();
+  }
   if (!post || (question && !(await confirmed(question, target.textContent)))) return;
   say("outcome", "Working…", "notice");
-  // The button may vanish with the next update, and the outcome is at the top.
-  $("title").focus();
+  // The button may vanish with the next update, and the outcome stays in view at the top.
+  $("title").focus({ preventScroll: true });
   try {
     say("outcome", (await (await request(post, { method: "POST" })).json()).done, "notice good");
   } catch (failure) {

@@ -42,5 +42,6 @@ function update(old, node) {
     if (!node.hasAttribute(name)) old.removeAttribute(name);
   }
   for (const { name, value } of node.attributes) old.setAttribute(name, value);
+  if (old.type === "checkbox") old.checked = node.checked;
   patch(old, node);
 }

@@ -4,6 +4,7 @@ import { h } from "./dom.js";
 
 const samplesMax = 60;
 
+export const sum = (items, read) => items.reduce((total, item) => total + read(item), 0);
 export const number = (value) => value?.toLocaleString("en", { maximumFractionDigits: value < 10 ? 1 : 0 }) ?? "–";
 export const code = (text) => h("code", {}, text);
 export const small = (text) => h("small", {}, text);
@@ -46,18 +47,23 @@ export function rateTile(memory, label, total) {
   return tile(label, number(values.at(-1)), h("svg", { viewBox: `0 0 ${end} 1`, preserveAspectRatio: "none", "aria-hidden": true }, shapes));
 }
 
-// A column is [title, cell of a row, class]. The first one names the row.
-export function table({ title, rows, key, empty, more = "", columns }) {
-  if (rows.items.length === 0) return card(title, h("p", {}, empty));
+// A column is [title, cell of a row, class]. The first one names the row. `detail` can give a row a second line of full width.
+export function grid({ title, items, key, columns, detail }) {
   const head = columns.map(([name, , kind]) => h("th", { scope: "col", class: kind }, name));
   const cells = (row) => columns.map(([, cell, kind], index) => h(index ? "td" : "th", { scope: !index && "row", class: kind }, cell(row)));
-  const body = rows.items.map((row) => h("tr", { "data-key": key(row) }, cells(row)));
-  return card(
-    title,
-    h("table", { "aria-label": title }, h("thead", {}, h("tr", {}, head)), h("tbody", {}, body)),
-    rows.more && h("p", {}, `These are the first ${rows.items.length}. `, more),
-  );
+  const below = (row, content) => content && h("tr", { "data-key": `detail ${key(row)}`, class: "detail" }, h("td", { colspan: columns.length }, content));
+  const body = items.map((row) => [h("tr", { "data-key": key(row) }, cells(row)), below(row, detail?.(row))]);
+  return h("table", { "aria-label": title }, h("thead", {}, h("tr", {}, head)), h("tbody", {}, body));
 }
+
+export function table({ title, rows, key, empty, more = "", columns }) {
+  if (rows.items.length === 0) return card(title, h("p", {}, empty));
+  return card(title, grid({ title, items: rows.items, key, columns }), rows.more && h("p", {}, `These are the first ${rows.items.length}. `, more));
+}
+
+// Attributes for a control that switches some entries of the view's memory on, or off if all are on.
+export const toggles = (...keys) => ({ "data-toggles": JSON.stringify(keys) });
+export const facts = (all) => h("dl", { class: "facts" }, all.map(([name, value]) => value && h("div", {}, h("dt", {}, name), h("dd", {}, value))));
 
 export const count = (title, read) => [title, (row) => number(read(row)), "number"];
 export const field = (label, name) => h("label", {}, label, h("input", { name, spellcheck: "false", autocapitalize: "none" }));

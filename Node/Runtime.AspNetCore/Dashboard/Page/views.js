@@ -2,9 +2,7 @@
 
 import { h } from "./dom.js";
 import { action, actions, badge, bytes, card, choice, code, count, field, link, notice } from "./parts.js";
-import { number, preview, rates, rateTile, small, table, tile, tiles, time } from "./parts.js";
-
-const sum = (items, read) => items.reduce((total, item) => total + read(item), 0);
+import { number, preview, rates, rateTile, small, sum, table, tile, tiles, time } from "./parts.js";
 
 function memberActions({ name, member, role, live }) {
   const removal = `Remove ${name} from the consensus? It returns only after "ww member add", or with an empty data folder.`;
@@ -120,73 +118,7 @@ export const health = {
   },
 };
 
-const retry = ({ name, stats, mayManage }) =>
-  mayManage &&
-  stats.dead > 0 &&
-  action("Retry dead", name, `queue/retry?${new URLSearchParams({ name })}`, `Deliver the dead letters of "${name}" again?`);
-
-function queueTiles(all, memory) {
-  const total = (name) => sum(all, (queue) => queue.stats[name]);
-  return tiles(
-    tile("Messages", number(total("open")), bytes(total("bytes"))),
-    tile("Dead letters", number(total("dead")), "have used all their attempts", total("dead") ? "bad" : ""),
-    rateTile(memory, "Published per second", total("accepted")),
-    rateTile(memory, "Acked per second", total("acked")),
-  );
-}
-
-export const queues = {
-  title: () => "Queues",
-  route: () => "queues",
-  fields: () => [field("Name starts with", "prefix")],
-  render: (rows, memory) => [
-    rows.missing && notice(rows.missing, "bad"),
-    queueTiles(rows.items, memory),
-    table({
-      title: "Queues by name",
-      rows,
-      key: (queue) => queue.name,
-      empty: ["No queues found. Create one with ", code("ww queue create NAME"), "."],
-      more: "Filter to see others.",
-      columns: [
-        ["Name", ({ name }) => link(name, "queue", { name }), "long"],
-        count("Ready", ({ stats }) => stats.ready),
-        count("Waiting", ({ stats }) => stats.delayed + stats.waiting),
-        count("Leased", ({ stats }) => stats.leased),
-        ["Dead", ({ name, stats }) => stats.dead && link(number(stats.dead), "queue", { name, state: "dead" }), "number"],
-        ["Oldest", (queue) => queue.age, "number"],
-        count("In/s", ({ name, stats }) => rates(memory, `in ${name}`, stats.accepted).at(-1)),
-        count("Out/s", ({ name, stats }) => rates(memory, `out ${name}`, stats.acked).at(-1)),
-        ["Actions", retry],
-      ],
-    }),
-  ],
-};
-
-export const queue = {
-  section: "queues",
-  title: ({ name }) => `Queue ${name}`,
-  route: () => "queue",
-  fields: () => [choice("Messages", "state", { all: "All", dead: "Dead letters" })],
-  render: ({ queue, messages }, memory) => [
-    queueTiles([queue], memory),
-    actions(retry(queue)),
-    table({
-      title: "Oldest messages",
-      rows: messages ?? { items: [] },
-      key: (message) => message.offset,
-      empty: messages ? "There are no such messages." : ["You need the right ", code("queues.consume"), " to see them."],
-      more: [code("ww queue peek"), " prints more."],
-      columns: [
-        ["Offset", (message) => message.offset],
-        ["State", ({ state }) => badge(state, { dead: "bad", leased: "accent" }[state])],
-        count("Attempts", (message) => message.attempts),
-        ["Size", (message) => bytes(message.payload.bytes), "number"],
-        ["Payload", (message) => preview(message.payload), "rest"],
-      ],
-    }),
-  ],
-};
+export { queue, queues } from "./queues.js";
 
 export const keys = {
   title: () => "Keys",
@@ -239,6 +171,7 @@ export const recurring = {
         ["Next", (row) => (row.next ? time(row.next) : "–")],
         ["Last", (row) => (row.last ? time(row.last) : "–")],
         count("Published", (row) => row.published),
+        count("Skipped", (row) => row.skipped),
         ["Actions", recurringActions],
       ],
     }),

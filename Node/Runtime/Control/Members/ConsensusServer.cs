@@ -238,6 +238,9 @@ internal sealed class ConsensusServer(PeerId peer, Route? route, ILocalMember co
     public ValueTask DigestsAsync(CallContext<Wire.Consensus.DigestsParams.Reader, Wire.Consensus.DigestsResults.Builder> call) =>
         handlers.Digests.AnswerAsync(call);
 
+    public ValueTask ConsumersAsync(CallContext<Wire.Consensus.ConsumersParams.Reader, Wire.Consensus.ConsumersResults.Builder> call) =>
+        handlers.Consumers.AnswerAsync(call);
+
     /// <summary>
     /// Whether a Raft message is accepted. Proposals and leadership transfers are not: nodes forward those through other calls.
     /// </summary>

@@ -14,5 +14,6 @@ internal sealed record PeerHandlers(
     AdmissionCopy Admission,
     KnownSenders Senders,
     Action<Protocol.Wire.Consensus.FoundingResults.Builder> AnswerFounding,
-    ClusterHealth Health
+    ClusterHealth Health,
+    ConsumerSurvey Consumers
 );

@@ -118,7 +118,11 @@ internal sealed class GroupStates : IReplicaHost, IDisposable
             let usage = replica.State.Queues.Current.UsageOf(queue.Id)
             where usage is not null
             orderby queue.Id.Value, replica.Id
-            select new QueueSum(queue.Name, replica.Id, Outbox.StatsOf(queue), usage.Value),
+            select new QueueSum(queue.Name, replica.Id, Outbox.StatsOf(queue) with { Dead = queue.DeadLetterCount }, usage.Value)
+            {
+                Paused = queue.IsPaused ? 1 : 0,
+                Received = queue.Received,
+            },
         ];
 
     public RaftConfig Configure(RaftConfig config) => _configure(config);

@@ -62,7 +62,13 @@ internal sealed class LevelSync : IAsyncDisposable
         }
 
         var behind = Array.FindAll(replicas, replica => replica.Level < level);
-        await Task.WhenAll(behind.Where(static one => one.IsLeader).Select(one => _upgrade.RaiseAsync(one.Group, level, stop)))
+
+        // A new leader takes no command until it has committed an entry of its term.
+        await Task.WhenAll(
+                behind
+                    .Where(static one => one is { IsLeader: true, IsReady: true })
+                    .Select(one => _upgrade.RaiseAsync(one.Group, level, stop))
+            )
             .ConfigureAwait(false);
         return behind.Length > 0;
     }

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net;
 using Wetware.Membership.Boot;
 
@@ -8,4 +9,5 @@ namespace Wetware.Host.Membership.Boot;
 /// <param name="Fault">Why the packet is invalid, if <c>Packet</c> is null.</param>
 /// <param name="Bytes">Its size.</param>
 /// <param name="From">The address of the sender.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BootSighting(BootPacket? Packet, BootFault Fault, int Bytes, IPEndPoint From);

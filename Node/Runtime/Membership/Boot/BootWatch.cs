@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Wetware.Client;
@@ -9,6 +10,7 @@ using Wetware.Membership.Boot;
 namespace Wetware.Host.Membership.Boot;
 
 /// <summary>Receives the packets of nodes that search for peers.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class BootWatch
 {
     /// <summary>The maximum number of packets that are buffered for a slow reader. Beyond it, the oldest are dropped.</summary>

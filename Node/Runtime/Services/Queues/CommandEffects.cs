@@ -19,7 +19,7 @@ internal static class CommandEffects
             return wire.Which switch
             {
                 Wire.Command.Which.Purge or Wire.Command.Which.Discard or Wire.Command.Which.DeleteQueue => SpaceEffect.Clears,
-                Wire.Command.Which.OpenSession or Wire.Command.Which.CloseSession => SpaceEffect.Clears,
+                Wire.Command.Which.OpenSession or Wire.Command.Which.CloseSession or Wire.Command.Which.Pause => SpaceEffect.Clears,
                 Wire.Command.Which.SetDate or Wire.Command.Which.RaiseLevel or Wire.Command.Which.UpdateQueue => SpaceEffect.Clears,
                 // CreateQueue counts as draining, because a consumer opens an existing queue with it.
                 Wire.Command.Which.Lease or Wire.Command.Which.Tick or Wire.Command.Which.CreateQueue => SpaceEffect.Drains,

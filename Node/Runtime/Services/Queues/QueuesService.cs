@@ -37,6 +37,8 @@ internal sealed class QueuesService(
     /// </summary>
     public required Func<PeerId, bool> SharesIdempotencyKeys { get; init; }
 
+    public required RecentConsumers Consumers { get; init; }
+
     public string Name => ServiceNames.Queues;
 
     public SessionPart Open(SessionContext session)
@@ -56,6 +58,7 @@ internal sealed class QueuesService(
         {
             ReservedKeys = session.ReservedKeys,
             RecordOwner = recordOwner,
+            Consumers = Consumers,
         };
         var server = new QueueServer(
             guarded,

@@ -76,7 +76,8 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
             Copy,
             new KnownSenders(consensus.Loop, env.Time),
             Bootstrap.Answer,
-            new ClusterHealth(consensus, access.Pool)
+            new ClusterHealth(consensus, access.Pool),
+            new ConsumerSurvey(consensus.Group, replication.Peers)
         );
         _peerEndpoint = new(peer => new ConsensusServer(peer, route: null, consensus, _peerHandlers), membership.Gossip, access.Pool);
         _guide = new(consensus.Group, consensus.Loop, membership.Gossip.Table, () => access.Key.Certificate, _admission.Authorities);
@@ -107,6 +108,8 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
     public ModuleSet Modules { get; }
 
     public ClusterBootstrap Bootstrap { get; }
+
+    public ConsumerSurvey Consumers => _peerHandlers.Consumers;
 
     public BlobService Blobs { get; }
 
@@ -308,6 +311,7 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
             new QueuesService(Router, groups.Homes, groups.ListAsync, groups.CommandBudget, _recurring, env.Logger)
             {
                 SharesIdempotencyKeys = SharesIdempotencyKeys,
+                Consumers = Consumers.Local,
             },
             new LazyService(ServiceNames.MemberAdmin, session => new MemberScope(admin.Value, session.Rights)
             {

@@ -62,6 +62,18 @@ internal static class QueueGauges
                 "{queue}",
                 "1 for a queue with a reader group, or with a retention by age or size."
             ),
+            meter.CreateObservableUpDownCounter(
+                "wetware.queue.paused",
+                () => Read<long>(nodes, static sum => [("", sum.Paused)]),
+                "{queue}",
+                "1 for a paused queue."
+            ),
+            meter.CreateObservableUpDownCounter(
+                "wetware.queue.letters",
+                () => Read<long>(nodes, static sum => [("", (long)sum.Received)]),
+                "{message}",
+                "Dead letters that a queue holds for other queues."
+            ),
             .. OfGroups(meter, nodes),
         ];
     }

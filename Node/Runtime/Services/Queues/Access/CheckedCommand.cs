@@ -23,4 +23,7 @@ internal readonly record struct CheckedCommand(ReadOnlyMemory<byte> Bytes)
 
     /// <summary>The idempotency key with which it is proposed; null for none.</summary>
     public Idempotency? Idempotency { get; init; }
+
+    /// <summary>Whether it moves dead letters back. That needs the right to consume them, but its sender is no consumer.</summary>
+    public bool IsRedrive { get; init; }
 }

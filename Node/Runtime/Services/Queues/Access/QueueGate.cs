@@ -45,6 +45,9 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
     /// <summary>The number of the account whose idempotency records the session uses.</summary>
     public uint RecordOwner { get; init; }
 
+    /// <summary>Learns which queues the session consumes.</summary>
+    public RecentConsumers? Consumers { get; init; }
+
     /// <summary>Checks a command, and writes the session's account into it if the command creates something.</summary>
     /// <param name="group">The group of the command.</param>
     /// <param name="command">The command.</param>
@@ -65,7 +68,12 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
         var deadLetters = read.DeadLetters;
         foreach (var (queue, action) in uses)
         {
-            Check(await NameAsync(queue).ConfigureAwait(false), action);
+            var name = await NameAsync(queue).ConfigureAwait(false);
+            Check(name, action);
+            if (action == GrantText.Consume && !read.IsRedrive)
+            {
+                Consumers?.Note(name, rights.Account);
+            }
         }
 
         if (uses.Count <= ReusedUsesMax)
@@ -197,7 +205,12 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
 
     /// <summary>Checks whether a session can wait for messages of a queue.</summary>
     /// <exception cref="WetwareException">The session cannot consume them.</exception>
-    public async ValueTask CheckAsync(QueueId queue) => Check(await NameAsync(queue).ConfigureAwait(false), GrantText.Consume);
+    public async ValueTask CheckAsync(QueueId queue)
+    {
+        var name = await NameAsync(queue).ConfigureAwait(false);
+        Check(name, GrantText.Consume);
+        Consumers?.Note(name, rights.Account);
+    }
 
     /// <summary>
     /// Returns the name of a queue. An unknown queue number is refused, because a reserved queue could get that number before the command
@@ -278,6 +291,9 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
             case Wire.Command.Which.Discard:
                 uses.Add((new QueueId(wire.Discard.Queue) { Group = group }, GrantText.Manage));
                 break;
+            case Wire.Command.Which.Pause:
+                uses.Add((new QueueId(wire.Pause.Queue) { Group = group }, GrantText.Manage));
+                break;
             case Wire.Command.Which.UpdateQueue:
                 uses.Add((new QueueId(wire.UpdateQueue.Queue) { Group = group }, GrantText.Manage));
                 var target = PeerText.Read(wire.UpdateQueue.Options.Retention.DeadLetters);
@@ -288,7 +304,7 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
             case Wire.Command.Which.Redrive:
                 uses.Add((new QueueId(wire.Redrive.Queue) { Group = group }, GrantText.Consume));
                 uses.Add((new QueueId(wire.Redrive.Source) { Group = group }, GrantText.Manage));
-                break;
+                return new(command) { IsRedrive = true };
             case Wire.Command.Which.DeleteQueue:
                 var deleted = new QueueId(wire.DeleteQueue) { Group = group };
                 uses.Add((deleted, GrantText.Manage));
@@ -386,6 +402,10 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
             {
                 CheckHeaders(operation.Enqueue.Headers.Memory);
             }
+            else if (operation.Which == Wire.Operation.Which.MarkDead)
+            {
+                Check(PeerText.Read(operation.MarkDead.Queue), GrantText.Consume);
+            }
         }
     }
 
@@ -429,7 +449,10 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
     private static string ActionOf(Wire.Operation.Which operation) =>
         operation switch
         {
-            Wire.Operation.Which.Enqueue or Wire.Operation.Which.Run or Wire.Operation.Which.ExpectOffset => GrantText.Publish,
+            Wire.Operation.Which.Enqueue
+            or Wire.Operation.Which.Run
+            or Wire.Operation.Which.ExpectOffset
+            or Wire.Operation.Which.MarkDead => GrantText.Publish,
             Wire.Operation.Which.Ack or Wire.Operation.Which.AckRange or Wire.Operation.Which.Nack or Wire.Operation.Which.Extend =>
                 GrantText.Consume,
             _ => GrantText.Manage,

@@ -22,7 +22,13 @@ internal readonly record struct QueueSum(string Queue, GroupId Group, QueueStats
     /// <summary>The name for all other queues.</summary>
     public const string Others = "_OTHER";
 
-    /// <summary>The messages by state.</summary>
+    /// <summary>The number of paused queues.</summary>
+    public int Paused { get; init; }
+
+    /// <inheritdoc cref="QueueInfo.Received"/>
+    public ulong Received { get; init; }
+
+    /// <summary>The messages by state. The dead ones include those that have moved to a dead-letter queue.</summary>
     public IEnumerable<(string State, ulong Count)> States =>
         [("ready", Stats.Ready), ("delayed", Stats.Delayed), ("leased", Stats.Leased), ("waiting", Stats.Waiting), ("dead", Stats.Dead)];
 
@@ -50,6 +56,8 @@ internal readonly record struct QueueSum(string Queue, GroupId Group, QueueStats
                 {
                     Stats = Add(sum.Stats, queue.Stats),
                     Usage = Add(sum.Usage, queue.Usage),
+                    Paused = sum.Paused + queue.Paused,
+                    Received = sum.Received + queue.Received,
                 }
                 : queue with
                 {

@@ -42,7 +42,7 @@ internal sealed class WaitingConsumers(RaftLoop loop, GroupId group, ReplicatedQ
         {
             // A deleted queue has no count, so all its consumers wake. They learn the reason from their next command.
             var queue = machine.Changed[i];
-            var ready = machine.Stats(queue)?.Ready;
+            var ready = machine.CountLeasable(queue);
             _waiters.Wake(queue, ready);
             if (ready > 0 && _waiters.IsAwaited(queue))
             {
@@ -56,7 +56,7 @@ internal sealed class WaitingConsumers(RaftLoop loop, GroupId group, ReplicatedQ
         }
     }
 
-    private bool IsReady(QueueId queue) => state.Current.Stats(queue)?.Ready > 0 || state.Current.HasLeft(queue);
+    private bool IsReady(QueueId queue) => state.Current.CountLeasable(queue) > 0 || state.Current.HasLeft(queue);
 
     private LinkedListNode<WaiterTable<QueueId>.Waiter>? Add(QueueId queue)
     {

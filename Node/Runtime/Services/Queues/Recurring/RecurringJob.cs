@@ -124,6 +124,14 @@ internal sealed class RecurringJob : IAsyncDisposable
                 _queue = await _queues.FindPartitionedAsync(definition.Queue, limit).ConfigureAwait(false);
             }
 
+            var skipped = 0;
+            if (definition.SkipWhileUnfinished && due.Count > 0)
+            {
+                var isBusy = await RecurringMessages.IsUnfinishedAsync(_queue, definition, limit).ConfigureAwait(false);
+                skipped = isBusy ? due.Count : due.Count - 1;
+                due.RemoveRange(0, skipped);
+            }
+
             await RequireQuotaAsync(_queue, due.Count > 0 ? status.Quota : null, limit).ConfigureAwait(false);
             var transaction = Replace(
                 revision,
@@ -132,6 +140,7 @@ internal sealed class RecurringJob : IAsyncDisposable
                     Cursor = cursor,
                     Last = due.Count > 0 ? due[^1] : status.Last,
                     Published = status.Published + due.Count,
+                    Skipped = status.Skipped + skipped,
                     Problem = null,
                 }
             );

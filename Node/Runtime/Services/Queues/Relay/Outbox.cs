@@ -25,7 +25,7 @@ internal sealed record Outbox(QueueId Id, QueueId Target)
     public const string Cursors = "ww/groups/cursors/";
 
     /// <summary>The prefix of the names of outboxes.</summary>
-    private const string Names = "ww/outbox/";
+    public const string Names = "ww/outbox/";
 
     /// <summary>The maximum bytes of messages in one delivery, so that a delivery delays other commands only briefly.</summary>
     private const int DeliveryBytesMax = 1 << 20;

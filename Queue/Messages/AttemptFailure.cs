@@ -1,0 +1,9 @@
+namespace Wetware.Queue.Messages;
+
+/// <summary>Why an attempt has failed, as a consumer has sent it. Both texts can have any length, and need not be valid UTF-8.</summary>
+internal readonly ref struct AttemptFailure(ReadOnlySpan<byte> error, ReadOnlySpan<byte> stack = default)
+{
+    public ReadOnlySpan<byte> Error { get; } = error;
+
+    public ReadOnlySpan<byte> Stack { get; } = stack;
+}

@@ -1,0 +1,47 @@
+using Wetware.Client;
+using Wetware.Host;
+
+namespace Wetware.Testing.Hosts;
+
+/// <summary>The temporary folder of a test's node. The host creates it before its node or client, and so disposes of it after them.</summary>
+internal sealed class TemporaryNode : IAsyncDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("ww-test-host-");
+    private WetwareNode? _beside;
+
+    public RuntimeOptions Isolate(RuntimeOptions options) =>
+        options with
+        {
+            DataFolder = _folder.FullName,
+            Listen = RuntimeOptions.Default.Listen,
+            Advertise = [],
+            Join = [],
+            Discover = [],
+            ExpectedNodes = 0,
+            Votes = true,
+            LeaveOnStop = false,
+            IdentityFile = null,
+            Authority = null,
+            Allow = [],
+            PolicyFile = null,
+        };
+
+    /// <summary>Starts a node for a host that has only a client, and returns its addresses. It blocks, as a factory of services must.</summary>
+    public string[] StartFor(WetwareClientOptions client)
+    {
+        var options = WetwareOptions.Default with
+        {
+            DataFolder = _folder.FullName,
+            Namespace = client.Namespace,
+            Insecure = client.Insecure,
+        };
+        _beside = Task.Run(() => WetwareNode.StartAsync(options)).GetAwaiter().GetResult();
+        return [.. _beside.Addresses.Select(static address => address.ToString())];
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await (_beside?.DisposeAsync() ?? ValueTask.CompletedTask).ConfigureAwait(false);
+        _folder.Delete(recursive: true);
+    }
+}
