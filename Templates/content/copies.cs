@@ -4,7 +4,8 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 
-const string Peers = "127.0.0.1:9101,127.0.0.1:9102,127.0.0.1:9103";
+// ww looks for a node at port 8822.
+const string Peers = "127.0.0.1:8821,127.0.0.1:8822,127.0.0.1:8823";
 
 var root = (string)AppContext.GetData("EntryPointFileDirectoryPath")!;
 using (var build = Start("build", "src", "--verbosity", "quiet"))
@@ -20,9 +21,10 @@ var copies = Array.ConvertAll([1, 2, 3], number =>
     Start(
         "src/bin/Debug/net10.0/Company.WetwareService.dll",
         $"--contentRoot={Path.Combine(root, "src")}",
+        "--environment=Development",
         $"--urls=http://127.0.0.1:808{number}",
         $"--Wetware:DataFolder=data/{number}",
-        $"--Wetware:Listen=127.0.0.1:910{number}",
+        $"--Wetware:Listen=127.0.0.1:882{number}",
         $"--Wetware:Join={Peers}",
         "--Wetware:ExpectedNodes=3"
     )

@@ -69,7 +69,7 @@ internal sealed class Deployment(string system) : IAsyncDisposable
         switch (system)
         {
             case Own:
-                Options = "those of the README: `AttemptsMax = 5`, `DeadLetters`, `Concurrency = 16`, `RetryDelay` of 2 s";
+                Options = "those of the README: `AttemptsMax = 25`, `DeadLetters`, `Concurrency = 16`, `RetryDelay` of 2 s";
                 break;
             case Rabbit:
                 _broker = await RabbitBroker.StartAsync(folder, OrderBytes, stop, environments);

@@ -40,3 +40,24 @@ tests:
           - exp_labels: { job: shop, instance: a, severity: warning }
             exp_annotations: { summary: "a does not answer. See 'ww member ls'." }
       - { eval_time: 3m, alertname: WetwareNoMetrics }
+  # Moved dead letters are an alert of their source, and no backlog of the queue that holds them.
+  - interval: 1m
+    input_series:
+      - { series: 'wetware_queue_messages{job="shop",messaging_destination_name="orders",wetware_queue_state="dead"}', values: 3x20 }
+      - { series: 'wetware_queue_messages{job="shop",messaging_destination_name="failed",wetware_queue_state="ready"}', values: 3x20 }
+      - { series: 'wetware_queue_letters{job="shop",messaging_destination_name="failed"}', values: 3x20 }
+      - { series: 'wetware_queue_oldest_age_seconds{job="shop",messaging_destination_name="failed"}', values: 7200x20 }
+      - { series: 'wetware_queue_messages{job="shop",messaging_destination_name="mixed",wetware_queue_state="ready"}', values: 4x20 }
+      - { series: 'wetware_queue_letters{job="shop",messaging_destination_name="mixed"}', values: 3x20 }
+      - { series: 'wetware_queue_oldest_age_seconds{job="shop",messaging_destination_name="mixed"}', values: 7200x20 }
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: WetwareDeadLetters
+        exp_alerts:
+          - exp_labels: { job: shop, severity: warning, messaging_destination_name: orders }
+            exp_annotations: { summary: "Queue orders has dead letters. See 'ww queue dead ls'." }
+      - eval_time: 20m
+        alertname: WetwareOldMessages
+        exp_alerts:
+          - exp_labels: { job: shop, severity: warning, messaging_destination_name: mixed }
+            exp_annotations: { summary: "The oldest message of mixed has waited 2h 0m 0s. Check its consumers." }

@@ -69,6 +69,7 @@ groups:
         expr: increase(wetware_cluster_others_total[5m]) > 0
         labels: { severity: critical }
         annotations: { summary: "{{ $labels.instance }} sees another cluster with the same name. Its log says what to do." }
+      # A dead letter counts for the queue in which it has died, also after it has moved to a dead-letter queue.
       - alert: WetwareDeadLetters
         expr: max by (job, messaging_destination_name) (wetware_queue_messages{wetware_queue_state="dead"}) > 0
         for: 15m
@@ -86,6 +87,10 @@ groups:
           unless (
             max by (job, messaging_destination_name) (wetware_queue_stream) == 1
             and max by (job, messaging_destination_name) (wetware_queue_outcomes_total{wetware_queue_outcome="acked"}) == 0
+          )
+          unless (
+            (max by (job, messaging_destination_name) (wetware_queue_letters) > 0)
+            >= max by (job, messaging_destination_name) (wetware_queue_messages{wetware_queue_state="ready"})
           )
           unless on (job, messaging_destination_name)
             wetware_queue_oldest_age_seconds{messaging_destination_name=~"ww/.*", messaging_destination_name!~"ww/outbox/.*"}

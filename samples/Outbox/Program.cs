@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
-using Wetware.Host.Hosting;
+using Wetware.Client;
 using Wetware.Samples.Outbox;
 using Wetware.Wolverine;
 using Wolverine;
@@ -12,7 +12,7 @@ using Wolverine.Postgresql;
 
 var builder = WebApplication.CreateBuilder(args);
 var database = builder.Configuration.GetConnectionString("Shop") ?? throw new InvalidOperationException("set ConnectionStrings:Shop");
-builder.Services.AddWetwareRuntime(builder.Configuration.GetSection("Wetware"));
+builder.AddWetwareRuntime();
 builder.Services.AddDbContextWithWolverineIntegration<Shop>(shop => shop.UseNpgsql(database));
 builder.UseWolverine(options =>
 {

@@ -2,12 +2,12 @@ using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Hosting;
-using Wetware.Host.Hosting;
+using Wetware.Client;
 using Wetware.Orleans;
 using Wetware.Samples.Silos;
 
 var builder = WebApplication.CreateBuilder(args);
-builder.Services.AddWetwareRuntime(builder.Configuration.GetSection("Wetware"));
+builder.AddWetwareRuntime();
 builder.UseOrleans(silo =>
 {
     silo.UseWetware();

@@ -74,7 +74,8 @@ class Collector(BaseHTTPRequestHandler):
     exports: dict[tuple[str, str], tuple[float, str]] = {}
 
     def do_POST(self) -> None:
-        for export in map(decode, decode(self.rfile.read(int(self.headers["Content-Length"])))[1]):
+        body = self.rfile.read(int(self.headers["Content-Length"]))
+        for export in map(decode, decode(body)[1] if self.path == "/v1/metrics" else []):
             resource = attributes(decode(export[1][0])[1])
             job, instance = resource["service_name"], resource["service_instance_id"]
             metrics = [decode(metric) for scope in export[2] for metric in decode(scope)[2]]

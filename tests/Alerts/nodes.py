@@ -5,6 +5,8 @@ import json
 import os
 import signal
 import subprocess
+import sys
+import tempfile
 import time
 import urllib.error
 import urllib.request
@@ -17,6 +19,12 @@ ROOT = Path(__file__).resolve().parents[2]
 WW = ["dotnet", str(Path(os.environ.get("WETWARE_BIN", ROOT / "Cli/bin/Release/net10.0")) / "ww.dll")]
 APP = str(ROOT / "tests/Alerts/App/bin/Release/net10.0/app.dll")
 COLLECTOR = "127.0.0.1:9091"
+PUSHING = {
+    "OTEL_EXPORTER_OTLP_ENDPOINT": f"http://{COLLECTOR}",
+    "OTEL_EXPORTER_OTLP_PROTOCOL": "http/protobuf",
+    "OTEL_METRIC_EXPORT_INTERVAL": "2000",
+    "OTEL_TRACES_EXPORTER": "none",
+}
 # A wait that takes longer has found a hang.
 PATIENCE_SECONDS = 150
 # A disk in memory takes only what is written.
@@ -45,8 +53,9 @@ class Failure(Exception):
     """A scenario has failed."""
 
 
-def request(method: str, url: str, body: bytes | None = None, token: str | None = None) -> bytes:
+def request(method: str, url: str, body: bytes | None = None, token: str | None = None, is_json: bool = False) -> bytes:
     headers = {"Authorization": f"Bearer {token}"} if token else {}
+    headers |= {"Content-Type": "application/json"} if is_json else {}
     try:
         with _http.open(urllib.request.Request(url, body, headers, method=method), timeout=30) as response:
             return response.read()
@@ -67,6 +76,16 @@ def until(what: str, check: Callable[[], object]) -> None:
             if time.monotonic() > deadline:
                 raise Failure(f"waited for {what}: {failure}") from None
         time.sleep(0.5)
+
+
+def isolate() -> None:
+    """Runs this program again in namespaces of its own, with only loopback and a new TMPDIR. Only that run returns."""
+    if os.getpid() != 1:
+        # All processes of a PID namespace end with its first one.
+        unshare = ["setpriv", "--pdeathsig=KILL", "unshare", "--map-root-user", "--mount", "--net", "--pid", "--mount-proc", "--kill-child"]
+        with tempfile.TemporaryDirectory() as folder:
+            sys.exit(subprocess.run([*unshare, *sys.argv], env={**os.environ, "TMPDIR": folder}).returncode)
+    subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
 
 
 def require(holds: object, otherwise: str) -> None:
@@ -165,12 +184,7 @@ class Node:
         options |= more
         environment = self.site.environment | {"DOTNET_STARTUP_HOOKS": APP, "OTEL_SERVICE_NAME": self.cluster.job}
         if configuration.pushes:
-            environment |= {
-                "OTEL_EXPORTER_OTLP_ENDPOINT": f"http://{COLLECTOR}",
-                "OTEL_EXPORTER_OTLP_PROTOCOL": "http/protobuf",
-                "OTEL_METRIC_EXPORT_INTERVAL": "2000",
-                "OTEL_TRACES_EXPORTER": "none",
-            }
+            environment |= PUSHING
         if configuration.is_embedded:
             lists = ("listen", "join", "advertise")
             command = ["dotnet", APP, f"--urls=http://{self.http}", "--Logging:LogLevel:Default=Warning"]

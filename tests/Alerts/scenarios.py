@@ -39,7 +39,8 @@ def stuck_messages(trio: Cluster, prometheus: Prometheus) -> Steps:
     trio.call("PUT", "/v1/queues/later")
     trio.call("POST", "/v1/queues/later/messages?delay=1d", b"delayed")
     yield trio
-    trio.call("PUT", "/v1/queues/poison", b'{"attempts": 1}')
+    trio.call("PUT", "/v1/queues/failed")
+    trio.call("PUT", "/v1/queues/poison", b'{"attempts": 1, "deadLetters": "failed"}')
     trio.call("POST", "/v1/queues/poison/messages", b"bad")
     settle(trio, "poison", "nack")
     trio.call("PUT", "/v1/queues/backlog")

@@ -3,12 +3,15 @@ using Wetware.Client;
 namespace Company.WetwareService;
 
 /// <summary>Books each order. The message is acked when this returns, and retried if it throws.</summary>
-public sealed class OrderHandler(IRemoteMachine<Order, string, long> sales, ILogger<OrderHandler> logger) : IMessageHandler<Order>
+public sealed class OrderHandler(IRemoteMachine<Order, string, long> sales, Warehouse warehouse, ILogger<OrderHandler> logger)
+    : IMessageHandler<Order>
 {
     public async ValueTask HandleAsync(QueueMessage<Order> message, CancellationToken cancellationToken)
     {
-        // A message can be delivered twice. With this key, a repeat within an hour has no effect.
         var order = message.Value;
+        await warehouse.ReserveAsync(order, cancellationToken);
+
+        // A message can be delivered twice. With this key, a repeat within an hour has no effect.
         var total = await sales.ExecuteAsync(order, idempotencyKey: order.Id, cancellationToken);
         logger.LogInformation("booked order {Id}; {Total} sold", order.Id, total);
     }

@@ -2,17 +2,20 @@ using Company.WetwareService;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Trace;
+using Wetware.AspNetCore;
 using Wetware.Client;
 
 var builder = WebApplication.CreateBuilder(args);
 
 var wetware = builder.AddWetware();
 
+// The delay of a retry doubles from a second up to five minutes, so 25 attempts outlast an outage of an hour.
 // A handler waits for a commit, as a request does. So it keeps up only if as many handlers as requests can run at a time.
 wetware
-    .AddQueue<Order>("orders", new() { AttemptsMax = 10, DeadLetters = "failed-orders" })
+    .AddQueue<Order>("orders", new() { AttemptsMax = 25, DeadLetters = "failed-orders" })
     .AddHandler<OrderHandler>(new() { Concurrency = 1024, Timeout = TimeSpan.FromMinutes(1) });
 wetware.AddMachine<Sales>("sales");
+builder.Services.AddHttpClient().AddSingleton<Warehouse>();
 
 var telemetry = builder
     .Services.AddOpenTelemetry()
@@ -24,6 +27,19 @@ if (!string.IsNullOrEmpty(builder.Configuration["OTEL_EXPORTER_OTLP_ENDPOINT"]))
 }
 
 var app = builder.Build();
+if (app.Environment.IsDevelopment())
+{
+    app.MapGroup("/wetware")
+        .MapWetware(
+            new()
+            {
+                Dashboard = true,
+                AllowAnonymous = true,
+                LoopbackOnly = true,
+            }
+        );
+}
+
 app.MapHealthChecks("/live", new() { Predicate = check => check.Tags.Contains("live") });
 app.MapHealthChecks("/ready", new() { Predicate = check => check.Tags.Contains("ready") });
 app.MapPost("/orders", async (Order order, IMessageQueue<Order> orders, CancellationToken stop) =>

@@ -21,7 +21,7 @@ if (rival is null)
 {
     builder
         .AddWetware()
-        .AddQueue<Order>("orders", new() { AttemptsMax = 5, DeadLetters = "failed-orders" })
+        .AddQueue<Order>("orders", new() { AttemptsMax = 25, DeadLetters = "failed-orders" })
         .AddHandler<OrderWorker>(new() { Concurrency = 16, RetryDelay = TimeSpan.FromSeconds(2) })
         .AddRecurring("morning-tea", "0 8 * * MON-FRI", new("tea"));
 }
