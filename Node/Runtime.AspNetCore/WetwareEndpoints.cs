@@ -42,7 +42,7 @@ public static class WetwareEndpoints
         );
         if (options is { Dashboard: true })
         {
-            served.Node.FindDashboard = () => DashboardAddress.Find(services, options.LoopbackOnly);
+            served.Node.Owner.FindDashboard = () => DashboardAddress.Find(services, options.LoopbackOnly);
         }
 
         var logs = services.GetRequiredService<ILoggerFactory>();

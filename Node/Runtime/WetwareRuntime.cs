@@ -78,8 +78,8 @@ public class WetwareRuntime : IAsyncDisposable
     /// </summary>
     public bool IsReady => CheckHealth().IsReady;
 
-    /// <summary>Returns the URL of the dashboard, after the host has started; null if the application maps none.</summary>
-    internal Func<string?>? FindDashboard { get; set; }
+    /// <summary>The hooks of the application, which outlast the runs of the node.</summary>
+    internal SessionOwner Owner => _supervisor.Session.Owner;
 
     /// <summary>The consensus of the current run.</summary>
     internal ConsensusLayer Consensus => _supervisor.Run.Consensus;

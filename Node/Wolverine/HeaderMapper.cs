@@ -125,9 +125,8 @@ internal sealed class HeaderMapper : EnvelopeMapper<IReadOnlyDictionary<string, 
     /// <summary>Describes a failure. Without its exception, the headers that Wolverine has stamped tell it.</summary>
     private static DeadLetter Describe(string queue, ulong offset, uint attempts, Exception? failure, Envelope stamped)
     {
-        var error = failure is null
-            ? $"{Header(DeadLetterQueueConstants.ExceptionTypeHeader)}: {Header(DeadLetterQueueConstants.ExceptionMessageHeader)}"
-            : ExceptionText.Summary(failure);
+        var type = Header(DeadLetterQueueConstants.ExceptionTypeHeader).Split('`')[0].Split('.')[^1];
+        var error = failure is null ? $"{type}: {Header(DeadLetterQueueConstants.ExceptionMessageHeader)}" : ExceptionText.Summary(failure);
         var stack = failure is null ? Header(DeadLetterQueueConstants.ExceptionStackHeader) : ExceptionText.Stack(failure);
         return new(queue, offset, attempts, ExceptionText.Shorten(error, QueueLimits.ErrorBytesMax), Time: default) { StackTrace = stack };
 

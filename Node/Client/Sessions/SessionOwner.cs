@@ -30,6 +30,9 @@ internal sealed class SessionOwner
     /// <summary>Called when a call begins to wait for the node or the connection; null outside a .NET generic host.</summary>
     public Action? OnWait { get; set; }
 
+    /// <summary>Returns the URL of the dashboard, after the host has started; null if the application maps none.</summary>
+    public Func<string?>? FindDashboard { get; set; }
+
     /// <summary>The clock of the node, or else that of the system.</summary>
     public TimeProvider Time { get; set; } = TimeProvider.System;
 

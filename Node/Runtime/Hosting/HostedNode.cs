@@ -150,7 +150,7 @@ internal sealed class HostedNode : HostedConnection
         {
             if (Node.IsReady)
             {
-                var dashboard = Node.FindDashboard?.Invoke() is { } url ? $", and its dashboard at {url}" : "";
+                var dashboard = Node.Owner.FindDashboard?.Invoke() is { } url ? $", and its dashboard at {url}" : "";
                 var addresses = string.Join(", ", Node.Addresses.Select(static one => one.ToString().Split("/p2p/")[0]));
                 Startup.Log.HostReady(_logger, addresses, dashboard);
                 return;
