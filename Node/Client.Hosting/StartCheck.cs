@@ -33,9 +33,28 @@ internal sealed partial class StartCheck : IHostedService
         }
     }
 
+    /// <summary>Reports that Native AOT keeps the checks from seeing the private fields of a part's types.</summary>
+    public static void ReportUncheckedFields(IServiceProvider provider, string part)
+    {
+        if (
+            !System.Runtime.CompilerServices.RuntimeFeature.IsDynamicCodeSupported
+            && provider.GetService<ILoggerFactory>()?.CreateLogger("Wetware") is { } logger
+        )
+        {
+            FieldsUnchecked(logger, part, Serialization.UnseenFields.Remedy);
+        }
+    }
+
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    [LoggerMessage(
+        3189,
+        LogLevel.Information,
+        "the private fields in the types of {Part} are unchecked, and Native AOT may lose them; {Remedy}"
+    )]
+    private static partial void FieldsUnchecked(ILogger logger, string part, string remedy);
 
     [LoggerMessage(3180, LogLevel.Warning, "{Problem}. With the option Strict, this fails the start")]
     private static partial void Suspected(ILogger logger, string problem);

@@ -48,7 +48,7 @@ internal static class CommandValidation
         }
 
         var codec = (validator as IObjectMachine)?.Codec;
-        var whole = level >= FeatureLevel.WholeValues ? codec : null;
+        var whole = level >= FeatureLevel.WholeValues && codec is not { HasOwnOptions: true, IsWhole: false } ? codec : null;
         validator = whole?.WholeValidator ?? validator;
         var keySeconds = (uint)Math.Ceiling(build.IdempotencyKeyLifetime.TotalSeconds);
         for (var i = 0; i < MachineLimits.BatchCommandsMax && CommandTag.TryRead(header.Kind, ref items, out var tag, out var command); i++)
@@ -57,6 +57,7 @@ internal static class CommandValidation
             var needed = FindNeeded(validator, build, command, tag.Version, out var failure);
             var hasFingerprint = tag.Key != UInt128.Zero && failure is null && tag.Version <= build.Version;
             tag = tag with { ReadsWhole = whole is not null, Fingerprint = hasFingerprint ? whole?.FingerprintOf(command) ?? 0 : 0 };
+            command = whole is null ? command : whole.ToWholeFormat(command);
             if (failure is not null)
             {
                 command = MachineText.Encode($"its serializer cannot read it: {MachineText.Describe(failure)}", ReasonCharsMax);

@@ -209,7 +209,7 @@ public sealed class MachineCore
             EnableRejectedEffects();
         }
 
-        if (Codec is { IsWhole: false } && LevelShownBy(entry) >= FeatureLevel.WholeValues)
+        if (Codec is { IsWhole: false } && MakesWhole(entry, Codec))
         {
             Codec.IsWhole = true;
         }
@@ -357,7 +357,7 @@ public sealed class MachineCore
         {
             var isOfThisBuild = digest is not null;
             digest = RestoreOwn(snapshot) ?? digest;
-            if (!isOfThisBuild && Codec is { HasOwnDigest: false })
+            if (!isOfThisBuild && Codec is { HasOwnDigest: false, HasOwnOptions: false })
             {
                 // The digest changes with the types, so the codec judges by the members whether data is lost.
                 Codec.Load(snapshot, digest);
@@ -365,7 +365,8 @@ public sealed class MachineCore
             }
 
             _machine.Load(observed?.Invoke(snapshot) ?? snapshot, Version);
-            if (digest is { } saved && _machine.Digest() is { } loaded && loaded != saved)
+            var isComparable = isOfThisBuild || Codec is not { IsWhole: true, HasOwnDigest: false };
+            if (isComparable && digest is { } saved && _machine.Digest() is { } loaded && loaded != saved)
             {
                 throw CannotLoad(
                     _registration,
@@ -382,6 +383,16 @@ public sealed class MachineCore
 
     internal static MachineStoppedException CannotLoad(MachineRegistration registration, string why, Exception? inner = null) =>
         new($"machine '{registration.Name}' cannot load its snapshot: {why}", inner) { Kind = ConditionKind.MachineSnapshotInvalid };
+
+    /// <summary>Whether an entry sets <see cref="IObjectCodec.IsWhole"/>.</summary>
+    private static bool MakesWhole(ReadOnlySpan<byte> entry, IObjectCodec codec) =>
+        MachineRequest.IsIn(entry)
+        && MachineRequest.Read(entry).Kind switch
+        {
+            MachineRequestKind.InitialState => true,
+            not MachineRequestKind.Admitted when codec.HasOwnOptions => false,
+            _ => LevelShownBy(entry) >= FeatureLevel.WholeValues,
+        };
 
     /// <summary>A level that the cluster had reached when an entry was proposed; 0 if the entry does not show one.</summary>
     private static uint LevelShownBy(ReadOnlySpan<byte> entry)

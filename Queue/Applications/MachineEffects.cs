@@ -320,6 +320,12 @@ internal sealed class MachineEffects : MachineContext
 
         Checksum += StateHash.Mix(HashOf(queue) + NextMessage, StateHash.Of(HashesBytes ? payload : default));
         Checksum += options.Length > 0 ? StateHash.Mix(NextMessage, StateHash.Of(options)) : 0;
+        if (Enums is not null)
+        {
+            var given = MessageOptions.Decode(options);
+            options = (given with { Headers = Enums.AddTo(given.Headers, MachineLimits.CommandBytesMax - payload.Length) }).Encode();
+        }
+
         Add(queue, payload.ToArray(), options);
     }
 

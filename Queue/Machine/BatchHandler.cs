@@ -165,6 +165,7 @@ internal sealed class BatchHandler(
         // The previous command may have used up the read limit of the message.
         incoming.ResetBudget();
         var request = transaction.Request.Span;
+        var note = transaction.Note.Span;
         Span<byte> name = stackalloc byte[IdempotencyCodec.NameBytes];
         IdempotencyCodec.WriteName(batch.RecordOwner, transaction.Key.Span, name);
         failed = 0;
@@ -180,7 +181,7 @@ internal sealed class BatchHandler(
         if (transaction.Lifetime > 0 && IsFinal(status, outcomes))
         {
             transact.Reply(status, failed, outcomes);
-            records.Put(name, request, note: default, reply.Bytes, transaction.Lifetime);
+            records.Put(name, request, note, reply.Bytes, transaction.Lifetime);
         }
 
         return status;

@@ -22,6 +22,7 @@ internal readonly struct BatchReader
             Require(transaction.First >= end && transaction.Count > 0);
             end = transaction.First + transaction.Count;
             Require(end <= Operations.Count && transaction.Lifetime <= Idempotency.LifetimeMax.TotalMilliseconds);
+            Require(transaction.Note.Length <= RequestSummary.BytesMax);
             Require(!transaction.HasKey || transaction is { Key.Length: Idempotency.HashBytes, Request.Length: Idempotency.HashBytes });
         }
     }

@@ -116,6 +116,11 @@ public static class BackupReplay
         );
         try
         {
+            if (core.Codec is { IsWhole: true } && saver.Verifier.BeforeSnapshot(core) is { } loss)
+            {
+                throw saver.FailValue(loss);
+            }
+
             saver.Save(core.Machine, core.Capture(), output: null, static () => { });
         }
         catch (Exception failure)

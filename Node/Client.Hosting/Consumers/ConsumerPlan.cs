@@ -24,6 +24,6 @@ internal sealed record ConsumerPlan(
     public static ConsumerPlan Of<T, THandler>(string queue, QueueConsumerOptions options, IPayloadSerializer<T> serializer)
         where THandler : class, IQueueHandler<T> =>
         new(queue, options, typeof(THandler), (handler, message, stop) =>
-            ((THandler)handler).HandleAsync(new(message, serializer.Deserialize(message.Payload.Span)), stop)
+            ((THandler)handler).HandleAsync(new(message, TypedPayloads.Read(serializer, message.Current)), stop)
         );
 }

@@ -60,7 +60,7 @@ internal sealed class DeclaredQueue<T>(QueueReconciler reconciler, IPayloadSeria
         await queue.ProcessAsync(Handle, options, cancellationToken).ConfigureAwait(false);
 
         ValueTask Handle(QueueMessage message, CancellationToken stop) =>
-            handler(new(message, serializer.Deserialize(message.Payload.Span)), stop);
+            handler(new(message, TypedPayloads.Read(serializer, message.Current)), stop);
     }
 
     public async IAsyncEnumerable<Lease<T>> ConsumeAsync(

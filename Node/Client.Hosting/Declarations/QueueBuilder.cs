@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
@@ -142,9 +141,7 @@ public sealed class QueueBuilder<T>
         _services.AddSingleton(declared);
         _services.AddKeyedSingleton(_name, (provider, _) =>
         {
-            var payload = new ArrayBufferWriter<byte>();
-            _serializer(provider).Serialize(value, payload);
-            var complete = definition with { Payload = payload.WrittenMemory };
+            var complete = RecurringMessages.WithValue(definition, value, _serializer(provider));
             Check(part, () => RecurringCodec.Validate(complete));
             Check(part, () => provider.GetService<RecurringDeclaration.ScheduleCheck>()?.Invoke(complete));
             return complete;

@@ -48,7 +48,7 @@ internal sealed class RecurringDeclaration(RecurringPublish definition, WetwareS
         {
             // A missing right is no error if the recurring publish already has this definition.
             var actual = await session.Recurring.GetAsync(definition.Name, stop).ConfigureAwait(false);
-            if (actual is null || HashOf(actual.Definition) != HashOf(definition))
+            if (actual is null || HashOf(WithoutEnums(actual.Definition)) != HashOf(WithoutEnums(definition)))
             {
                 throw;
             }
@@ -56,6 +56,12 @@ internal sealed class RecurringDeclaration(RecurringPublish definition, WetwareS
 
         Task SetAsync(string[] _) => session.Recurring.SetAsync(definition, stop);
     }
+
+    private static RecurringPublish WithoutEnums(RecurringPublish definition) =>
+        definition with
+        {
+            Headers = Protocol.Queues.EnumHeader.Without(definition.Headers),
+        };
 
     private static string HashOf(RecurringPublish definition) =>
         Convert.ToHexStringLower(SHA256.HashData(RecurringCodec.Encode(new() { Definition = definition })));

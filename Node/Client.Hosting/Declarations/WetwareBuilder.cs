@@ -121,6 +121,7 @@ public sealed class WetwareBuilder(IServiceCollection services)
     /// <summary>Warns about the members that may lose data, or fails the start of a strict host.</summary>
     internal static void ReportRisks(IServiceProvider provider, string part, IEnumerable<string> risks)
     {
+        StartCheck.ReportUncheckedFields(provider, part);
         foreach (var risk in risks.Distinct(StringComparer.Ordinal))
         {
             StartCheck.Suspect(provider, $"{part} may lose data: {risk}");

@@ -30,7 +30,7 @@ public abstract class JsonMachine<TState, TCommand, TQuery, TReply>
 
     string? ITypedMachine<RemoteMachine<TCommand, TQuery, TReply>, IRemoteMachine<TCommand, TQuery, TReply>>.ContractName => null;
 
-    IObjectCodec? IObjectMachine.Codec => Json.Types.Whole is null ? null : Json;
+    IObjectCodec? IObjectMachine.Codec => Json;
 
     /// <summary>Whether a derived class overrides <see cref="Digest"/>.</summary>
     internal bool HasOwnDigest => new Func<ulong?>(Digest).Method.DeclaringType != typeof(JsonMachine<TState, TCommand, TQuery, TReply>);

@@ -18,9 +18,6 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
     private readonly JsonMachineState<TState> _state;
     private readonly MemberHasher _results = new(isResult: true);
     private readonly Calls _earlier;
-    private readonly Calls _whole;
-    private readonly MessageJson? _commands;
-    private readonly ulong _commandSchema;
 
     // False after a load: other replicas have also hashed the results between the last checkpoint and the snapshot.
     private bool _hasAllResults = true;
@@ -33,7 +30,6 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
         Contract = types.ContractOf<TCommand, TQuery, TReply>(name: "");
         JsonStateCheck.RefuseOutsideState(machine.GetType(), typeof(TState));
         _state = new(types);
-        _whole = new(this, Contract);
         _earlier = new(
             this,
             Contract with
@@ -42,8 +38,6 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
                 Replies = new JsonPayloadSerializer<TReply>(types.TypeOf<TReply>()),
             }
         );
-        _commands = types.MessagesOf(typeof(TCommand));
-        _commandSchema = types.Whole is { } whole ? TypeReview.SchemaOf(whole.Shapes.Of(typeof(TCommand)), isState: false) : 0;
     }
 
     public PayloadJson Types { get; }
@@ -60,12 +54,18 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
 
     public ICommandValidator EarlierValidator => _earlier;
 
-    public ICommandValidator WholeValidator => _whole;
+    public ICommandValidator WholeValidator => Whole;
+
+    public bool HasOwnOptions => Types.Whole is null;
+
+    private Calls Whole => field ??= new(this, Contract with { Commands = Types.Lossless.SerializerOf<TCommand>(isCall: true) });
+
+    private MessageJson Commands => field ??= Types.Lossless.MessagesOf(typeof(TCommand))!;
 
     public void Apply(MachineContext context, ReadOnlySpan<byte> command, IBufferWriter<byte> reply) =>
-        (context.ReadsWhole ? _whole : _earlier).Apply(context, command, reply);
+        (context.ReadsWhole ? Whole : _earlier).Apply(context, command, reply);
 
-    public void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) => _whole.Query(query, answer);
+    public void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) => (HasOwnOptions ? _earlier : Whole).Query(query, answer);
 
     public void Publish<T>(MachineContext context, string queue, T value, PublishOptions options)
     {
@@ -90,11 +90,13 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
         try
         {
             context.HashesBytes = !TryHash("message", value, context.CommandNumber);
+            context.Enums = serializer.Whole?.Enums.Header;
             context.Publish(queue, payload.WrittenSpan, options);
         }
         finally
         {
             context.HashesBytes = true;
+            context.Enums = null;
         }
     }
 
@@ -108,10 +110,12 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
         _hasAllResults = false;
     }
 
-    public ReadOnlySpan<byte> ToEarlierFormat(ReadOnlySpan<byte> command) => MessageJson.WithoutEnums(command);
+    public ReadOnlySpan<byte> ToEarlierFormat(ReadOnlySpan<byte> command) => MessageEnums.WithoutEnding(command);
+
+    public ReadOnlySpan<byte> ToWholeFormat(ReadOnlySpan<byte> command) => Commands.Enums.ToLogged(command);
 
     public ulong FingerprintOf(ReadOnlySpan<byte> command) =>
-        CommandFingerprint.Of(JsonDigest.Mix(_commandSchema), JsonDigest.OfCommand(_commands!.Translate(command)));
+        CommandFingerprint.Of(JsonDigest.Mix(Commands.Digest.Schema), JsonDigest.OfCommand(Commands.Enums.TranslateCall(command)));
 
     public MemberDigest[] TakeDigests()
     {
@@ -155,7 +159,7 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
     /// </summary>
     private bool TryHash<T>(string root, T value, ulong place)
     {
-        var shape = Types.Whole!.Shapes.Of(typeof(T) == typeof(object) && value is not null ? value.GetType() : typeof(T));
+        var shape = Types.Lossless.Whole!.Shapes.Of(typeof(T) == typeof(object) && value is not null ? value.GetType() : typeof(T));
         if (shape is { Kind: ShapeKind.Leaf or ShapeKind.Opaque, Type.IsEnum: false })
         {
             return false;

@@ -15,7 +15,7 @@ internal sealed class JsonMachineState<TState>
     where TState : new()
 {
     private readonly JsonTypeInfo<TState> _earlier;
-    private readonly StateJson? _whole;
+    private readonly PayloadJson _types;
     private readonly MemberHasher _hasher = new(isResult: false);
 
     // Why release 0.7 refuses this type; null if it accepts it.
@@ -29,9 +29,9 @@ internal sealed class JsonMachineState<TState>
     public JsonMachineState(PayloadJson types)
     {
         _earlier = types.TypeOf<TState>();
-        _whole = types.Whole is { } contracts ? new(contracts, typeof(TState)) : null;
+        _types = types;
         _earlierRefusal = JsonStateCheck.FindLost(_earlier);
-        if (_earlierRefusal is not null && _whole is null)
+        if (_earlierRefusal is not null && types.Whole is null)
         {
             throw new InvalidOperationException(_earlierRefusal);
         }
@@ -42,13 +42,15 @@ internal sealed class JsonMachineState<TState>
     /// <inheritdoc cref="IObjectCodec.IsWhole"/>
     public bool IsWhole { get; set; }
 
+    private StateJson Whole => field ??= new(_types.Lossless.Whole!, typeof(TState));
+
     public ulong? DigestOf(TState state) =>
         IsWhole ? WholeHashOf(state) - (_wholeInitial ??= WholeHashOf(new()) ?? 0) : EarlierHashOf(state) - _earlierInitial;
 
     /// <summary>Returns null if a getter or a converter throws. The verification of the state reports that.</summary>
     public MemberDigest[]? HashMembers(TState state)
     {
-        var isComplete = _hasher.TryAdd("State", _whole!.Shape, state, place: 0);
+        var isComplete = _hasher.TryAdd("State", Whole.Shape, state, place: 0);
         var digests = _hasher.Take();
         return isComplete ? digests : null;
     }
@@ -58,7 +60,7 @@ internal sealed class JsonMachineState<TState>
         // A node saves no state with a refusal below the level. A test that calls Save gets the only format that has it whole.
         if (IsWhole || _earlierRefusal is not null)
         {
-            _whole!.Save(output, state);
+            Whole.Save(output, state);
         }
         else
         {
@@ -74,14 +76,13 @@ internal sealed class JsonMachineState<TState>
         if (first == StateJson.Mark)
         {
             IsWhole = true;
-            var whole = _whole ?? throw new InvalidDataException("it was saved without UseJson(options), and only loads without them");
-            return (TState)whole.Load(input)!;
+            return (TState)Whole.Load(input)!;
         }
 
         using var json = new PrefixedStream(first, input);
         if (_earlierRefusal is not null)
         {
-            return (TState)_whole!.Migrate(json)!;
+            return (TState)Whole.Migrate(json)!;
         }
 
         if (digest is null)
@@ -94,7 +95,7 @@ internal sealed class JsonMachineState<TState>
         copy.Position = 0;
         var state = Declarations.Try<object>(() => JsonSerializer.Deserialize(copy, _earlier));
         copy.Position = 0;
-        return state is TState same && DigestOf(same) == digest ? same : (TState)_whole!.Migrate(copy)!;
+        return state is TState same && DigestOf(same) == digest ? same : (TState)Whole.Migrate(copy)!;
     }
 
     /// <inheritdoc cref="IObjectCodec.TryVerify" path="/summary"/>
@@ -102,7 +103,7 @@ internal sealed class JsonMachineState<TState>
     {
         if (IsWhole)
         {
-            return _whole!.TryVerify(state, bytesMax, out loss);
+            return Whole.TryVerify(state, bytesMax, out loss);
         }
 
         loss = _earlierRefusal is null

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using Wetware.Client.Serialization;
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Protocol;
@@ -146,7 +147,7 @@ public sealed class RemoteMachine : IRemoteMachine
     {
         var call = Begin(command.Span, new(version, Needed: version, key) { MarksReplay = true }, cancellationToken);
         var status = (int)await _taggedBatcher.JoinAsync(call, cancellationToken).ConfigureAwait(false);
-        var reply = call.Reply.ToArray();
+        var reply = MessageEnums.WithoutEnding(call.Reply.Span).ToArray();
         call.Return();
         return ((MachineStatus)(status & ~CommandTag.ReplayMark), reply, status >= CommandTag.ReplayMark);
     }
@@ -178,7 +179,9 @@ public sealed class RemoteMachine : IRemoteMachine
         item.Return();
         var status = await _link.SendAsync(batch, cancellationToken).ConfigureAwait(false);
         var results = batch.Reply.Span;
-        var result = MachineRequest.TryReadItem(ref results, out var reply, out var own) ? (own, reply.ToArray()) : (status, []);
+        var result = MachineRequest.TryReadItem(ref results, out var reply, out var own)
+            ? (own, MessageEnums.WithoutEnding(reply).ToArray())
+            : (status, []);
         batch.Return();
         return result;
     }
@@ -229,7 +232,7 @@ public sealed class RemoteMachine : IRemoteMachine
         try
         {
             var status = await BatcherOf(call).JoinAsync(call, cancellationToken).ConfigureAwait(false);
-            _ = ReplyOf(call, status);
+            _ = WholeReplyOf(call, status);
             return status;
         }
         catch (Exception failure)
@@ -246,6 +249,9 @@ public sealed class RemoteMachine : IRemoteMachine
         return answer;
     }
 
-    internal ReadOnlySpan<byte> ReplyOf(MachineCall call, MachineStatus status) =>
+    internal ReadOnlySpan<byte> ReplyOf(MachineCall call, MachineStatus status) => MessageEnums.WithoutEnding(WholeReplyOf(call, status));
+
+    /// <summary>Like <see cref="ReplyOf"/>, with the names that a JSON machine adds for its enums. Only the default JSON expects those.</summary>
+    internal ReadOnlySpan<byte> WholeReplyOf(MachineCall call, MachineStatus status) =>
         status == MachineStatus.Ok ? call.Reply.Span : throw _failures.Of(status, call.Reply.Span, isQuery: call.IsIdempotent);
 }

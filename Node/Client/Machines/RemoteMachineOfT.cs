@@ -136,7 +136,7 @@ public sealed class RemoteMachine<TCommand, TQuery, TReply> : IRemoteMachine<TCo
 
     private TResult Read<TResult>(MachineCall call, MachineStatus status, IPayloadSerializer<TResult>? reader)
     {
-        var reply = _machine.ReplyOf(call, status);
+        var reply = TypedPayloads.JsonOf(_contract.Replies) is null ? _machine.ReplyOf(call, status) : _machine.WholeReplyOf(call, status);
         var result = reader is null
             ? DeclaredReplies.Cast<TReply, TResult>(_contract.Replies.Deserialize(reply))
             : reader.Deserialize(reply);

@@ -20,6 +20,9 @@ public sealed class JsonPayloadSerializer<T>(JsonTypeInfo<T> type) : IPayloadSer
 
     internal bool AllowsNull { get; init; }
 
+    /// <summary>Whether it is for a machine's commands, queries or replies, and not for a queue.</summary>
+    internal bool IsCall { get; init; }
+
     /// <summary>Null if the application has made this serializer, or its options.</summary>
     internal MessageJson? Whole { get; init; }
 
@@ -32,16 +35,24 @@ public sealed class JsonPayloadSerializer<T>(JsonTypeInfo<T> type) : IPayloadSer
         }
         else
         {
-            Whole.Write(value, output);
+            Whole.Write(value, output, IsCall);
         }
     }
 
     /// <inheritdoc/>
-    public T Deserialize(ReadOnlySpan<byte> payload)
+    public T Deserialize(ReadOnlySpan<byte> payload) => Read(payload, headers: default);
+
+    /// <summary>Reads a value whose message has these encoded headers.</summary>
+    internal T Read(ReadOnlySpan<byte> payload, ReadOnlyMemory<byte> headers)
     {
         try
         {
-            var value = JsonSerializer.Deserialize(Whole is null ? payload : Whole.Translate(payload), type);
+            var value = Whole switch
+            {
+                null => JsonSerializer.Deserialize(payload, type),
+                _ when IsCall => Whole.Read<T>(Whole.Enums.TranslateCall(payload)),
+                _ => Whole.Read<T>(Whole.Enums.TranslateMessage(payload, headers)),
+            };
             return AllowsNull ? value! : value ?? throw new FormatException("the payload is the JSON value null");
         }
         catch (Exception failure) when (failure is JsonException or NotSupportedException)
@@ -59,6 +70,7 @@ public sealed class JsonPayloadSerializer<T>(JsonTypeInfo<T> type) : IPayloadSer
                     new JsonPayloadSerializer<TResult>((JsonTypeInfo<TResult>)source.Options.GetTypeInfo(result))
                     {
                         AllowsNull = true,
+                        IsCall = true,
                         Whole = source.Whole?.For(result),
                     },
                 (type.Options, Whole)

@@ -102,6 +102,8 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     internal IReadOnlyDictionary<string, string>? TraceCarrier =>
         !_encodedHeaders.IsEmpty && HeaderCodec.IsWellFormed(_encodedHeaders) ? Headers : null;
 
+    internal ReadOnlyMemory<byte> EncodedHeaders => _encodedHeaders;
+
     /// <summary>Whether the headers may contain a W3C trace context. This is a quick check that does not decode them.</summary>
     internal bool MayHaveTrace => _encodedHeaders.Span.IndexOf("traceparent"u8) >= 0;
 

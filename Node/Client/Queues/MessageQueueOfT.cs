@@ -10,10 +10,18 @@ public sealed class MessageQueue<T> : IMessageQueue<T>
 {
     private readonly IPayloadSerializer<T> _serializer;
 
-    internal MessageQueue(MessageQueue messages, IPayloadSerializer<T> serializer) => (Messages, _serializer) = (messages, serializer);
+    internal MessageQueue(MessageQueue messages, IPayloadSerializer<T> serializer)
+    {
+        Messages = messages;
+        _serializer = serializer;
+        Json = TypedPayloads.JsonOf(serializer);
+    }
 
     /// <summary>The underlying untyped queue, which holds the serialized values.</summary>
     public MessageQueue Messages { get; }
+
+    /// <inheritdoc cref="PublishOptions.Json"/>
+    internal Serialization.MessageJson? Json { get; }
 
     /// <summary>Publishes a value.</summary>
     /// <inheritdoc cref="MessageQueue.PublishAsync(ReadOnlyMemory{byte}, PublishOptions, CancellationToken)"/>
@@ -33,7 +41,7 @@ public sealed class MessageQueue<T> : IMessageQueue<T>
     {
         var payload = PooledBuffer.Rent();
         _serializer.Serialize(value, payload);
-        return Messages.SendAsync(payload.Written, payload, options, cancellationToken);
+        return Messages.SendAsync(payload.Written, payload, options with { Json = Json }, cancellationToken);
     }
 
     /// <summary>Publishes several values in their order, with one command. Either all are published or none.</summary>
@@ -46,7 +54,7 @@ public sealed class MessageQueue<T> : IMessageQueue<T>
     )
     {
         ArgumentNullException.ThrowIfNull(values);
-        return Messages.PublishBatchAsync([.. values.Select(Serialize)], results, options, cancellationToken);
+        return Messages.PublishBatchAsync([.. values.Select(Serialize)], results, options with { Json = Json }, cancellationToken);
     }
 
     /// <summary>Calls a handler for each value. A payload that is not a valid value fails as if the handler had thrown.</summary>
@@ -59,7 +67,7 @@ public sealed class MessageQueue<T> : IMessageQueue<T>
     {
         ArgumentNullException.ThrowIfNull(handler);
         return Messages.ProcessAsync(
-            (message, stop) => handler(new(message, _serializer.Deserialize(message.Payload.Span)), stop),
+            (message, stop) => handler(new(message, TypedPayloads.Read(_serializer, message.Current)), stop),
             options,
             cancellationToken
         );
@@ -85,7 +93,7 @@ public sealed class MessageQueue<T> : IMessageQueue<T>
             T value;
             try
             {
-                value = _serializer.Deserialize(lease.Payload.Span);
+                value = TypedPayloads.Read(_serializer, lease);
             }
             catch (Exception failure)
             {

@@ -29,6 +29,12 @@ internal sealed class PayloadJson
     /// <summary>The contracts that keep values whole; null with the application's own options.</summary>
     public Contracts? Whole { get; private init; }
 
+    /// <summary>
+    /// These settings with <see cref="Whole"/> contracts. A machine that has run with the default JSON needs those for its log and its
+    /// snapshots, also after the application has got options of its own.
+    /// </summary>
+    public PayloadJson Lossless => Whole is null ? field ??= AddWholeContracts() : this;
+
     /// <summary>Reads and writes like <see cref="Default"/>, but with the types and the further settings of a context.</summary>
     public static PayloadJson Of(JsonSerializerContext context) => Strict(new(context.Options), context);
 
@@ -46,22 +52,58 @@ internal sealed class PayloadJson
 
     /// <inheritdoc cref="TypeOf" path="/exception"/>
     public MachineContract<TCommand, TQuery, TReply> ContractOf<TCommand, TQuery, TReply>(string name) =>
-        new(name, SerializerOf<TCommand>(), SerializerOf<TQuery>(), SerializerOf<TReply>(allowsNull: true));
+        new(
+            name,
+            SerializerOf<TCommand>(isCall: true),
+            SerializerOf<TQuery>(isCall: true),
+            SerializerOf<TReply>(isCall: true, allowsNull: true)
+        );
 
     /// <inheritdoc cref="TypeOf" path="/exception"/>
-    public JsonPayloadSerializer<T> SerializerOf<T>(bool allowsNull = false)
+    public JsonPayloadSerializer<T> SerializerOf<T>(bool isCall = false, bool allowsNull = false)
     {
         var earlier = TypeOf<T>();
         var whole = MessagesOf(typeof(T));
-        return new((JsonTypeInfo<T>?)whole?.Info ?? earlier) { AllowsNull = allowsNull, Whole = whole };
+        return new((JsonTypeInfo<T>?)whole?.Info ?? earlier)
+        {
+            AllowsNull = allowsNull,
+            IsCall = isCall,
+            Whole = whole,
+        };
     }
 
     public MessageJson? MessagesOf(Type type) =>
         Whole is null ? null : _messages.GetOrAdd(type, static (type, whole) => new(whole, type), Whole);
 
     /// <inheritdoc cref="TypeReview.FindRisks"/>
-    public IEnumerable<string> FindRisks(Type type, bool isState = false) =>
-        Whole is null ? [] : TypeReview.FindRisks(Whole.Shapes.Of(type), isState);
+    public IEnumerable<string> FindRisks(Type type, bool isState = false)
+    {
+        if (Whole?.Shapes.Of(type) is not { } shape)
+        {
+            return [];
+        }
+
+        // Gaps between the numbers of an enum show that they are explicit.
+        var unnamed =
+            from one in isState ? [] : new MessageEnums(shape).Unnamed
+            where !EnumNames.Describe(one).Contains('=', StringComparison.Ordinal)
+            select $"{one.Name} has too many names to send, so a new member would change the later ones; add JsonStringEnumConverter";
+        return TypeReview.FindRisks(shape, isState).Concat(unnamed);
+    }
+
+    private PayloadJson AddWholeContracts()
+    {
+        var options = new JsonSerializerOptions(_options)
+        {
+            PropertyNameCaseInsensitive = true,
+            IncludeFields = true,
+            UnmappedMemberHandling = JsonUnmappedMemberHandling.Skip,
+        };
+        return new(_options)
+        {
+            Whole = new(options, JsonTypeInfoResolver.Combine(_options.TypeInfoResolver, DefaultTypes()), static _ => { }),
+        };
+    }
 
     /// <summary>
     /// Sets options that avoid silent data loss. With the defaults of System.Text.Json, a name in different casing, a public field or a

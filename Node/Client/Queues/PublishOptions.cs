@@ -47,4 +47,7 @@ public readonly record struct PublishOptions
     /// 5 (the version of the replicated behaviour).
     /// </summary>
     public string? IdempotencyKey { get; init; }
+
+    /// <summary>The type of the payload; null unless the default JSON has written it.</summary>
+    internal Serialization.MessageJson? Json { get; init; }
 }

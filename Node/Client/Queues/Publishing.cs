@@ -45,6 +45,11 @@ internal static class Publishing
             command.Add(QueueFailures.Publish(binding, payloads[i], options).Beside(id) with { IsRequired = results.IsEmpty });
         }
 
+        if (options.Json?.Enums.Header is not null)
+        {
+            EnumHeader.MakeRoom(command.Operations);
+        }
+
         var last = await queue.SubmitAsync(binding, command, owner: null, results, cancellationToken).ConfigureAwait(false);
         if (results.IsEmpty && last.Outcome == PublishOutcome.LimitReached)
         {

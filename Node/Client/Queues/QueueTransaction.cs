@@ -1,4 +1,6 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using Wetware.Client.Serialization;
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Protocol;
@@ -41,6 +43,9 @@ public sealed class QueueTransaction : IQueueTransaction
     /// was reserved for the message.
     /// </summary>
     private List<Func<CancellationToken, Task>>? _unopened;
+
+    /// <summary>The types of the messages in the default JSON, with the indexes of their operations in rising order.</summary>
+    private List<(int Index, MessageJson Json)>? _typed;
     private LockConditions? _locks;
     private bool _isCommitted;
     private bool _isPlainPublish;
@@ -78,7 +83,7 @@ public sealed class QueueTransaction : IQueueTransaction
     {
         ArgumentNullException.ThrowIfNull(queue);
         var binding = queue.Binding;
-        return Add(Enqueue(binding, payload, options), binding);
+        return Add(Enqueue(binding, payload, options), binding).WithType(options.Json);
     }
 
     /// <summary>Publishes a value.</summary>
@@ -86,7 +91,7 @@ public sealed class QueueTransaction : IQueueTransaction
     public QueueTransaction Publish<T>(MessageQueue<T> queue, T value, PublishOptions options = default)
     {
         ArgumentNullException.ThrowIfNull(queue);
-        return Publish(queue.Messages, queue.Serialize(value), options);
+        return Publish(queue.Messages, queue.Serialize(value), options with { Json = queue.Json });
     }
 
     /// <summary>Ends a lease and removes its message from the queue.</summary>
@@ -298,6 +303,7 @@ public sealed class QueueTransaction : IQueueTransaction
     {
         var payload = new System.Buffers.ArrayBufferWriter<byte>();
         handle.Serializer.Serialize(value, payload);
+        options = options with { Json = TypedPayloads.JsonOf(handle.Serializer) };
         if (handle.Queue is { } open)
         {
             return Publish(open.Choose(options), payload.WrittenMemory, options);
@@ -311,6 +317,17 @@ public sealed class QueueTransaction : IQueueTransaction
             _operations[place] = Enqueue(binding, payload.WrittenMemory, options);
             _queues[place] = binding;
         });
+        return WithType(options.Json);
+    }
+
+    /// <summary>Notes the type of the message that was added last.</summary>
+    private QueueTransaction WithType(MessageJson? json)
+    {
+        if (json is not null)
+        {
+            (_typed ??= new(1)).Add((_operations.Count - 1, json));
+        }
+
         return this;
     }
 
@@ -333,23 +350,42 @@ public sealed class QueueTransaction : IQueueTransaction
         }
 
         using var hash = new RequestHash();
+        var typed = 0;
         for (var i = 0; i < _operations.Count; i++)
         {
             // Hash a queue by its name, not its id, which changes if the queue is created again.
             var (operation, condition) = (_operations[i], _derived?.GetValueOrDefault(i));
             var queue = operation.Kind is OperationKind.Enqueue or OperationKind.ExpectOffset ? _queues[i]!.Queue.Name : null;
+            var isTyped = typed < _typed?.Count && _typed[typed].Index == i;
+            typed += isTyped ? 1 : 0;
             hash.Add(condition ?? queue ?? "");
             hash.Add(
                 condition is not null
                     ? QueueOperation.Expect(operation.Key!.Value, 0)
-                    : operation.Beside(queue is null ? operation.Queue : default)
+                    : operation.Beside(queue is null ? operation.Queue : default),
+                isTyped
             );
         }
 
         return new(RequestHash.OfKey(_idempotencyKey), hash.Finish())
         {
             Provisional = _derived is null ? [] : [.. _derived.Keys.Where(index => _operations[index].Revision != Never)],
+            HasSummary = _typed is not null,
+            Note = _typed is null ? default : Summarize(_typed, hash.Envelope),
         };
+    }
+
+    private ReadOnlyMemory<byte> Summarize(List<(int Index, MessageJson Json)> messages, uint envelope)
+    {
+        var summary = new RequestSummary();
+        var types = 0UL;
+        foreach (var (index, json) in messages)
+        {
+            json.Digest.AddTo(ref summary, _operations[index].Payload.Span, _queues[index]!.Queue.Name, index);
+            types = JsonDigest.Mix(types + json.Digest.Format);
+        }
+
+        return summary.Finish(envelope, (uint)types);
     }
 
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
@@ -370,6 +406,11 @@ public sealed class QueueTransaction : IQueueTransaction
         for (var i = 0; i < _unopened?.Count; i++)
         {
             await _unopened[i](cancellationToken).ConfigureAwait(false);
+        }
+
+        if (_typed is not null)
+        {
+            EnumHeader.MakeRoom(CollectionsMarshal.AsSpan(_operations));
         }
 
         TieLeases();

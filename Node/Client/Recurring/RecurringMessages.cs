@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Globalization;
 using System.Text;
 using Wetware.Protocol.Queues;
@@ -7,6 +8,25 @@ namespace Wetware.Client;
 /// <summary>Makes the messages of a recurring publish.</summary>
 internal static class RecurringMessages
 {
+    /// <summary>Returns a definition that publishes a value.</summary>
+    public static RecurringPublish WithValue<T>(RecurringPublish definition, T value, IPayloadSerializer<T> serializer)
+    {
+        var payload = new ArrayBufferWriter<byte>();
+        serializer.Serialize(value, payload);
+        var headers = definition.Headers;
+        if (TypedPayloads.JsonOf(serializer)?.Enums.Header is { } enums)
+        {
+            var room = RecurringLimits.RecurringMessageBytesMax - payload.WrittenCount;
+            headers = HeaderCodec.Decode(enums.AddTo(HeaderCodec.Encode(headers), room));
+        }
+
+        return definition with
+        {
+            Payload = payload.WrittenMemory,
+            Headers = headers,
+        };
+    }
+
     /// <summary>Adds the message of an occurrence to a transaction.</summary>
     public static void AddOccurrence(QueueTransaction transaction, PartitionedQueue queue, RecurringPublish definition, DateTimeOffset due)
     {

@@ -179,6 +179,7 @@ internal sealed class ContractModifier(JsonTypeInfo type, Shape shape, bool isSt
         var stored = shape.Of(member.StoredType);
         if (
             member.HasConverter
+            || !(isState || shape.SkipsUnknownMembers)
             || !(Comparers.CanHave(stored) || (stored.HasItems && Comparers.CanHave(stored.Item)))
             || shape.Of(typeof(string)).Info is null
             || member.FindSetter() is not { } set

@@ -28,11 +28,22 @@ internal sealed class Contracts
             TypeInfoResolver = types.WithAddedModifier(validate).WithAddedModifier(type => Modify(type, isState: false)),
         };
         Messages.MakeReadOnly();
+        ExactMessages = new(Messages)
+        {
+            NumberHandling = settings.NumberHandling,
+            UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
+        };
+        ExactMessages.MakeReadOnly();
     }
 
     public Shapes Shapes { get; }
 
     public JsonSerializerOptions Messages { get; }
+
+    /// <summary>
+    /// For the usual message, which has no unknown member and no NaN. It needs no search for a rename, and its numbers take the fast path.
+    /// </summary>
+    public JsonSerializerOptions ExactMessages { get; }
 
     /// <summary>For a state without shared references.</summary>
     public JsonSerializerOptions Trees => field ??= ForStates(null);

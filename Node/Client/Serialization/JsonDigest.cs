@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Wetware.Protocol;
 
 namespace Wetware.Client.Serialization;
 
@@ -13,34 +14,26 @@ internal static class JsonDigest
 {
     public static ulong Of<T>(T value, JsonTypeInfo type)
     {
-        var slot = JsonWriterSlot.Rent();
-        var reader = new Utf8JsonReader(slot.Write(value, type), new JsonReaderOptions { MaxDepth = type.Options.MaxDepth });
+        var json = PooledBuffer.Rent();
+        JsonWriterSlot.Serialize(value, type, json);
+        var reader = new Utf8JsonReader(json.Written.Span, new JsonReaderOptions { MaxDepth = type.Options.MaxDepth });
         reader.Read();
         var hash = Read(ref reader);
-        slot.Return();
+        json.Return();
         return hash;
     }
 
     /// <summary>Hashes a command. The order of its items counts, but not that of its members, and not the names of its enums.</summary>
     public static ulong OfCommand(ReadOnlySpan<byte> json)
     {
-        // The command is valid under the application's settings, which can be more lenient than the defaults.
-        var reader = new Utf8JsonReader(
-            json,
-            new()
-            {
-                MaxDepth = int.MaxValue,
-                AllowTrailingCommas = true,
-                CommentHandling = JsonCommentHandling.Skip,
-            }
-        );
-        reader.Read();
-        return ReadCommand(ref reader);
+        var reader = Layout.Open(json);
+        return OfValue(ref reader);
     }
 
     public static ulong Hash(string text) => Hash(MemoryMarshal.AsBytes(text.AsSpan()));
 
-    private static ulong ReadCommand(ref Utf8JsonReader reader)
+    /// <summary>Hashes the value at a reader like <see cref="OfCommand"/>, and moves to its last token.</summary>
+    public static ulong OfValue(ref Utf8JsonReader reader)
     {
         var kind = reader.TokenType;
         if (kind is not (JsonTokenType.StartObject or JsonTokenType.StartArray))
@@ -53,14 +46,14 @@ internal static class JsonDigest
         {
             if (kind == JsonTokenType.StartArray)
             {
-                sum = Mix(sum + ReadCommand(ref reader));
+                sum = Mix(sum + OfValue(ref reader));
                 continue;
             }
 
             var isData = !reader.ValueSpan.SequenceEqual("ww:enums"u8);
             var name = Hash(reader.ValueSpan);
             reader.Read();
-            var value = ReadCommand(ref reader);
+            var value = OfValue(ref reader);
             sum += isData ? Mix(name + value) : 0;
         }
 
@@ -113,7 +106,7 @@ internal static class JsonDigest
     }
 
     /// <summary>FNV-1a.</summary>
-    private static ulong Hash(ReadOnlySpan<byte> bytes)
+    public static ulong Hash(ReadOnlySpan<byte> bytes)
     {
         var hash = 0xcbf29ce484222325;
         foreach (var next in bytes)

@@ -3,7 +3,6 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Wetware.Core.Threading;
-using Wetware.Protocol;
 
 namespace Wetware.Client.Serialization;
 
@@ -11,53 +10,27 @@ namespace Wetware.Client.Serialization;
 [SuppressMessage("Design", "CA1001", Justification = "The disposal of a writer only flushes it.")]
 internal sealed class JsonWriterSlot
 {
-    /// <summary>A buffer that has held more bytes than this goes back to the shared pool.</summary>
-    private const int KeptBytesMax = 4 << 10;
-
+    /// <summary>The writer's output while it is idle, so that it keeps no caller's buffer alive.</summary>
+    private readonly ArrayBufferWriter<byte> _nowhere = new();
     private readonly Utf8JsonWriter _writer;
 
-    /// <summary>Also the writer's output while it is idle, so that it keeps no caller's buffer alive.</summary>
-    private PooledBuffer _own = new();
+    public JsonWriterSlot() => _writer = new(_nowhere);
 
-    public JsonWriterSlot() => _writer = new(_own);
-
-    public static JsonWriterSlot Rent() => Pool<JsonWriterSlot>.Rent();
-
-    public static void Serialize<T>(T value, JsonTypeInfo<T> type, IBufferWriter<byte> output)
+    public static void Serialize<T>(T value, JsonTypeInfo type, IBufferWriter<byte> output)
     {
-        var slot = Rent();
+        var slot = Pool<JsonWriterSlot>.Rent();
         slot._writer.Reset(output);
-        JsonSerializer.Serialize(slot._writer, value, type);
-        slot._writer.Flush();
-        slot.Return();
-    }
-
-    /// <summary>Returns the JSON of a value. It is valid until <see cref="Return"/>.</summary>
-    public ReadOnlySpan<byte> Write<T>(T value, JsonTypeInfo type)
-    {
         if (type is JsonTypeInfo<T> typed)
         {
-            JsonSerializer.Serialize(_writer, value, typed);
+            JsonSerializer.Serialize(slot._writer, value, typed);
         }
         else
         {
-            JsonSerializer.Serialize(_writer, value, type);
+            JsonSerializer.Serialize(slot._writer, value, type);
         }
 
-        _writer.Flush();
-        return _own.Written.Span;
-    }
-
-    public void Return()
-    {
-        if (_own.Written.Length > KeptBytesMax)
-        {
-            _own.Return();
-            _own = PooledBuffer.Rent();
-        }
-
-        _own.Clear();
-        _writer.Reset(_own);
-        Pool<JsonWriterSlot>.Return(this);
+        slot._writer.Flush();
+        slot._writer.Reset(slot._nowhere);
+        Pool<JsonWriterSlot>.Return(slot);
     }
 }

@@ -61,8 +61,14 @@ internal sealed class MemberHasher(bool isResult)
             string text => JsonDigest.Hash(text),
             int number => JsonDigest.Mix((ulong)number) + 1,
             long number => JsonDigest.Mix((ulong)number) + 1,
+
+            // By its number, so that a build can add a converter which writes its name.
+            Enum member => JsonDigest.Mix(NumberOf(member)) + 1,
             _ => shape.Kind == ShapeKind.Leaf ? JsonDigest.Of(value, shape.Info!) + 1 : 1,
         };
+
+    private static ulong NumberOf(IConvertible member) =>
+        member.GetTypeCode() == TypeCode.UInt64 ? member.ToUInt64(provider: null) : (ulong)member.ToInt64(provider: null);
 
     /// <summary>The initial value of a member, if it is a constant.</summary>
     private static string InitialOf(Shape owner, Member member)

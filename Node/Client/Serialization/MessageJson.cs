@@ -1,10 +1,9 @@
 using System.Buffers;
 using System.Collections.Concurrent;
-using System.Text;
 using System.Text.Json;
-using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Wetware.Core;
+using Wetware.Protocol;
 
 namespace Wetware.Client.Serialization;
 
@@ -14,47 +13,40 @@ namespace Wetware.Client.Serialization;
 /// </summary>
 internal sealed class MessageJson
 {
-    /// <summary>The last member of a message with enums. See <see cref="EnumNames"/>.</summary>
-    public const string EnumsMember = "ww:enums";
-
-    /// <summary>The most characters that the names of one enum add to each message. A larger enum is sent without its names.</summary>
-    private const int EnumCharsMax = 512;
+    /// <summary>
+    /// After JSON with an unknown member, this many values are read leniently at once. That spreads the cost of the exception.
+    /// </summary>
+    private const int LenientReads = 16_384;
 
     private readonly Contracts _contracts;
     private readonly Shape _shape;
+    private readonly JsonTypeInfo _exact;
+    private readonly JsonTypeInfo _writer;
     private readonly bool _isPlain;
-
-    // Replaces the closing brace of each message; empty if the type has no enums.
-    private readonly byte[] _ending = [];
 
     // For the type object, each value is written as its own type.
     private readonly ConcurrentDictionary<Type, MessageJson>? _actual;
+
+    // Threads may lose updates of it. Both ways of reading give the same result.
+    private int _lenientReadsLeft;
 
     public MessageJson(Contracts contracts, Type type)
     {
         _contracts = contracts;
         _shape = contracts.Shapes.Of(type);
         Info = contracts.Messages.GetTypeInfo(type);
+        _exact = contracts.ExactMessages.GetTypeInfo(type);
+        _writer = TypeReview.MayHaveFloats(_shape) ? Info : _exact;
         _actual = type == typeof(object) ? new() : null;
         _isPlain = TypeReview.IsPlain(_shape) && contracts.Messages.DictionaryKeyPolicy is null;
-        var enums = EnumNames.Among(_shape.Reachable(isState: false)).Where(static one => EnumNames.Describe(one).Length <= EnumCharsMax);
-        if (TakesMoreMembers() && EnumNames.Describe(enums) is { Length: > 0 } names)
-        {
-            _ending = Encoding.UTF8.GetBytes($",\"{EnumsMember}\":\"{JsonEncodedText.Encode(names)}\"}}");
-        }
+        Enums = new(_shape);
     }
 
     public JsonTypeInfo Info { get; }
 
-    private static ReadOnlySpan<byte> EnumsName => "\"ww:enums\""u8;
+    public MessageEnums Enums { get; }
 
-    /// <summary>Returns the JSON of a message without the names of its enums.</summary>
-    public static ReadOnlySpan<byte> WithoutEnums(ReadOnlySpan<byte> json)
-    {
-        var start = ",\"ww:enums\":\""u8;
-        var at = json.EndsWith("\"}"u8) ? json[..^2].LastIndexOf((byte)'"') + 1 - start.Length : -1;
-        return at > 0 && json[at..].StartsWith(start) ? (byte[])[.. json[..at], (byte)'}'] : json;
-    }
+    public MessageDigest Digest => field ??= new(_shape);
 
     /// <summary>Says why a value was not written, in words that are the same on every replica. Those of .NET can differ.</summary>
     public static string Explain(Exception failure) =>
@@ -68,20 +60,68 @@ internal sealed class MessageJson
     /// <summary>For the type object, returns the JSON of a value's own type.</summary>
     public MessageJson For(Type type) => _actual!.GetOrAdd(type, static (type, contracts) => new(contracts, type), _contracts);
 
+    /// <param name="value">The value.</param>
+    /// <param name="output">Receives its JSON. After an exception, it may have a part of it.</param>
+    /// <param name="isCall">Whether it is a machine's command, query or reply, which has the names of its enums within.</param>
     /// <exception cref="WetwareException">The value would not arrive whole.</exception>
-    public void Write<T>(T value, IBufferWriter<byte> output)
+    public void Write<T>(T value, IBufferWriter<byte> output, bool isCall)
     {
         if (_actual is not null && value is not null && _shape.Of(value.GetType()) is { Kind: ShapeKind.Object, Name: [not '<', ..] })
         {
-            For(value.GetType()).Write(value, output);
+            For(value.GetType()).Write(value, output, isCall);
             return;
         }
 
-        var slot = JsonWriterSlot.Rent();
-        ReadOnlySpan<byte> json;
+        var hasEnding = isCall && Enums.Ending.Length > 0;
+        if (!hasEnding && output is PooledBuffer direct)
+        {
+            _ = WriteChecked(value, direct);
+            return;
+        }
+
+        var buffer = PooledBuffer.Rent();
+        var json = WriteChecked(value, buffer);
+        if (hasEnding && json is [(byte)'{', _, .., (byte)'}'])
+        {
+            output.Write(json[..^1]);
+            json = Enums.Ending;
+        }
+
+        output.Write(json);
+        buffer.Return();
+    }
+
+    /// <summary>Reads JSON whose enums have the numbers of this build.</summary>
+    /// <exception cref="JsonException">It is invalid, or has a member under a former name.</exception>
+    public T? Read<T>(ReadOnlySpan<byte> json)
+    {
+        if (_lenientReadsLeft > 0)
+        {
+            _lenientReadsLeft--;
+        }
+        else if (Enums.Ending.Length == 0 || !json.EndsWith(Enums.Ending))
+        {
+            try
+            {
+                return JsonSerializer.Deserialize(json, (JsonTypeInfo<T>)_exact);
+            }
+            catch (JsonException)
+            {
+                _lenientReadsLeft = LenientReads;
+            }
+        }
+
+        var value = JsonSerializer.Deserialize(json, (JsonTypeInfo<T>)Info);
+        RenameCheck.Run(json, _shape);
+        return value;
+    }
+
+    private ReadOnlySpan<byte> WriteChecked<T>(T value, PooledBuffer output)
+    {
+        var start = output.Written.Length;
         try
         {
-            json = slot.Write(value, Info);
+            JsonWriterSlot.Serialize(value, _writer, output);
         }
         catch (LossException refused)
         {
@@ -89,46 +129,14 @@ internal sealed class MessageJson
         }
 
         // System.Text.Json writes this character in the place of invalid text.
+        var json = output.Written.Span[start..];
         if (!_isPlain || json.IndexOf("\\uFFFD"u8) >= 0)
         {
             Verify(value, json);
         }
 
-        if (_ending.Length > 0 && json is [(byte)'{', _, .., (byte)'}'])
-        {
-            output.Write(json[..^1]);
-            json = _ending;
-        }
-
-        output.Write(json);
-        slot.Return();
+        return json;
     }
-
-    /// <summary>Returns JSON in which the enums have the numbers of this build.</summary>
-    /// <exception cref="JsonException">This build would misread an enum.</exception>
-    public ReadOnlySpan<byte> Translate(ReadOnlySpan<byte> json)
-    {
-        if (_ending.Length == 0 || json.EndsWith(_ending) || json.IndexOf(EnumsName) < 0)
-        {
-            return json;
-        }
-
-        using var document = JsonDocument.Parse(json.ToArray(), new() { MaxDepth = Info.Options.MaxDepth });
-        return document.RootElement is { ValueKind: JsonValueKind.Object } root && root.TryGetProperty(EnumsMember, out var names)
-            ? Migration.Rewrite(root, _shape, new(names.ToString()), state: null).Span
-            : json;
-    }
-
-    private bool TakesMoreMembers() =>
-        _shape.Kind == ShapeKind.Object
-        && _shape
-            .Derived.Select(one => _shape.Of(one.DerivedType).Info)
-            .Append(_shape.Info)
-            .All(static type =>
-                type is not null
-                && (type.UnmappedMemberHandling ?? type.Options.UnmappedMemberHandling) == JsonUnmappedMemberHandling.Skip
-                && !type.Properties.Any(static one => one.IsExtensionData)
-            );
 
     private void Verify(object? value, ReadOnlySpan<byte> json)
     {

@@ -45,6 +45,21 @@ internal sealed class Migration
         return bytes.WrittenMemory;
     }
 
+    /// <summary>Whether a type knows a name, if only as a computed or ignored member.</summary>
+    public static bool IsDeclared(string name, Shape shape) =>
+        shape.Info!.Properties.Any(one => name.Equals(one.Name, StringComparison.OrdinalIgnoreCase) || one.IsExtensionData)
+        || Declarations
+            .FieldsOf(shape.Type)
+            .Any(one =>
+                name.Equals(one.Name, StringComparison.OrdinalIgnoreCase) && one.IsDefined(typeof(JsonIgnoreAttribute), inherit: false)
+            );
+
+    public static JsonException Renamed(Shape shape, string gone, string added) =>
+        new(
+            $"{shape.Name}.{gone} is gone and {shape.Name}.{added} is new. For a rename, mark {added} with "
+                + $"[JsonPropertyName(\"{gone}\")]. To drop the data, keep a member {gone} with [JsonIgnore]"
+        );
+
     private static string? TextOf(JsonElement json, string name) =>
         json.ValueKind == JsonValueKind.Object && json.TryGetProperty(name, out var value) ? value.ToString() : null;
 
@@ -170,14 +185,14 @@ internal sealed class Migration
     private void RefuseRename(JsonElement json, JsonProperty gone, Shape shape)
     {
         // A member that the type still declares, as computed or ignored, is dropped on purpose.
-        if (gone.Name.AsSpan().ContainsAny('$', ':') || IsEmpty(gone.Value) || IsDeclared(gone, shape))
+        if (gone.Name.AsSpan().ContainsAny('$', ':') || IsEmpty(gone.Value) || IsDeclared(gone.Name, shape))
         {
             return;
         }
 
         // No member holds the state itself. A machine that names a base class as its state has dropped the rest.
         var isRoot = _output.CurrentDepth == 1;
-        if (!isRoot && Array.Find(shape.Derived, one => IsDeclared(gone, shape.Of(one.DerivedType))).DerivedType is { } subclass)
+        if (!isRoot && Array.Find(shape.Derived, one => IsDeclared(gone.Name, shape.Of(one.DerivedType))).DerivedType is { } subclass)
         {
             throw new JsonException(
                 $"an object with {subclass.Name}.{gone.Name} would be read as a {shape.Name}; "
@@ -190,18 +205,9 @@ internal sealed class Migration
         );
         if (added is not null)
         {
-            throw new JsonException(
-                $"{shape.Name}.{gone.Name} is gone and {shape.Name}.{added.SourceName} is new. For a rename, mark {added.SourceName} with "
-                    + $"[JsonPropertyName(\"{gone.Name}\")]. To drop the data, keep a member {gone.Name} with [JsonIgnore]"
-            );
+            throw Renamed(shape, gone.Name, added.SourceName);
         }
     }
-
-    private static bool IsDeclared(JsonProperty property, Shape shape) =>
-        shape.Info!.Properties.Any(one => HasName(property, one.Name) || one.IsExtensionData)
-        || Declarations
-            .FieldsOf(shape.Type)
-            .Any(one => HasName(property, one.Name) && one.IsDefined(typeof(JsonIgnoreAttribute), inherit: false));
 
     private bool CanHold(Shape shape, JsonElement json) =>
         shape.Kind == ShapeKind.Leaf || _definitions.Count == 0

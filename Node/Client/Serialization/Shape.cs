@@ -82,6 +82,21 @@ internal sealed class Shape
             _ => Kind == ShapeKind.Leaf,
         };
 
+    /// <summary>Whether System.Text.Json skips an unknown member of this type and of its subclasses.</summary>
+    public bool SkipsUnknownMembers =>
+        Kind == ShapeKind.Object
+        && Derived
+            .Select(one => Of(one.DerivedType).Info)
+            .Append(Info)
+            .All(static type =>
+                type is not null
+                && (type.UnmappedMemberHandling ?? type.Options.UnmappedMemberHandling) == JsonUnmappedMemberHandling.Skip
+                && !type.Properties.Any(static one => one.IsExtensionData)
+            );
+
+    /// <summary>The properties of an object in a message.</summary>
+    public Layout Layout => field ??= new(this);
+
     private bool HasMembers => Info?.Kind == JsonTypeInfoKind.Object || (HasItems && Type.Name[0] != '<');
 
     public Shape Of(Type type) => type == Type ? this : _all.Of(type);

@@ -12,6 +12,35 @@ internal static class TypeReview
     /// </summary>
     public static bool IsPlain(Shape root) => root.Reachable(isState: false).TrueForAll(IsPlainPart);
 
+    /// <summary>Whether a message could have NaN or an infinity, also within the JSON of a converter.</summary>
+    public static bool MayHaveFloats(Shape root)
+    {
+        // Computed members are written too.
+        List<Shape> found = [root];
+        for (var i = 0; i < found.Count; i++)
+        {
+            var shape = found[i];
+            var isSafeLeaf =
+                shape.Type.IsEnum
+                || (
+                    shape.Type is { Namespace: "System", IsGenericType: false }
+                    && shape.Name is not (nameof(Double) or nameof(Single) or nameof(Half))
+                );
+            if (
+                !(shape.HasItems || shape.Kind == ShapeKind.Object || (shape.Kind == ShapeKind.Leaf && isSafeLeaf))
+                || Array.Exists(shape.Members, static one => one.HasConverter)
+            )
+            {
+                return true;
+            }
+
+            var written = shape.Members.Where(static one => one.Property is not null).Select(one => shape.Of(one.Type));
+            found.AddRange(shape.Parts(isState: false).Concat(written).Except(found).ToArray());
+        }
+
+        return false;
+    }
+
     /// <summary>A hash that changes with the names and types of the members, and with the numbers of the enums.</summary>
     public static ulong SchemaOf(Shape root, bool isState)
     {
@@ -25,6 +54,9 @@ internal static class TypeReview
 
     /// <summary>Describes the members that may lose data, depending on their values and on what they are for.</summary>
     public static IEnumerable<string> FindRisks(Shape root, bool isState) =>
+        FindRiskyMembers(root, isState).Concat(RuntimeFeature.IsDynamicCodeSupported ? [] : UnseenFields.Find(root, isState));
+
+    private static IEnumerable<string> FindRiskyMembers(Shape root, bool isState) =>
         from shape in root.Reachable(isState)
         where shape.Kind == ShapeKind.Object && !shape.Type.IsAbstract
         from member in shape.Members

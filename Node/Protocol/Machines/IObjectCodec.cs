@@ -14,11 +14,20 @@ internal interface IObjectCodec
     /// <summary>Whether the application computes the digest itself.</summary>
     bool HasOwnDigest { get; }
 
+    /// <summary>
+    /// Whether the application has its own JSON options. Then the level does not make the machine whole: only the entries or the snapshot
+    /// of an earlier build with the default JSON do.
+    /// </summary>
+    bool HasOwnOptions { get; }
+
     /// <summary>Validates the commands that will be read whole. Safe for concurrent use.</summary>
     ICommandValidator WholeValidator { get; }
 
     /// <summary>Returns a command as a client below that level would have written it. Safe for concurrent use.</summary>
     ReadOnlySpan<byte> ToEarlierFormat(ReadOnlySpan<byte> command);
+
+    /// <summary>Returns a valid command with all that a later build needs to read it. Safe for concurrent use.</summary>
+    ReadOnlySpan<byte> ToWholeFormat(ReadOnlySpan<byte> command);
 
     /// <summary>Returns the <see cref="CommandFingerprint"/> of a valid command. Safe for concurrent use.</summary>
     ulong FingerprintOf(ReadOnlySpan<byte> command);

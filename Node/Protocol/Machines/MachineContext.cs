@@ -55,6 +55,9 @@ public abstract class MachineContext
     /// </summary>
     internal bool HashesBytes { get; set; } = true;
 
+    /// <summary>A header for the next message; null for none. It differs between builds, so it stays out of the checksum.</summary>
+    internal Queues.EnumHeader? Enums { get; set; }
+
     /// <summary>
     /// Asks for one call of <see cref="IReplicatedMachine.OnTimer"/> at or after a time. Replaces a timer with this name.
     /// </summary>

@@ -43,6 +43,10 @@ internal static class BatchCodec
                 bound.SetKey(key.Key.Span);
                 bound.SetRequest(key.Request.Span);
                 bound.Lifetime = (uint)Math.Ceiling(key.Lifetime.TotalMilliseconds);
+                if (!key.Note.IsEmpty)
+                {
+                    bound.SetNote(key.Note.Span);
+                }
             }
         }
 

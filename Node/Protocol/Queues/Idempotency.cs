@@ -13,6 +13,9 @@ internal sealed record Idempotency(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte
 
     public ReadOnlyMemory<byte> Note { get; init; }
 
+    /// <summary>Whether the note is a <see cref="RequestSummary"/>. Not sent.</summary>
+    public bool HasSummary { get; init; }
+
     public TimeSpan Lifetime { get; init; } = IdempotencyRules.DefaultLifetime;
 
     public ulong Replaces { get; init; }
@@ -25,11 +28,12 @@ internal sealed record Idempotency(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte
     public bool HasRecord { get; init; }
 
     /// <summary>
-    /// Whether a batch can carry the key. It has only the hashes and the lifetime, and its node does not search the groups that a queue
-    /// was in before splits. A queue of group 1 has been in no other.
+    /// Whether a batch can carry the key. It has only the hashes, a summary and the lifetime, and its node does not search the groups that
+    /// a queue was in before splits. A queue of group 1 has been in no other.
     /// </summary>
     public bool FitsBatch(Core.GroupId group) =>
-        this is { Key.Length: HashBytes, Note.IsEmpty: true, Replaces: 0, Provisional.Count: 0, HasRecord: false }
+        this is { Key.Length: HashBytes, Replaces: 0, Provisional.Count: 0, HasRecord: false }
+        && (Note.IsEmpty || HasSummary)
         && (Queue == 0 || group.Value <= 1);
 
     /// <summary>

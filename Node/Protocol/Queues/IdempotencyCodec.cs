@@ -146,13 +146,21 @@ internal static class IdempotencyCodec
     /// <summary>Decodes the reply that a record stores; null if the same idempotency key was used for a different request.</summary>
     public static QueueReply? DecodeRecord(Idempotency key, ReadOnlyMemory<byte> record)
     {
-        if (!record.Span.StartsWith(key.Request.Span))
+        // The records of the HTTP API below cluster level 5 have another format, so nothing may be assumed about a foreign one.
+        var replyAt = NoteAt + (record.Length < NoteAt ? 0 : BinaryPrimitives.ReadUInt16LittleEndian(record.Span[Idempotency.HashBytes..]));
+        var isRepeat =
+            record.Span.StartsWith(key.Request.Span)
+            || (key.HasSummary && replyAt <= record.Length && RequestSummary.IsRepeat(record.Span[NoteAt..replyAt], key.Note.Span));
+        if (!isRepeat)
         {
             return null;
         }
 
-        var replyAt = NoteAt + BinaryPrimitives.ReadUInt16LittleEndian(record.Span[Idempotency.HashBytes..]);
-        return QueueCodec.DecodeReply(record[replyAt..].ToArray()) with { IsReplayed = true, Note = record[NoteAt..replyAt] };
+        return QueueCodec.DecodeReply(record[replyAt..].ToArray()) with
+        {
+            IsReplayed = true,
+            Note = record[NoteAt..replyAt],
+        };
     }
 
     /// <summary>

@@ -146,6 +146,9 @@ struct Batch {
     request @3 :Data;
     lifetime @4 :UInt32;
     # As in `Idempotent`; null for no key. After the status `repeated`, the client sends the command alone, and so gets the record.
+
+    note @5 :Data;
+    # As in `Idempotent`, but at most 64 bytes.
   }
 }
 

@@ -114,7 +114,11 @@ public static class MachineServiceCollectionExtensions
         var name = (machine as ITypedMachine<object, object>)?.ContractName;
         string[] risks = [.. (machine as IJsonMachine)?.FindRisks() ?? []];
         _ = MachineInstance.Dispose(machine);
-        WetwareBuilder.ReportRisks(provider, $"machine '{registration.Name}'", risks);
+        if (machine is IJsonMachine)
+        {
+            WetwareBuilder.ReportRisks(provider, $"machine '{registration.Name}'", risks);
+        }
+
         if (name is not null && name != registration.Name)
         {
             throw new InvalidOperationException(

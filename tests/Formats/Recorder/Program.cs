@@ -84,6 +84,14 @@ var access = Directory.CreateDirectory(Path.Combine(scratch, "access")).FullName
 await AccessItems.WriteAsync(access, limit);
 FixtureArchive.Pack(access, Path.Combine(fixture, "access.tar.br"));
 Save("access-served", await AccessItems.ListAsync(access, limit));
+if (ItemText.FormatOf(data) >= JsonItems.FormatMin)
+{
+    var json = Path.Combine(scratch, "json");
+    await JsonItems.WriteAsync(json, limit);
+    FixtureArchive.Pack(json, Path.Combine(fixture, "json.tar.br"));
+    Save("json-served", await JsonItems.ListAsync(json, limit));
+}
+
 Directory.Delete(scratch, recursive: true);
 Console.WriteLine($"recorded {fixture}");
 

@@ -19,6 +19,8 @@ public sealed class FixtureTests : IDisposable
 
     public static TheoryData<int> FormatsWithAccess => [.. Fixture.Formats.Where(static format => format >= AccessItems.FormatMin)];
 
+    public static TheoryData<int> FormatsWithJson => [.. Fixture.Formats.Where(static format => format >= JsonItems.FormatMin)];
+
     public void Dispose() => _limit.Dispose();
 
     [Theory]
@@ -63,6 +65,17 @@ public sealed class FixtureTests : IDisposable
         using var fixture = new Fixture(format, "access");
 
         Assert.Equal(fixture.Expected("access-served"), await AccessItems.ListAsync(fixture.Folder, _limit.Token));
+    }
+
+    [Theory]
+    [MemberData(nameof(FormatsWithJson))]
+    public async Task A_JSON_machine_has_its_whole_state_in_a_build_with_other_types(int format)
+    {
+        using var fixture = new Fixture(format, "json");
+
+        var items = await JsonItems.ListAsync(fixture.Folder, _limit.Token);
+        Assert.Equal("\"Cy 42 Paid, Bob 42 Paid, Ann 42 Paid; sum 120; shared True\"", items[0]);
+        Assert.Equal(fixture.Expected("json-served"), items);
     }
 
     /// <summary>

@@ -1,5 +1,7 @@
 using System.Text.Json.Serialization;
+using Wetware.Client;
 using Wetware.Protocol.Machines;
+using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Tests.Values;
 
@@ -36,6 +38,11 @@ public sealed class ChangeTableTests
         [nameof(Inserts)] = static () => Check(Having(Before.Status.Paid), Having(Inserts.Status.Paid)),
         [nameof(Swaps)] = static () => Check(Having(Before.Status.Paid), Having(Swaps.Status.Paid)),
         [nameof(Renames)] = static () => Check(Having(Before.Status.Paid), Having(Renames.Status.Settled)),
+        ["ItemsGainMember"] = static () =>
+            Check(
+                new Build<Dictionary<string, First[]>>(new() { ["k"] = [new("a", 2)] }, static v => v["k"][0].Count),
+                new Build<Dictionary<string, List<AddsOptional>>>(new() { ["k"] = [new("a", 2)] }, static v => v["k"][0].Count)
+            ),
         ["ListToArray"] = static () => Check(new Build<List<int>>([1, 2], static v => v[1]), new Build<long[]>([1, 2], static v => v[1])),
     };
 
@@ -59,6 +66,11 @@ public sealed class ChangeTableTests
         var message = Replica.Write(old.Value);
         var redelivered = Replica.Read<TNew>(message);
         Assert.Equal(expected, next.Show(redelivered));
+        Assert.Equal(expected, next.Show(Replica.Dequeue<TNew>(Replica.Enqueue(old.Value))));
+        Assert.True(
+            Replica.Enqueue(old.Value).Payload.SequenceEqual(Replica.Enqueue(next.Value).Payload)
+                || RequestSummary.IsRepeat(SummaryOf(old.Value).Span, SummaryOf(next.Value).Span)
+        );
 
         var first = Replica.Start(old.Create);
         first.Execute(message, key: 1);
@@ -68,6 +80,7 @@ public sealed class ChangeTableTests
             Assert.Equal(("", expected), (second.Core.Mismatch, next.ShowState(second)));
             Assert.Equal(expected, next.Show(Replica.Read<TNew>(second.Execute(Replica.Write(redelivered), key: 1))));
             Assert.Equal(1UL, second.Core.Commands);
+            Assert.Equal(expected, next.Show(second.Published<TNew>()));
 
             second.Execute(Replica.Write(next.Value));
             second.Checkpoint();
@@ -75,6 +88,14 @@ public sealed class ChangeTableTests
                 Assert.Equal(("", expected), (back.Core.Mismatch, old.ShowState(back)))
             );
         }
+    }
+
+    private static ReadOnlyMemory<byte> SummaryOf<T>(T value)
+    {
+        var digest = PayloadJson.Default.MessagesOf(typeof(T))!.Digest;
+        var summary = new RequestSummary();
+        digest.AddTo(ref summary, Replica.Enqueue(value).Payload, "q", place: 0);
+        return summary.Finish(envelope: 0, (uint)digest.Format);
     }
 
     public sealed record First(string Name, int Count);

@@ -46,12 +46,31 @@ internal sealed class Replica
     public static byte[] Write<T>(T value, PayloadJson? json = null)
     {
         var bytes = new ArrayBufferWriter<byte>();
-        (json ?? PayloadJson.Default).SerializerOf<T>().Serialize(value, bytes);
+        (json ?? PayloadJson.Default).SerializerOf<T>(isCall: true).Serialize(value, bytes);
         return bytes.WrittenSpan.ToArray();
     }
 
     public static T Read<T>(ReadOnlySpan<byte> bytes, PayloadJson? json = null) =>
-        (json ?? PayloadJson.Default).SerializerOf<T>().Deserialize(bytes);
+        (json ?? PayloadJson.Default).SerializerOf<T>(isCall: true).Deserialize(bytes);
+
+    /// <summary>Writes a value as a queue does.</summary>
+    public static (byte[] Payload, ReadOnlyMemory<byte> Headers) Enqueue<T>(T value, PayloadJson? json = null)
+    {
+        var bytes = new ArrayBufferWriter<byte>();
+        var serializer = (json ?? PayloadJson.Default).SerializerOf<T>();
+        serializer.Serialize(value, bytes);
+        return (bytes.WrittenSpan.ToArray(), serializer.Whole!.Enums.Header?.AddTo(default, int.MaxValue) ?? default);
+    }
+
+    public static T Dequeue<T>((byte[] Payload, ReadOnlyMemory<byte> Headers) message, PayloadJson? json = null) =>
+        (json ?? PayloadJson.Default).SerializerOf<T>().Read(message.Payload, message.Headers);
+
+    /// <summary>Reads the first message that the machine has published.</summary>
+    public T Published<T>()
+    {
+        var message = Core.Unpublished.First();
+        return Dequeue<T>((message.Payload.ToArray(), MessageOptions.Decode(message.Options).Headers));
+    }
 
     /// <exception cref="InvalidOperationException">The command has failed.</exception>
     public byte[] Execute(byte[] command, uint key = 0)

@@ -232,6 +232,7 @@ public sealed class ShapeTableTests
             byte[][] arrivals =
             [
                 message,
+                Replica.Enqueue(value, json).Payload,
                 replica.Execute(message),
                 replica.Core.Query(message)[1..],
                 replica.Core.Unpublished.Single().Payload.ToArray(),

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Wetware.Client;
+using Wetware.Client.Serialization;
 using Wetware.Protocol;
 using Wetware.Protocol.Machines;
 using Wetware.Queue.Applications;
@@ -167,6 +168,105 @@ public sealed class WholeValueTests
         Assert.Empty(PayloadJson.Default.FindRisks(typeof((Cached, Lazily, Ignores, Tools, OverField, Accessors, Figure))));
     }
 
+    [Fact]
+    public void A_rename_in_a_message_is_refused_with_both_names_and_its_remedies_work()
+    {
+        var message = Replica.Enqueue(new First("a", 2));
+        Says<FormatException>("Renamed.Count is gone and Renamed.Total is new", () => Replica.Dequeue<Renamed>(message));
+        Says<FormatException>("Renamed.Count is gone", () => Replica.Dequeue<Renamed>(message));
+        Says<FormatException>("Renamed.Count is gone", static () =>
+            Replica.Read<Box<Renamed[]>>("""{"Value":[{"Name":"a","Count":2}]}"""u8)
+        );
+        Says<FormatException>("Ring.Gap is gone", static () => Replica.Read<Figure>("""{"$type":"Ring","Gap":2,"Radius":3}"""u8));
+        Says<FormatException>("PrivateSet.Sum is gone", static () => Replica.Read<PrivateSet>("""{"Sum":1.5}"""u8));
+        Assert.Equal(2, Replica.Dequeue<KeepsName>(message).Total);
+        Assert.Equal(0, Replica.Dequeue<Replaced>(message).Total);
+        Assert.Equal(9, Replica.Read<OtherInitial>("""{"Name":"a","Weight":2}"""u8).Count);
+    }
+
+    [Theory]
+    [InlineData("""{"Name":"a"}""", 0)]
+    [InlineData("""{"Name":"a","Old":2,"Count":3}""", 3)]
+    [InlineData("""{"Name":"a","Old":2,"count":3}""", 3)]
+    [InlineData("""{"Name":"a","Old":"text"}""", 0)]
+    [InlineData("""{"Name":"a","Old":0}""", 0)]
+    [InlineData("""{"Name":"a","Old":2,"More":[{}]}""", 0)]
+    [InlineData("""{"Old":2,"Name":"a"}""", 0)]
+    [InlineData("""{"name":"a","weight":2}""", 0)]
+    [InlineData("""{"Name": "a", "Weight": 2}""", 0)]
+    [InlineData("""{"Name":"a","COUNT":3}""", 3)]
+    public void An_added_or_dropped_member_and_the_JSON_of_other_programs_are_no_rename(string json, int count) =>
+        Assert.Equal(new First("a", count), Replica.Read<First>(Encoding.UTF8.GetBytes(json)));
+
+    [Fact]
+    public void A_command_without_the_names_of_its_enums_replays_with_those_of_the_node_that_took_it()
+    {
+        var replica = Replica.Start(static () => new Echo<Before.Status, Before.Status>(static one => one));
+        replica.Execute(Replica.Write(Before.Status.Paid));
+        replica.Checkpoint();
+        var next = replica.Replay(static () => new Echo<Inserts.Status, Inserts.Status>(static one => one));
+        Assert.Equal(("", Inserts.Status.Paid), (next.Core.Mismatch, next.Published<Inserts.Status>()));
+    }
+
+    [Fact]
+    public void A_command_with_another_initial_value_is_a_retry()
+    {
+        var replica = Replica.Start(static () => new Echo<Monthly.Bill, int>(static one => one.Days));
+        replica.Execute(Replica.Write(new Monthly.Bill()), key: 1);
+        var next = replica.Reload(static () => new Echo<Weekly.Bill, int>(static one => one.Days));
+        Assert.Equal(30, Replica.Read<int>(next.Execute(Replica.Write(new Weekly.Bill()), key: 1)));
+    }
+
+    [Theory]
+    [InlineData(JsonSerializerDefaults.General)]
+    [InlineData(JsonSerializerDefaults.Web)]
+    public void A_machine_keeps_its_data_when_the_application_gets_options_of_its_own(JsonSerializerDefaults defaults)
+    {
+        var own = new PayloadJson(new JsonSerializerOptions(defaults) { Converters = { new JsonStringEnumConverter() } });
+        var blue = new Colored(Color.Blue, null);
+        var replica = Replica.Start(static () => new Echo<Colored, Colored>(static one => one));
+        replica.Execute(Replica.Write(blue));
+        replica.Checkpoint();
+        foreach (var next in new[] { replica.Replay(Create), replica.Reload(Create), replica.Reload(Create).Reload() })
+        {
+            Assert.Equal(("", blue), (next.Core.Mismatch, ((Echo<Colored, Colored>)next.Core.Machine).State.Value!));
+            Assert.Equal(Replica.Write(blue, own), next.Execute(Replica.Write(blue, own)));
+            Assert.Null(next.Loss);
+        }
+
+        // A machine that has always had those options has nothing else in its snapshot.
+        var fresh = Replica.Start(Create);
+        fresh.Execute(Replica.Write(blue, own));
+        fresh.Checkpoint();
+        Assert.Equal(Encoding.UTF8.GetString(Replica.Write(new Box<Colored> { Value = blue }, own)), Saved(fresh.Reload()));
+
+        IReplicatedMachine Create()
+        {
+            var machine = new Echo<Colored, Colored>(static one => one);
+            ((IJsonMachine)machine).Use(own);
+            return machine;
+        }
+    }
+
+    [Fact]
+    public void A_base_class_drops_the_rest_as_the_state_and_is_refused_as_a_member()
+    {
+        var replica = Replica.Start(static () => new Keeps<Audited>(new() { Total = 40, Audits = 2 }));
+        Assert.Equal(40, ((Keeps<Ledger>)replica.Reload(static () => new Keeps<Ledger>(new())).Core.Machine).State.Total);
+        Says<MachineStoppedException>("Audited.Audits would be read as a Ledger", static () =>
+            ReloadAs<Ledger>(Holding(new Audited { Audits = 2 }))
+        );
+    }
+
+    [Fact]
+    public void A_field_without_metadata_shows_in_the_size_of_its_object()
+    {
+        Assert.True(UnseenFields.IsLargerThan(typeof(Cached), [(typeof(int), null)]));
+        Assert.Empty(
+            UnseenFields.Find(PayloadJson.Default.Whole!.Shapes.Of(typeof((Cached, Times, Figure, Colored, Money))), isState: true)
+        );
+    }
+
     private static void Says<TException>(string words, Func<object> call)
         where TException : Exception => Assert.Contains(words, Assert.Throws<TException>(call).Message, StringComparison.Ordinal);
 
@@ -185,6 +285,36 @@ public sealed class WholeValueTests
         using var saved = new MemoryStream();
         replica.Core.Machine.Save(saved, 1);
         return Encoding.UTF8.GetString(saved.ToArray());
+    }
+
+    private static class Monthly
+    {
+        public sealed record Bill(int Days = 30);
+    }
+
+    private static class Weekly
+    {
+        public sealed record Bill(int Days = 7);
+    }
+
+    private class Ledger
+    {
+        public int Total { get; set; }
+    }
+
+    private sealed class Audited : Ledger
+    {
+        public int Audits { get; set; }
+    }
+
+    private sealed class Keeps<T> : JsonMachine<T, int, int, int>
+        where T : new()
+    {
+        public Keeps(T state) => State = state;
+
+        public override int Query(int query) => query;
+
+        protected override int Apply(int command) => command;
     }
 
     private sealed record TwoIndexes(Dictionary<int, Notice> ById, Dictionary<string, Notice> ByName);

@@ -34,6 +34,14 @@ internal static class QueueFailures
             PeerText.Require("a message's payload with its headers", bytes, ExceededLimit.Of(QueueLimits.PayloadBytesMax));
         }
 
+        if (options.Json?.Enums.Header is { } enums)
+        {
+            var bytesMax = queue.Options.BytesMax is > 0 and < QueueLimits.PayloadBytesMax
+                ? (long)queue.Options.BytesMax
+                : QueueLimits.PayloadBytesMax;
+            headers = enums.AddTo(headers, bytesMax - payload.Length - sizeof(int));
+        }
+
         if (queue.Options.Dedupe != (options.Key is not null))
         {
             throw new WetwareException(

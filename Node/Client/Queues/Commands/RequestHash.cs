@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
+using Wetware.Core;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
@@ -14,6 +15,13 @@ internal sealed class RequestHash : IDisposable
 {
     // The parts are collected, because each call of the native hash function costs more than copying a small request.
     private readonly PooledBuffer _content = PooledBuffer.Rent();
+
+    // The envelope up to the end of the last typed payload, and that position.
+    private uint _envelope;
+    private int _envelopeEnd;
+
+    /// <summary>A hash of all parts except the payloads that were added as typed.</summary>
+    public uint Envelope => Crc32C.Append(_envelope, _content.Written.Span[_envelopeEnd..]);
 
     /// <summary>Returns the hashes of an idempotency key and of a request that consists of some texts.</summary>
     /// <inheritdoc cref="OfKey" path="/exception"/>
@@ -39,15 +47,20 @@ internal sealed class RequestHash : IDisposable
     public void Add(string text) => Add(Encoding.UTF8.GetBytes(text));
 
     /// <summary>Adds an operation without its placement group (shard), because a split can move the queue to another group.</summary>
-    public void Add(in QueueOperation operation)
+    public void Add(in QueueOperation operation, bool isTyped = false)
     {
         AddNumbers((ulong)operation.Kind, operation.Queue.Value, operation.Token.Offset, operation.Token.Lease, operation.Revision);
         AddNumbers(operation.Milliseconds, operation.TimeToLiveMilliseconds, operation.Priority, operation.Group);
         AddNumbers(operation.IsScheduled ? 1UL : 0, operation.GivesBack ? 1UL : 0);
         Add(operation.Key.GetValueOrDefault().Span);
+        var start = _content.Written.Length;
+        Add(operation.Payload.Span);
+        if (isTyped)
+        {
+            _envelope = Crc32C.Append(_envelope, _content.Written.Span[_envelopeEnd..start]);
+            _envelopeEnd = _content.Written.Length;
+        }
 
-        // Release 0.7.0 writes the same message without the names of its enums, and may have sent the first attempt.
-        Add(Serialization.MessageJson.WithoutEnums(operation.Payload.Span));
         Add(operation.Error ?? "");
 
         if (operation.Headers.IsEmpty)
@@ -57,7 +70,7 @@ internal sealed class RequestHash : IDisposable
         }
 
         // The headers are sorted, because the order of a dictionary can differ from process to process.
-        var headers = QueueFailures.Headers(operation.Headers);
+        var headers = EnumHeader.Without(QueueFailures.Headers(operation.Headers))!;
         AddNumbers((ulong)headers.Count);
         foreach (var (name, value) in headers.OrderBy(static header => header.Key, StringComparer.Ordinal))
         {

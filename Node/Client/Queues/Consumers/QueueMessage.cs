@@ -65,10 +65,11 @@ public readonly struct QueueMessage
     /// </summary>
     public Lease Lease => _constructed ?? Slot.Detach();
 
+    /// <summary>The lease, which the next message may reuse.</summary>
+    internal Lease Current => _constructed ?? Slot.Lease!;
+
     private HandlerSlot Slot =>
         _slot is not null && _slot.Version == _version
             ? _slot
             : throw new InvalidOperationException("the message is valid only until its handler returns");
-
-    private Lease Current => _constructed ?? Slot.Lease!;
 }

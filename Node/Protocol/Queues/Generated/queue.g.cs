@@ -1285,6 +1285,12 @@ internal static class Batch
             /// <summary>As in `Idempotent`; null for no key. After the status `repeated`, the client sends the command alone, and so gets the record.</summary>
             public uint Lifetime => _raw.GetUInt32(1);
 
+            /// <summary>Whether note is set.</summary>
+            public bool HasNote => _raw.HasPointer(2);
+
+            /// <summary>As in `Idempotent`, but at most 64 bytes.</summary>
+            public global::Wetware.Capnp.DataReader Note => _raw.GetPointer(2).GetData();
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -1358,14 +1364,32 @@ internal static class Batch
                 set => _raw.SetUInt32(1, value);
             }
 
+            /// <summary>Whether note is set.</summary>
+            public bool HasNote => _raw.HasPointer(2);
+
+            /// <summary>As in `Idempotent`, but at most 64 bytes.</summary>
+            public global::Wetware.Capnp.DataBuilder Note => _raw.GetPointer(2).Get<global::Wetware.Capnp.DataBuilder>();
+
+            /// <summary>Copies bytes into the field.</summary>
+            public void SetNote(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(2).SetData(value);
+
+            /// <summary>Creates new data of zeros.</summary>
+            public global::Wetware.Capnp.DataBuilder InitNote(int count) => _raw.GetPointer(2).Init<global::Wetware.Capnp.DataBuilder>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptNote(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(2).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownNote() => _raw.GetPointer(2).Disown();
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Batch.Transaction.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 2)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 3)));
         }
     }
 }

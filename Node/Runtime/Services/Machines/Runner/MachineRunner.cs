@@ -38,7 +38,6 @@ internal sealed class MachineRunner : IMachineState
     private volatile bool _isChecked;
     private volatile bool _isOutvoted;
     private volatile bool _hasOldCommands;
-    private SharedStateCheck? _sharing;
 
     // The last entry that the thread has taken from the mailbox. Invariant: it only grows, so no entry is applied twice.
     private LogIndex _taken;
@@ -271,7 +270,11 @@ internal sealed class MachineRunner : IMachineState
             while (_mailbox.Take() is { } batch)
             {
                 Work(core, batch);
-                Saver.Review(core);
+                if (Saver.Verifier.AfterBatch(core) is { } loss)
+                {
+                    _ = Saver.FailValue(loss);
+                }
+
                 _files.EndWrites();
                 Publish(core);
                 _changed(this);
@@ -297,23 +300,12 @@ internal sealed class MachineRunner : IMachineState
 
     private void Load(MachineCore core, StoredMachine? stored)
     {
-        _sharing = new(Registration, core.Machine);
-        if (_sharing.IsTooLarge)
-        {
-            Log.SharingUnchecked(_logger, Registration.Name);
-        }
-
-        _sharing.Probe();
         using (var saved = stored is { SavedBytes: > 0 } ? stored.OpenSaved() : null)
         {
-            if (saved is not null && RoundTripCheck.Restore(Registration, core, saved, digest: null) is { } finding)
-            {
-                Log.Lost(_logger, Registration.Name, finding);
-            }
+            Saver.Verifier.Start(core, saved);
         }
 
         core.Records.Load(Array.ConvertAll(stored?.OpenRecords() ?? [], _files.Adopt));
-        _sharing.Observe();
         BecomeReplaying(core);
         foreach (var (index, time, entry) in stored?.ReadEntries().TakeWhile(_ => Fault is null) ?? [])
         {
@@ -363,13 +355,6 @@ internal sealed class MachineRunner : IMachineState
             }
             else
             {
-                if (job is SaveJob)
-                {
-                    // First check that instances of the machine share no state, as through a static field. A snapshot is verified by
-                    // loading it into a second instance, which would overwrite the running instance's state if the two shared it.
-                    _sharing!.Verify();
-                }
-
                 job.Run(core);
             }
         }
@@ -383,7 +368,7 @@ internal sealed class MachineRunner : IMachineState
         var request = MachineRequest.Read(entry);
         var version = core.Version;
         var reply = core.Apply(index, time, entry);
-        _sharing?.Observe();
+        Saver.Verifier.AfterEntry();
         _isOutvoted = core.Divergence is { IsOutvoted: true };
         if (request.HasCommands || request.Kind == MachineRequestKind.OpenSession)
         {

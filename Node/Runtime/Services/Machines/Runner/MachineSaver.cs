@@ -21,7 +21,6 @@ internal sealed class MachineSaver(MachineRegistration registration, Action fail
 {
     private long _written;
     private long _lastBytes;
-    private ulong _nextReview;
 
     /// <summary>Why the last snapshot has failed, if the application is at fault; otherwise null.</summary>
     public MachineFault? Fault { get; private set; }
@@ -32,53 +31,17 @@ internal sealed class MachineSaver(MachineRegistration registration, Action fail
     /// <summary>The bytes of all snapshots so far.</summary>
     public long Written => Volatile.Read(ref _written);
 
-    /// <summary>
-    /// The size of the largest snapshot that is verified. Verification loads a second instance, so both <c>VerifiedSnapshotBytesMax</c> and
-    /// the free memory limit this size.
-    /// </summary>
-    private long VerifiedBytesMax
-    {
-        get
-        {
-            var memory = GC.GetGCMemoryInfo();
-            var room = memory.TotalAvailableMemoryBytes - GC.GetTotalMemory(forceFullCollection: false);
-            room = Math.Min(room, memory.HighMemoryLoadThresholdBytes - memory.MemoryLoadBytes);
-            return Math.Min(registration.VerifiedSnapshotBytesMax, Math.Max(Limits.VerifierBufferBytes, room / Limits.LoadedBytesPerByte));
-        }
-    }
+    public StateVerifier Verifier { get; } = new(registration, logger);
 
-    /// <summary>
-    /// Checks a small state after each of the first commands, and then whenever their number has doubled. So a loss shows during
-    /// development, and not only at the first snapshot. Called on the machine's thread.
-    /// </summary>
-    public void Review(MachineCore core)
-    {
-        if (core.Codec is not null && core.Commands > 0 && core.Commands >= _nextReview)
-        {
-            _nextReview = core.Commands < Limits.ReviewedCommands ? core.Commands + 1 : 2 * core.Commands;
-            _ = FindLoss(core, Limits.ReviewedBytesMax);
-        }
-    }
-
-    /// <summary>
-    /// Compares the objects of the state with their reloaded copies, and records a loss as the <see cref="Fault"/>. Called on the machine's
-    /// thread. If the state has grown too large for that, an earlier finding stands.
-    /// </summary>
-    public string? FindLoss(MachineCore core, int bytesMax = Limits.ComparedBytesMax)
-    {
-        if (core.Codec is not { } codec || !codec.TryVerify((int)Math.Min(bytesMax, VerifiedBytesMax), out var loss))
-        {
-            return Fault is { IsOfValue: true } earlier ? earlier.Message : null;
-        }
-
-        if (loss is null)
-        {
-            return null;
-        }
-
-        var message = $"machine '{registration.Name}' takes no snapshot, because {loss}";
-        return Fail(new(ConditionKind.MachineSnapshotInvalid, message) { IsOfValue = true }, cause: null).Message;
-    }
+    /// <summary>Records a value that a snapshot would lose as the <see cref="Fault"/>. Returns the exception that aborts a snapshot.</summary>
+    public IOException FailValue(string loss) =>
+        Fail(
+            new(ConditionKind.MachineSnapshotInvalid, $"machine '{registration.Name}' takes no snapshot, because {loss}")
+            {
+                IsOfValue = true,
+            },
+            cause: null
+        );
 
     /// <summary>Writes the first section of a <see cref="StoredMachine"/>, and returns its size.</summary>
     /// <param name="running">The instance that is saved.</param>
@@ -90,16 +53,20 @@ internal sealed class MachineSaver(MachineRegistration registration, Action fail
     /// <exception cref="IOException">The snapshot must not be used.</exception>
     public long Save(IReplicatedMachine running, MachineSnapshot snapshot, IBufferWriter<byte>? output, Action written)
     {
-        var bytesMax = VerifiedBytesMax;
-        using var verifier =
+        var bytesMax = Verifier.BytesMax;
+        using var reload =
             _lastBytes < bytesMax
-                ? new SnapshotVerifier(registration, running, snapshot.Digest, bytesMax, output is null ? TrySwitch : null, Discard, stop)
+                ? new SnapshotPipe(
+                    input => Verifier.Reload(running, input, snapshot.Digest, output is null ? TrySwitch : null),
+                    bytesMax,
+                    stop
+                )
                 : null;
         using var section = new ChunkWriter(output, chunk =>
         {
             stop.ThrowIfCancellationRequested();
             Interlocked.Add(ref _written, chunk.Length);
-            verifier?.Add(chunk);
+            reload?.Add(chunk);
         });
         Exception? invalid;
         try
@@ -107,7 +74,7 @@ internal sealed class MachineSaver(MachineRegistration registration, Action fail
             snapshot.Write(section);
             section.End();
             written();
-            invalid = verifier?.Finish();
+            invalid = reload?.Finish();
         }
         catch (Exception failure)
         {
@@ -131,7 +98,7 @@ internal sealed class MachineSaver(MachineRegistration registration, Action fail
         // The application's Save may have swallowed an exception of the output. Ending the section must have thrown it again.
         Invariant.Check(!section.HasOutputFailed);
         Fault = null;
-        IsUnverified = bytesMax > 0 && verifier is not { HasGivenUp: false };
+        IsUnverified = bytesMax > 0 && reload is not { HasGivenUp: false };
         return _lastBytes = section.Length;
     }
 
@@ -194,13 +161,5 @@ internal sealed class MachineSaver(MachineRegistration registration, Action fail
         Fault = fault;
         failed();
         return new(fault.Message, cause);
-    }
-
-    private void Discard(IReplicatedMachine? machine)
-    {
-        if (MachineInstance.Dispose(machine) is { } failure)
-        {
-            Log.DisposalFailed(logger, registration.Name, failure);
-        }
     }
 }

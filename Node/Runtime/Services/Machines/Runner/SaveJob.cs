@@ -33,9 +33,9 @@ internal sealed class SaveJob(MachineSaver saver, Action<long, long> saved) : IM
             Fail($"a replica that differs from the others saves no state: {divergence.Finding}");
         }
 
-        if (!_reached.Task.IsCompleted && saver.FindLoss(core) is { } loss)
+        if (!_reached.Task.IsCompleted && saver.Verifier.BeforeSnapshot(core) is { } loss)
         {
-            Fail(loss);
+            Fail(saver.FailValue(loss).Message);
         }
 
         if (_reached.Task.IsCompleted)

@@ -127,6 +127,7 @@ internal sealed class QuotaGuard(IGroupRouter queues, TenantUsage usage, long qu
             foreach (var transaction in wire.Batch.Transactions)
             {
                 bytes += transaction.HasKey ? QueueLimits.KeyOverheadBytes + FixedBytes + (transaction.Count * OutcomeBytes) : 0;
+                bytes += transaction.Note.Length;
             }
 
             return bytes;

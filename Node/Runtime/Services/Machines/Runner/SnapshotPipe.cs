@@ -1,14 +1,11 @@
 using System.Threading.Channels;
-using Wetware.Protocol.Machines;
-using Wetware.Queue.Applications;
 
 namespace Wetware.Host.Services.Machines.Runner;
 
 /// <summary>
-/// Verifies the snapshot of an application's state machine while it is being written, by loading it into a second instance on another
-/// thread. Only the writing thread may call it.
+/// Passes a machine's snapshot, while it is being written, to a load on another thread. Only the writing thread may call it.
 /// </summary>
-internal sealed class SnapshotVerifier : IDisposable
+internal sealed class SnapshotPipe : IDisposable
 {
     private readonly Channel<byte[]> _chunks = Channel.CreateBounded<byte[]>(Limits.VerifierBufferBytes / Limits.ChunkBytes);
     private readonly Task<Exception?> _loading;
@@ -16,22 +13,10 @@ internal sealed class SnapshotVerifier : IDisposable
     private long _bytesLeft;
     private bool _hasTimedOut;
 
-    /// <param name="registration">The machine.</param>
-    /// <param name="running">The instance that is saved.</param>
-    /// <param name="digest">The running instance's digest (state hash); null if it has none.</param>
+    /// <param name="load">Reads the snapshot, and throws if it finds a fault.</param>
     /// <param name="bytesMax">The size at which the verification is given up.</param>
-    /// <param name="loaded">Checks the second instance further, and throws if it finds a fault.</param>
-    /// <param name="dispose">Disposes of the second instance.</param>
     /// <param name="stop">Ends the waits of the writer.</param>
-    public SnapshotVerifier(
-        MachineRegistration registration,
-        IReplicatedMachine running,
-        ulong? digest,
-        long bytesMax,
-        Action<MachineCore>? loaded,
-        Action<IReplicatedMachine?> dispose,
-        CancellationToken stop
-    )
+    public SnapshotPipe(Action<Stream> load, long bytesMax, CancellationToken stop)
     {
         _bytesLeft = bytesMax;
         _stop = stop;
@@ -39,27 +24,15 @@ internal sealed class SnapshotVerifier : IDisposable
 
         Exception? Load()
         {
-            MachineCore? core = null;
             try
             {
-                // Skip the check if the factory returns the running instance, because the load would overwrite the live state.
-                core = new MachineCore(registration) is var made && !ReferenceEquals(made.Machine, running) ? made : null;
-                if (core is not null)
-                {
-                    using var input = new Input(_chunks.Reader);
-                    _ = RoundTripCheck.Restore(registration, core, input, digest);
-                    loaded?.Invoke(core);
-                }
-
+                using var input = new Input(_chunks.Reader);
+                load(input);
                 return null;
             }
             catch (Exception failure)
             {
                 return failure;
-            }
-            finally
-            {
-                dispose(core?.Machine);
             }
         }
     }

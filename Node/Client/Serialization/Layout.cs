@@ -1,0 +1,160 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Wetware.Client.Serialization;
+
+/// <summary>The properties of an object in the order in which a message has them, for a walk over its JSON without allocations.</summary>
+internal sealed class Layout(Shape shape)
+{
+    private readonly byte[] _discriminator = Encoding.UTF8.GetBytes(
+        shape.Info!.PolymorphismOptions?.TypeDiscriminatorPropertyName ?? "$type"
+    );
+    private readonly (byte[] Name, Shape Shape)[] _subclasses = Array.ConvertAll(shape.Derived, one =>
+        (Encoding.UTF8.GetBytes($"{one.TypeDiscriminator}"), shape.Of(one.DerivedType))
+    );
+
+    public Slot[] Slots { get; } = [.. shape.Members.Where(static one => one.Property is not null).Select(one => new Slot(shape, one))];
+
+    /// <summary>Whether the application has said what happens to an unknown member.</summary>
+    public bool HandlesUnknown { get; } =
+        shape.Info!.UnmappedMemberHandling is not null || shape.Info.Properties.Any(static one => one.IsExtensionData);
+
+    /// <summary>Returns a reader at the first token of JSON that is valid under the application's settings, which can be lenient.</summary>
+    public static Utf8JsonReader Open(ReadOnlySpan<byte> json)
+    {
+        var reader = new Utf8JsonReader(
+            json,
+            new()
+            {
+                MaxDepth = int.MaxValue,
+                AllowTrailingCommas = true,
+                CommentHandling = JsonCommentHandling.Skip,
+            }
+        );
+        reader.Read();
+        return reader;
+    }
+
+    /// <summary>At the start of an object, reads its discriminator if it has one. Returns the type of the object.</summary>
+    public Shape ReadType(ref Utf8JsonReader reader)
+    {
+        var ahead = reader;
+        if (_subclasses.Length == 0 || !ahead.Read() || !ahead.ValueSpan.SequenceEqual(_discriminator) || !ahead.Read())
+        {
+            return shape;
+        }
+
+        foreach (var (name, subclass) in _subclasses)
+        {
+            if (subclass.Kind == ShapeKind.Object && ahead.ValueSpan.SequenceEqual(name))
+            {
+                reader = ahead;
+                return subclass;
+            }
+        }
+
+        return shape;
+    }
+
+    /// <summary>Returns the index of the property with exactly the name at a reader, or -1. The search starts at the expected index.</summary>
+    public int Find(ref Utf8JsonReader reader, int expected)
+    {
+        for (var i = 0; i < Slots.Length; i++)
+        {
+            var index = (expected + i) % Slots.Length;
+            if (reader.ValueTextEquals(Slots[index].Name))
+            {
+                return index;
+            }
+        }
+
+        return -1;
+    }
+
+    /// <summary>One property.</summary>
+    internal sealed class Slot
+    {
+        public Slot(Shape owner, Member member)
+        {
+            var type = owner.Of(member.Type);
+            Member = member;
+            Name = Encoding.UTF8.GetBytes(member.Name);
+            IsRead = owner.Sent.Contains(member);
+            Value = IsRead && !member.HasConverter ? type : null;
+            Needs = Value is null || IsOptional(owner, member) ? JsonTokenType.None : TokenOf(type);
+            Initial = IsRead ? InitialOf(owner, member) : null;
+            Id = JsonDigest.Hash($"{member.Name} {member.Property!.CustomConverter?.GetType().Name} {Initial} {Describe(type)}");
+        }
+
+        public Member Member { get; }
+
+        public byte[] Name { get; }
+
+        public bool IsRead { get; }
+
+        /// <summary>The type of its value; null if it is not read, or has a converter.</summary>
+        public Shape? Value { get; }
+
+        /// <summary>The first token of its value; None if its declaration allows JSON to leave it out.</summary>
+        public JsonTokenType Needs { get; }
+
+        /// <summary>The JSON of its initial value; null unless it has a constant one.</summary>
+        public string? Initial { get; }
+
+        /// <summary>Two builds have the same id if they write the same JSON for the member, given the same call.</summary>
+        public ulong Id { get; }
+
+        /// <summary>Names how single values are written. The members of objects have ids of their own.</summary>
+        public static string Describe(Shape type)
+        {
+            var parts = type.HasItems ? type.Reachable(isState: false).TakeWhile(static one => one.Kind != ShapeKind.Object) : [type];
+            return string.Join(
+                ' ',
+                from part in parts
+                where part.Kind == ShapeKind.Leaf
+                select $"{(part.Type.IsEnum ? EnumNames.Describe(part.Type) : part.Name)} {TokenOf(part)}"
+            );
+        }
+
+        private static bool IsOptional(Shape owner, Member member) =>
+            member.Property is { IsGetNullable: true } or { ShouldSerialize: not null }
+            || owner.Info!.Options.DefaultIgnoreCondition == JsonIgnoreCondition.WhenWritingDefault
+            || (
+                member.Property!.AssociatedParameter is { IsMemberInitializer: false } parameter
+                    ? parameter.HasDefaultValue
+                    : owner.HasInitialValue(member)
+            );
+
+        private static JsonTokenType TokenOf(Shape type) =>
+            type.Kind switch
+            {
+                ShapeKind.Object or ShapeKind.Dictionary => JsonTokenType.StartObject,
+                ShapeKind.Collection => JsonTokenType.StartArray,
+                _ => TextOf(type, Declarations.DefaultOf(type.Type)) switch
+                {
+                    "false" => JsonTokenType.True,
+                    "0" => JsonTokenType.Number,
+                    _ => JsonTokenType.String,
+                },
+            };
+
+        private static string? InitialOf(Shape owner, Member member)
+        {
+            // Two readings of a clock can be equal.
+            var type = owner.Of(member.StoredType);
+            if (!owner.HasInitialValue(member) || type.Reachable(isState: false).Exists(static one => IsTime(one.Type)))
+            {
+                return null;
+            }
+
+            var text = TextOf(type, owner.InitialValueOf(member));
+            return text == Declarations.Try(() => TextOf(type, member.GetStored(owner.Create()))) ? text : null;
+        }
+
+        private static bool IsTime(Type type) =>
+            type.Name is nameof(DateTime) or nameof(DateTimeOffset) or nameof(DateOnly) or nameof(TimeOnly);
+
+        private static string? TextOf(Shape type, object? value) => Declarations.Try(() => JsonSerializer.Serialize(value, type.Info!));
+    }
+}

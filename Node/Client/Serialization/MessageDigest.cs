@@ -1,0 +1,101 @@
+using System.Text.Json;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Client.Serialization;
+
+/// <summary>Hashes the declaration of a type and the members of its messages, so that another build can recognize a retry.</summary>
+internal sealed class MessageDigest
+{
+    private readonly Shape _root;
+    private readonly ulong _rootId;
+
+    public MessageDigest(Shape root)
+    {
+        _root = root;
+        _rootId = JsonDigest.Hash(Layout.Slot.Describe(root));
+        Schema = TypeReview.SchemaOf(root, isState: false);
+        Format = _rootId;
+        foreach (
+            var slot in root.Reachable(isState: false)
+                .Where(static one => one.Kind == ShapeKind.Object)
+                .SelectMany(static one => one.Layout.Slots)
+        )
+        {
+            Schema += slot.Initial is null ? 0 : slot.Id;
+            Format = JsonDigest.Mix(Format) + slot.Id;
+        }
+    }
+
+    /// <summary>Changes with the names, types and initial values of the members.</summary>
+    public ulong Schema { get; }
+
+    /// <summary>Changes with anything in the declarations that changes the bytes of a message, such as the order of its members.</summary>
+    public ulong Format { get; }
+
+    /// <param name="summary">Receives the members that a consumer reads.</param>
+    /// <param name="json">A message that this build has written.</param>
+    /// <param name="queue">Its queue.</param>
+    /// <param name="place">Its position in the request.</param>
+    public void AddTo(ref RequestSummary summary, ReadOnlySpan<byte> json, string queue, int place)
+    {
+        var reader = Layout.Open(json);
+        Add(ref summary, ref reader, _root, _rootId + JsonDigest.Hash(queue), (ulong)place);
+    }
+
+    private static void Add(ref RequestSummary summary, ref Utf8JsonReader reader, Shape? shape, ulong id, ulong place)
+    {
+        id = JsonDigest.Mix(id);
+        place = JsonDigest.Mix(place + 1);
+        switch (reader.TokenType, shape?.Kind)
+        {
+            case (JsonTokenType.StartObject, ShapeKind.Object):
+                var actual = shape!.Layout.ReadType(ref reader);
+                if (actual != shape)
+                {
+                    var subclass = JsonDigest.Hash(reader.ValueSpan);
+                    summary.Add((ushort)id, (ushort)JsonDigest.Mix(place + subclass));
+                    id += subclass;
+                }
+
+                AddMembers(ref summary, ref reader, actual.Layout, id, place);
+                break;
+            case (JsonTokenType.StartObject, ShapeKind.Dictionary) or (JsonTokenType.StartArray, ShapeKind.Collection):
+                var count = 0UL;
+                while (reader.Read() && reader.TokenType is not (JsonTokenType.EndObject or JsonTokenType.EndArray))
+                {
+                    var key = count++;
+                    if (reader.TokenType == JsonTokenType.PropertyName)
+                    {
+                        key = JsonDigest.Hash(reader.ValueSpan);
+                        reader.Read();
+                    }
+
+                    Add(ref summary, ref reader, shape!.Item, id, place + key);
+                }
+
+                summary.Add((ushort)id, (ushort)JsonDigest.Mix(place + count));
+                break;
+            default:
+                summary.Add((ushort)id, (ushort)JsonDigest.Mix(place + JsonDigest.OfValue(ref reader)));
+                break;
+        }
+    }
+
+    private static void AddMembers(ref RequestSummary summary, ref Utf8JsonReader reader, Layout layout, ulong id, ulong place)
+    {
+        var found = -1;
+        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+        {
+            found = layout.Find(ref reader, found + 1);
+            reader.Read();
+            if (found >= 0 && layout.Slots[found] is { IsRead: true } slot)
+            {
+                Add(ref summary, ref reader, slot.Value, id + slot.Id, place);
+            }
+            else
+            {
+                reader.Skip();
+            }
+        }
+    }
+}

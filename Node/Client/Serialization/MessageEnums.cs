@@ -1,0 +1,111 @@
+using System.Text;
+using System.Text.Json;
+using Wetware.Protocol.Machines;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Client.Serialization;
+
+/// <summary>Sends the <see cref="EnumNames"/> of a type along with its values, and translates those of other builds.</summary>
+/// <remarks>
+/// A queue's message has the names in a header, because other programs read its payload. A machine's command, query or reply has them as its
+/// last member. A command without that member, such as an array or one from HTTP, enters the log with the line <c>#names</c> before it.
+/// </remarks>
+internal sealed class MessageEnums
+{
+    /// <summary>The most bytes that the names add to a message. The largest enums are left out. A full batch of commands still fits its entry.</summary>
+    private const int BytesMax = 2 << 10;
+
+    private readonly Shape _shape;
+    private readonly bool _hasEnums;
+    private readonly byte[] _names;
+
+    public MessageEnums(Shape shape)
+    {
+        _shape = shape;
+        var all = EnumNames.Among(shape.Reachable(isState: false)).OrderBy(static one => EnumNames.Describe(one).Length).ToArray();
+        var count = all.Length;
+        while (Encoding.UTF8.GetByteCount(EnumNames.Describe(all.Take(count))) > BytesMax)
+        {
+            count--;
+        }
+
+        var names = EnumNames.Describe(all.Take(count));
+        _hasEnums = all.Length > 0;
+        _names = Encoding.UTF8.GetBytes(names);
+        Unnamed = all[count..];
+        Header = count > 0 ? new(names) : null;
+        Ending =
+            count > 0 && shape.SkipsUnknownMembers ? [.. EndingStart, .. JsonEncodedText.Encode(names).EncodedUtf8Bytes, .. "\"}"u8] : [];
+    }
+
+    /// <summary>Null if there are no names.</summary>
+    public EnumHeader? Header { get; }
+
+    /// <summary>Replaces the closing brace of a command, query or reply; empty if it takes no names.</summary>
+    public byte[] Ending { get; }
+
+    /// <summary>The enums whose names do not fit.</summary>
+    public Type[] Unnamed { get; }
+
+    private static ReadOnlySpan<byte> EndingStart => ",\"ww:enums\":\""u8;
+
+    /// <summary>Returns the JSON of a command, query or reply without the names.</summary>
+    public static ReadOnlySpan<byte> WithoutEnding(ReadOnlySpan<byte> json) =>
+        FindEnding(json) is > 0 and var at ? (byte[])[.. json[..at], (byte)'}'] : json;
+
+    /// <summary>Returns a command as the log keeps it: with the names of the build that has written it, or else with those of this one.</summary>
+    public ReadOnlySpan<byte> ToLogged(ReadOnlySpan<byte> command) =>
+        Header is null
+        || command is [(byte)'#', ..]
+        || FindEnding(command) > 0
+        || command.Length + _names.Length + 2 > MachineLimits.CommandBytesMax
+            ? command
+            : (byte[])[(byte)'#', .. _names, (byte)'\n', .. command];
+
+    /// <summary>Returns the JSON of a queue's message with the numbers of this build.</summary>
+    /// <exception cref="JsonException">This build would misread an enum.</exception>
+    public ReadOnlySpan<byte> TranslateMessage(ReadOnlySpan<byte> json, ReadOnlyMemory<byte> headers) =>
+        _hasEnums ? Translate(json, EnumHeader.Find(headers)) : json;
+
+    /// <summary>Returns the JSON of a command, query or reply with the numbers of this build.</summary>
+    /// <inheritdoc cref="TranslateMessage" path="/exception"/>
+    public ReadOnlySpan<byte> TranslateCall(ReadOnlySpan<byte> call)
+    {
+        if (call is [(byte)'#', ..] && call.IndexOf((byte)'\n') is > 0 and var end)
+        {
+            return Translate(call[(end + 1)..], call[1..end]);
+        }
+
+        if ((Ending.Length > 0 && call.EndsWith(Ending)) || FindEnding(call) is not (> 0 and var at))
+        {
+            return call;
+        }
+
+        var reader = new Utf8JsonReader(call[(at + EndingStart.Length - 1)..^1]);
+        reader.Read();
+        return Translate(WithoutEnding(call), Encoding.UTF8.GetBytes(reader.GetString()!));
+    }
+
+    private static int FindEnding(ReadOnlySpan<byte> json)
+    {
+        var at = json.EndsWith("\"}"u8) ? json[..^2].LastIndexOf((byte)'"') + 1 - EndingStart.Length : -1;
+        return at > 0 && json[at..].StartsWith(EndingStart) ? at : -1;
+    }
+
+    private ReadOnlySpan<byte> Translate(ReadOnlySpan<byte> json, ReadOnlySpan<byte> names)
+    {
+        if (!_hasEnums || names.IsEmpty || names.SequenceEqual(_names))
+        {
+            return json;
+        }
+
+        var options = new JsonDocumentOptions
+        {
+            MaxDepth = _shape.Info!.Options.MaxDepth,
+            AllowTrailingCommas = true,
+            CommentHandling = JsonCommentHandling.Skip,
+        };
+        using var document = JsonDocument.Parse(json.ToArray(), options);
+        return Migration.Rewrite(document.RootElement, _shape, new(Encoding.UTF8.GetString(names)), state: null).Span;
+    }
+}
