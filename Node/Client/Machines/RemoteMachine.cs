@@ -251,7 +251,7 @@ public sealed class RemoteMachine : IRemoteMachine
 
     internal ReadOnlySpan<byte> ReplyOf(MachineCall call, MachineStatus status) => MessageEnums.WithoutEnding(WholeReplyOf(call, status));
 
-    /// <summary>Like <see cref="ReplyOf"/>, with the names that a JSON machine adds for its enums. Only the default JSON expects those.</summary>
+    /// <summary>Like <see cref="ReplyOf"/>, with the names of the enums, which only the default JSON expects.</summary>
     internal ReadOnlySpan<byte> WholeReplyOf(MachineCall call, MachineStatus status) =>
         status == MachineStatus.Ok ? call.Reply.Span : throw _failures.Of(status, call.Reply.Span, isQuery: call.IsIdempotent);
 }

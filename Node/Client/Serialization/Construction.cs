@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization.Metadata;
@@ -14,6 +15,34 @@ internal sealed class Construction(JsonTypeInfo type, Shape shape, bool isState)
     /// <summary>System.Text.Json takes no ids within arguments, and a cycle refers to an object before its constructor could run.</summary>
     private bool HasIdsWithin =>
         isState && type.Options.ReferenceHandler is not null && shape.Parts(isState).Any(static one => one.Kind != ShapeKind.Leaf);
+
+    /// <summary>
+    /// Whether the constructor would change a value again when it is read, as <c>Amount = -amount</c> does and <c>Name = name.Trim()</c>
+    /// does not. One sample of numbers and texts decides.
+    /// </summary>
+    public static bool ChangesArguments(Shape shape)
+    {
+        if (shape.Info is not { CreateObject: null, ConstructorAttributeProvider: ConstructorInfo constructor })
+        {
+            return false;
+        }
+
+        var members = shape
+            .Members.Where(static one => one.Property?.AssociatedParameter is { IsMemberInitializer: false })
+            .OrderBy(static one => one.Property!.AssociatedParameter!.Position)
+            .ToArray();
+        var samples = Array.ConvertAll(members, one => SampleOf(shape.Of(one.Type).Type));
+        return Construct(samples) is { } once
+            && Construct(once) is { } twice
+            && Enumerable.Range(0, samples.Length).Any(i => samples[i] is not null && !Equals(once[i], twice[i]));
+
+        object?[]? Construct(object?[] arguments) =>
+            Declarations.Try(() =>
+            {
+                var made = constructor.Invoke([.. arguments]);
+                return Array.ConvertAll(members, one => one.Get(made));
+            });
+    }
 
     public void Apply()
     {
@@ -44,6 +73,15 @@ internal sealed class Construction(JsonTypeInfo type, Shape shape, bool isState)
         }
     }
 
+    private static object? SampleOf(Type type) =>
+        Type.GetTypeCode(type) switch
+        {
+            TypeCode.String => "abc",
+            TypeCode.DateTime => DateTime.UnixEpoch,
+            >= TypeCode.Boolean and <= TypeCode.Decimal when !type.IsEnum => Convert.ChangeType(50, type, CultureInfo.InvariantCulture),
+            _ => null,
+        };
+
     private bool NeedsFactory()
     {
         if (!shape.IsCreatable)
@@ -71,7 +109,7 @@ internal sealed class Construction(JsonTypeInfo type, Shape shape, bool isState)
             && Array.Exists(_arguments, one =>
                 one.Property!.AssociatedParameter!.IsMemberInitializer
                     ? shape.HasInitialValue(one)
-                    : isState && one.Setter is not { IsPublic: true }
+                    : isState && (one.Setter is not { IsPublic: true } || ChangesArguments(shape))
             );
     }
 

@@ -58,7 +58,7 @@ internal static class Declarations
     public static bool Is(Type type, params ReadOnlySpan<Type> definitions) =>
         type.IsGenericType && definitions.Contains(type.GetGenericTypeDefinition());
 
-    /// <summary>The classes of an assembly that can have instances, in a fixed order.</summary>
+    /// <summary>The classes of an assembly that are not abstract, in a fixed order.</summary>
     public static Type[] ClassesOf(Assembly assembly)
     {
         Type?[] all;
@@ -71,13 +71,19 @@ internal static class Declarations
             all = partly.Types;
         }
 
-        return
-        [
-            .. all.OfType<Type>()
-                .Where(static type => type is { IsAbstract: false, ContainsGenericParameters: false })
-                .OrderBy(static type => type.FullName, StringComparer.Ordinal),
-        ];
+        return [.. all.OfType<Type>().Where(static type => !type.IsAbstract).OrderBy(static type => type.FullName, StringComparer.Ordinal)];
     }
+
+    /// <summary>
+    /// Gives a generic class the type arguments of an abstract base, such as <c>Ok&lt;int&gt;</c> for <c>Result&lt;int&gt;</c>.
+    /// Returns null if that is not possible.
+    /// </summary>
+    [UnconditionalSuppressMessage("Trimming", "IL2055", Justification = Trimmed)]
+    [UnconditionalSuppressMessage("AOT", "IL3050", Justification = Trimmed)]
+    public static Type? CloseLike(Type open, Type closed) =>
+        closed is { IsAbstract: true, IsGenericType: true } && open.BaseType is { } parent && Is(parent, closed.GetGenericTypeDefinition())
+            ? Try(() => open.MakeGenericType(closed.GenericTypeArguments))
+            : null;
 
     /// <summary>
     /// Returns a function that makes an object whose members will then be set. It prefers a constructor, with empty arguments, because only

@@ -57,7 +57,7 @@ internal sealed class Layout(Shape shape)
         return shape;
     }
 
-    /// <summary>Returns the index of the property with exactly the name at a reader, or -1. The search starts at the expected index.</summary>
+    /// <summary>Returns the index of the property with exactly the name at a reader, or -1. It tries the expected one first.</summary>
     public int Find(ref Utf8JsonReader reader, int expected)
     {
         for (var i = 0; i < Slots.Length; i++)

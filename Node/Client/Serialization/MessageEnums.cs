@@ -7,12 +7,12 @@ namespace Wetware.Client.Serialization;
 
 /// <summary>Sends the <see cref="EnumNames"/> of a type along with its values, and translates those of other builds.</summary>
 /// <remarks>
-/// A queue's message has the names in a header, because other programs read its payload. A machine's command, query or reply has them as its
-/// last member. A command without that member, such as an array or one from HTTP, enters the log with the line <c>#names</c> before it.
+/// A queue's message has the names in a header, because other programs read its payload. A machine's command, query or reply has them as
+/// its last member. A command without it, such as an array or one from HTTP, enters the log with the line <c>#names</c> before it.
 /// </remarks>
 internal sealed class MessageEnums
 {
-    /// <summary>The most bytes that the names add to a message. The largest enums are left out. A full batch of commands still fits its entry.</summary>
+    /// <summary>The most bytes of the names, so that a full batch of commands fits its entry. The largest enums are left out.</summary>
     private const int BytesMax = 2 << 10;
 
     private readonly Shape _shape;
@@ -53,7 +53,7 @@ internal sealed class MessageEnums
     public static ReadOnlySpan<byte> WithoutEnding(ReadOnlySpan<byte> json) =>
         FindEnding(json) is > 0 and var at ? (byte[])[.. json[..at], (byte)'}'] : json;
 
-    /// <summary>Returns a command as the log keeps it: with the names of the build that has written it, or else with those of this one.</summary>
+    /// <summary>Returns a command as the log keeps it: with its writer's names, or else with those of this build.</summary>
     public ReadOnlySpan<byte> ToLogged(ReadOnlySpan<byte> command) =>
         Header is null
         || command is [(byte)'#', ..]

@@ -21,5 +21,10 @@ internal sealed class Shapes(JsonSerializerOptions options)
     /// The types that derive from a type in its own assembly. Other assemblies are left out, because processes differ in which they load.
     /// </summary>
     public IEnumerable<Shape> DerivedFrom(Type type) =>
-        _classes.GetOrAdd(type.Assembly, Declarations.ClassesOf).Where(one => one != type && one.IsAssignableTo(type)).Select(Of);
+        _classes
+            .GetOrAdd(type.Assembly, Declarations.ClassesOf)
+            .Select(one => one.ContainsGenericParameters ? Declarations.CloseLike(one, type) : one)
+            .OfType<Type>()
+            .Where(one => one != type && one.IsAssignableTo(type))
+            .Select(Of);
 }

@@ -106,7 +106,9 @@ internal static class TypeReview
                 && (
                     shape.Type.IsAbstract
                         ? shape.IsReadable
-                        : shape.IsCreatable && Array.TrueForAll(shape.Members, one => IsPlain(shape, one))
+                        : shape.IsCreatable
+                            && Array.TrueForAll(shape.Members, one => IsPlain(shape, one))
+                            && !Construction.ChangesArguments(shape)
                 ),
             _ => shape.IsCreatable && !Declarations.IsOfApplication(shape.Type) && !IsOrderFragile(shape),
         };

@@ -48,7 +48,6 @@ internal static class UnseenFields
 
     private static int Align(int bytes) => (bytes + sizeof(long) - 1) & -sizeof(long);
 
-    [SuppressMessage("Usage", "CA1816", Justification = "No constructor has made the object, so it has nothing to release.")]
     private static long SizeOf(Type type)
     {
         if (type.IsValueType)
@@ -56,19 +55,23 @@ internal static class UnseenFields
             return RuntimeHelpers.SizeOf(type.TypeHandle);
         }
 
-        // The first object also fills the caches of the runtime.
-        if (Declarations.Try(() => RuntimeHelpers.GetUninitializedObject(type)) is not { } first)
-        {
-            return 0;
-        }
-
-        var before = GC.GetAllocatedBytesForCurrentThread();
-        var second = RuntimeHelpers.GetUninitializedObject(type);
-        var bytes = GC.GetAllocatedBytesForCurrentThread() - before;
-        GC.SuppressFinalize(first);
-        GC.SuppressFinalize(second);
-
-        // Each object starts with a header and a pointer to its type.
-        return bytes - (2 * nint.Size);
+        // The smallest object has room for one pointer.
+        return Declarations.Try(() => RuntimeHelpers.GetUninitializedObject(type)) is { } blank
+            ? BytesOfCopy(blank) - BytesOfCopy(new()) + nint.Size
+            : 0;
     }
+
+    [SuppressMessage("Usage", "CA1816", Justification = "No constructor has made the objects, so they have nothing to release.")]
+    private static long BytesOfCopy(object blank)
+    {
+        // The first copy also fills the caches of the runtime.
+        GC.SuppressFinalize(blank);
+        GC.SuppressFinalize(Clone(blank));
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        GC.SuppressFinalize(Clone(blank));
+        return GC.GetAllocatedBytesForCurrentThread() - before;
+    }
+
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = nameof(MemberwiseClone))]
+    private static extern object Clone(object original);
 }

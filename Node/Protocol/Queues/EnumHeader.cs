@@ -17,7 +17,7 @@ internal sealed class EnumHeader(string names)
         new Dictionary<string, string>(StringComparer.Ordinal) { [Name] = names }
     );
 
-    /// <summary>Returns the header's value in UTF-8; empty if it is absent. Malformed headers fail only the code that asks for them.</summary>
+    /// <summary>Returns the header's value in UTF-8; empty if it is absent, or the headers are malformed.</summary>
     public static ReadOnlySpan<byte> Find(ReadOnlyMemory<byte> headers)
     {
         if (headers.IsEmpty)

@@ -31,10 +31,13 @@ internal static class JsonItems
             await books.ExecuteAsync(Utf8("{}".PadRight(MachineLimits.CommandBytesMax)), limit);
         }
 
-        using (var backup = await node.Session.OpenBackupAsync(cancellationToken: limit))
+        await Polling.UntilAsync(async () =>
         {
+            using var backup = await node.Session.OpenBackupAsync(cancellationToken: limit);
             await backup.FinishAsync(limit);
-        }
+            await books.ExecuteAsync("{}"u8, limit);
+            return (await node.Session.Machines.ListAsync(limit))[0].Replicas[0].Bytes is > 0 and < MachineLimits.CommandBytesMax;
+        });
 
         await books.ExecuteAsync(Utf8(CommandOf("Bob", "")), limit);
         await books.ExecuteAsync(Utf8(CommandOf("Cy", ",\"ww:enums\":\"Status:New,Paid\"")), limit);

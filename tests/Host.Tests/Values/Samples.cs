@@ -191,6 +191,20 @@ public sealed class Adds(int n)
     public int N { get; } = n + 1;
 }
 
+public sealed record Refund(decimal Amount)
+{
+    public decimal Amount { get; init; } = -Amount;
+}
+
+public sealed record Trims(string Name)
+{
+    public string Name { get; init; } = Name.Trim();
+}
+
+public abstract record Attempt<T>;
+
+public sealed record Succeeded<T>(T Value) : Attempt<T>;
+
 public sealed class Accessors
 {
     private int _size;

@@ -33,7 +33,7 @@ internal sealed class MachineSaver(MachineRegistration registration, Action fail
 
     public StateVerifier Verifier { get; } = new(registration, logger);
 
-    /// <summary>Records a value that a snapshot would lose as the <see cref="Fault"/>. Returns the exception that aborts a snapshot.</summary>
+    /// <summary>Records a value that a snapshot would lose as the <see cref="Fault"/>. Returns the exception for the snapshot.</summary>
     public IOException FailValue(string loss) =>
         Fail(
             new(ConditionKind.MachineSnapshotInvalid, $"machine '{registration.Name}' takes no snapshot, because {loss}")
