@@ -12,25 +12,27 @@ internal sealed class JsonWriterSlot
 {
     /// <summary>The writer's output while it is idle, so that it keeps no caller's buffer alive.</summary>
     private readonly ArrayBufferWriter<byte> _nowhere = new();
-    private readonly Utf8JsonWriter _writer;
+    private Utf8JsonWriter? _validating;
+    private Utf8JsonWriter? _trusting;
 
-    public JsonWriterSlot() => _writer = new(_nowhere);
-
-    public static void Serialize<T>(T value, JsonTypeInfo type, IBufferWriter<byte> output)
+    /// <summary>Writes a value. Only a converter of the application can write malformed JSON, so other types skip that check.</summary>
+    public static void Serialize<T>(T value, JsonTypeInfo type, IBufferWriter<byte> output, bool skipsValidation = false)
     {
         var slot = Pool<JsonWriterSlot>.Rent();
-        slot._writer.Reset(output);
+        ref var writer = ref skipsValidation ? ref slot._trusting : ref slot._validating;
+        writer ??= new(output, new() { SkipValidation = skipsValidation });
+        writer.Reset(output);
         if (type is JsonTypeInfo<T> typed)
         {
-            JsonSerializer.Serialize(slot._writer, value, typed);
+            JsonSerializer.Serialize(writer, value, typed);
         }
         else
         {
-            JsonSerializer.Serialize(slot._writer, value, type);
+            JsonSerializer.Serialize(writer, value, type);
         }
 
-        slot._writer.Flush();
-        slot._writer.Reset(slot._nowhere);
+        writer.Flush();
+        writer.Reset(slot._nowhere);
         Pool<JsonWriterSlot>.Return(slot);
     }
 }

@@ -21,7 +21,7 @@ internal sealed class MessageJson
     private readonly Contracts _contracts;
     private readonly Shape _shape;
     private readonly JsonTypeInfo _exact;
-    private readonly JsonTypeInfo _writer;
+    private readonly bool _hasFloatsOrConverters;
     private readonly bool _isPlain;
 
     // For the type object, each value is written as its own type.
@@ -36,7 +36,7 @@ internal sealed class MessageJson
         _shape = contracts.Shapes.Of(type);
         Info = contracts.Messages.GetTypeInfo(type);
         _exact = contracts.ExactMessages.GetTypeInfo(type);
-        _writer = TypeReview.MayHaveFloats(_shape) ? Info : _exact;
+        _hasFloatsOrConverters = TypeReview.HasFloatsOrConverters(_shape);
         _actual = type == typeof(object) ? new() : null;
         _isPlain = TypeReview.IsPlain(_shape) && contracts.Messages.DictionaryKeyPolicy is null;
         Enums = new(_shape);
@@ -121,7 +121,7 @@ internal sealed class MessageJson
         var start = output.Written.Length;
         try
         {
-            JsonWriterSlot.Serialize(value, _writer, output);
+            JsonWriterSlot.Serialize(value, _hasFloatsOrConverters ? Info : _exact, output, skipsValidation: !_hasFloatsOrConverters);
         }
         catch (LossException refused)
         {
@@ -130,7 +130,7 @@ internal sealed class MessageJson
 
         // System.Text.Json writes this character in the place of invalid text.
         var json = output.Written.Span[start..];
-        if (!_isPlain || json.IndexOf("\\uFFFD"u8) >= 0)
+        if (!_isPlain || (json.Contains((byte)'\\') && json.IndexOf("\\uFFFD"u8) >= 0))
         {
             Verify(value, json);
         }

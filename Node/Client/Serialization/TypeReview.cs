@@ -12,8 +12,8 @@ internal static class TypeReview
     /// </summary>
     public static bool IsPlain(Shape root) => root.Reachable(isState: false).TrueForAll(IsPlainPart);
 
-    /// <summary>Whether a message could have NaN or an infinity, also within the JSON of a converter.</summary>
-    public static bool MayHaveFloats(Shape root)
+    /// <summary>Whether a message could have NaN, an infinity, or the JSON of an application's converter.</summary>
+    public static bool HasFloatsOrConverters(Shape root)
     {
         // Computed members are written too.
         List<Shape> found = [root];
@@ -38,7 +38,7 @@ internal static class TypeReview
             found.AddRange(shape.Parts(isState: false).Concat(written).Except(found).ToArray());
         }
 
-        return false;
+        return root.Info!.Options.Converters.Count > 0;
     }
 
     /// <summary>A hash that changes with the names and types of the members, and with the numbers of the enums.</summary>
