@@ -35,7 +35,7 @@ internal static class TypeReview
             }
 
             var written = shape.Members.Where(static one => one.Property is not null).Select(one => shape.Of(one.Type));
-            found.AddRange(shape.Parts(isState: false).Concat(written).Except(found).ToArray());
+            found = [.. found.Union(shape.Parts(isState: false)).Union(written)];
         }
 
         return root.Info!.Options.Converters.Count > 0;
