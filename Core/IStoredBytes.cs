@@ -12,6 +12,9 @@ public interface IStoredBytes : IDisposable
     /// <summary>Whether any earlier read has found the bytes damaged or missing.</summary>
     bool IsDamaged => false;
 
+    /// <summary>The order in which the files of a store were written. Files with close numbers may share their space on the disk.</summary>
+    internal ulong Sequence => 0;
+
     /// <summary>Reads exactly as many bytes as <paramref name="destination"/> has room for.</summary>
     /// <exception cref="IOException">They cannot be read, or are damaged.</exception>
     void Read(long position, Span<byte> destination);

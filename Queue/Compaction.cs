@@ -21,6 +21,7 @@ internal static class Compaction
             return false;
         }
 
+        state.Payloads.CountCopy(chunk);
         Empty(state, chunk);
         return true;
     }

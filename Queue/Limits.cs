@@ -36,6 +36,15 @@ internal static class Limits
     /// </summary>
     internal const int SparseChunks = 16;
 
+    /// <summary>On a disk that is short of room, a chunk is compacted if 1/N of it is freed. That bounds the copies for each freed byte.</summary>
+    internal const int GarbageShareMin = 16;
+
+    /// <summary>
+    /// The mean number of chunks between two records that begin a chunk on every replica. Each leaves a chunk partly filled, and a replica
+    /// that has restarted writes about this many chunks that no other has.
+    /// </summary>
+    internal const int BoundaryChunks = 16;
+
     /// <summary>
     /// Up to this many payload bytes, a snapshot copies the payloads and a load verifies them. Above it, a snapshot refers to their files.
     /// A growing backlog passes this size well before its first snapshot.

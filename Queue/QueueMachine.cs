@@ -116,6 +116,12 @@ public sealed class QueueMachine : IDisposable
         + _sessions.BytesHeld
         + _state.Payloads.SpareBytes;
 
+    /// <inheritdoc cref="Queue.DiskUse"/>
+    internal DiskUse DiskUse =>
+        _state.Payloads is { IsLarge: true } large
+            ? new(large.UnwrittenBytes, large.GarbageBytes, _state.Cold.GarbageBytes, large.CopiedBytes)
+            : new(0, 0, _state.Cold.GarbageBytes, _state.Payloads.CopiedBytes);
+
     /// <summary>Bytes of the replies that command sessions keep.</summary>
     public long ReplyBytes => _sessions.Bytes;
 
@@ -508,6 +514,14 @@ public sealed class QueueMachine : IDisposable
         _state.Cold.EndWrites();
         var hasMore = Compaction.Run(_state);
         return _state.CompactIndexes() || hasMore;
+    }
+
+    /// <summary>Sets how much more compaction may copy, and how much garbage it may leave. It changes no replicated state.</summary>
+    internal void LimitCompaction(long copyBytes, long garbageBytesMax)
+    {
+        _state.Payloads.CopyBytesLeft = copyBytes;
+        _state.Payloads.GarbageBytesMax = garbageBytesMax;
+        _state.Cold.LimitGarbage(garbageBytesMax);
     }
 
     /// <summary>Releases the memory that a busy machine keeps for its next commands.</summary>

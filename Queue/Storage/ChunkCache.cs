@@ -32,6 +32,21 @@ internal sealed class ChunkCache(PayloadOptions options) : IDisposable
     /// <summary>Whether writes fail, and more chunks lack a file than background writes explain. A snapshot writes those too.</summary>
     public bool IsBackedUp => _isFailing && InMemory().Where(static chunk => !chunk.IsStored).Skip(Limits.EarlyWritesMax).Any();
 
+    /// <summary>The bytes of the chunks that are only in memory.</summary>
+    public long UnstoredBytes
+    {
+        get
+        {
+            var bytes = 0L;
+            for (var chunk = _pages.Oldest; chunk is not null; chunk = _pages.After(chunk.LruHandle))
+            {
+                bytes += chunk.IsStored ? 0 : chunk.Used;
+            }
+
+            return bytes;
+        }
+    }
+
     /// <inheritdoc cref="PayloadOptions.Damaged"/>
     public Action? Damaged => options.Damaged;
 

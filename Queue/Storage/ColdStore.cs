@@ -35,6 +35,12 @@ internal sealed class ColdStore(PayloadOptions options) : IBlockStore, IDisposab
 
     public long BytesHeld => _payloads.BytesHeld + _payloads.SpareBytes + ((long)_entries.Length * Unsafe.SizeOf<Entry>());
 
+    /// <inheritdoc cref="PayloadStore.GarbageBytes"/>
+    public long GarbageBytes => _payloads.GarbageBytes;
+
+    /// <inheritdoc cref="PayloadStore.GarbageBytesMax"/>
+    public void LimitGarbage(long bytesMax) => _payloads.GarbageBytesMax = bytesMax;
+
     public void Dispose() => _payloads.Dispose();
 
     public uint Add(ReadOnlySpan<byte> bytes)

@@ -39,6 +39,22 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
     /// <summary>The bytes of all live records: the payloads with their record headers and padding.</summary>
     public long BytesStored { get; private set; }
 
+    /// <summary>The bytes of the freed records whose chunks are still needed.</summary>
+    public long GarbageBytes => _recordBytes - BytesStored;
+
+    /// <summary>Above this much garbage, the disk needs its room, so chunks that are mostly live are compacted too.</summary>
+    public long GarbageBytesMax { get; set; } = long.MaxValue;
+
+    /// <inheritdoc cref="DiskUse.CopiedBytes"/>
+    public long CopiedBytes { get; private set; }
+
+    /// <summary>How much more compaction may copy. The last snapshot keeps the originals, so each copy takes room until the next one.</summary>
+    public long CopyBytesLeft { get; set; } = long.MaxValue;
+
+    /// <inheritdoc cref="DiskUse.UnwrittenBytes"/>
+    public long UnwrittenBytes =>
+        _cache.UnstoredBytes + (_snapshotChunks == 0 ? 0 : _chunks.All.Sum(static chunk => chunk.SnapshotPlace < 0 ? 0L : chunk.Used));
+
     /// <summary>Bytes of memory that the payloads take.</summary>
     public long BytesHeld => _cache.BytesHeld;
 
@@ -169,7 +185,8 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         }
 
         var bytes = PayloadRecord.Bytes(payload.Length);
-        var chunk = _filling is not null && _filling.Used + bytes <= options.ChunkBytes ? _filling : BeginChunk(bytes);
+        var fits = _filling is not null && _filling.Used + bytes <= options.ChunkBytes && !IsBoundary(queue, offset, bytes);
+        var chunk = fits ? _filling! : BeginChunk(bytes);
         var place = new PayloadLocation(chunk.Number, chunk.Used, payload.Length, hasHeaders);
         PayloadRecord.Write(chunk.Bytes.AsSpan(chunk.Used, bytes), queue, offset, payload);
         chunk.Used += bytes;
@@ -321,7 +338,7 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
     /// <summary>
     /// Finds a chunk to compact. The last few chunks that keep an old snapshot on the disk come first. Otherwise, once a third of all
     /// record bytes is freed, it is the chunk with the most freed bytes. Null if there is none, while a frozen copy exists, and
-    /// while earlier copies cannot be written.
+    /// while the disk has no room for the copy.
     /// </summary>
     public Chunk? FindSparse(int slackChunks = Limits.SparseChunks)
     {
@@ -335,15 +352,16 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
             return left;
         }
 
-        if (IsFrozen || _recordBytes <= (BytesStored * 3 / 2) + (slackChunks * (long)options.ChunkBytes))
+        var isUrgent = GarbageBytes > GarbageBytesMax;
+        var isDue = isUrgent || GarbageBytes > (BytesStored / 2) + (slackChunks * (long)options.ChunkBytes);
+        if (IsFrozen || !isDue || (IsLarge && (CopyBytesLeft <= 0 || _cache.IsBackedUp)))
         {
             return null;
         }
 
-        // The last snapshot keeps the old files, so on a full disk each copy would stay in memory.
-        if (IsLarge && _cache.IsBackedUp)
+        if (isUrgent)
         {
-            return null;
+            return FindOldestWithGarbage();
         }
 
         Chunk? sparsest = null;
@@ -360,6 +378,16 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         }
 
         return sparsest;
+    }
+
+    /// <summary>Called before compaction empties a chunk.</summary>
+    public void CountCopy(Chunk chunk)
+    {
+        if (IsLarge)
+        {
+            CopiedBytes += chunk.Live;
+            CopyBytesLeft -= chunk.Live;
+        }
     }
 
     /// <summary>Reads a record's header, and returns the queue and offset of its message and the size of the whole record.</summary>
@@ -492,10 +520,48 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         return record.Health;
     }
 
+    /// <summary>
+    /// Chunks can share a segment of the log, which is freed only with the last of them. Taking them in the order of their writing frees
+    /// one segment after another, while the sparsest ones would free a little of each.
+    /// </summary>
+    private Chunk? FindOldestWithGarbage()
+    {
+        Chunk? oldest = null;
+        var least = ulong.MaxValue;
+        foreach (var chunk in _chunks.Items)
+        {
+            var isWorthIt = chunk is { Live: > 0, IsDamaged: false } && chunk.Used - chunk.Live > chunk.Used / Limits.GarbageShareMin;
+            if (isWorthIt && chunk != _filling && (chunk.File?.Sequence ?? ulong.MaxValue) is var sequence && sequence <= least)
+            {
+                oldest = chunk;
+                least = sequence;
+            }
+        }
+
+        // The next search waits for a new limit, so that not every command pays for one in vain.
+        GarbageBytesMax = oldest is null ? long.MaxValue : GarbageBytesMax;
+        return oldest;
+    }
+
+    /// <summary>Whether a record begins a chunk although it would fit, by a hash that all replicas share (content-defined chunking).</summary>
+    /// <remarks>
+    /// Five messages fill a chunk, and node 2 restarts after message 2. Its chunks then begin at 3, 8, 13, and the leader's at 5, 10, 15,
+    /// so a snapshot could reuse none of them. If message 22 is a boundary, both have the same chunks from there on.
+    /// </remarks>
+    private bool IsBoundary(int queue, ulong offset, int bytes)
+    {
+        const ulong GoldenRatio = 0x9E37_79B9_7F4A_7C15;
+        var hash = ((offset + ((ulong)(uint)queue << 32)) * GoldenRatio) >> 32;
+        var isDrawn = (hash * Limits.BoundaryChunks * (uint)options.ChunkBytes) >> 32 < (uint)bytes;
+
+        // The values of one transaction have the same offset, and must not get a chunk each.
+        return isDrawn && IsLarge && _filling!.Used >= options.ChunkBytes / Limits.BoundaryChunks;
+    }
+
     private Chunk BeginChunk(int bytes)
     {
         var (before, chunk) = (_filling, _chunks.Take());
-        // A record larger than half a chunk gets a chunk of its own. So every chunk that is no longer being filled is at least half used.
+        // A record larger than half a chunk gets a chunk of its own. So a full chunk is at least half used, except at a boundary.
         if (bytes <= options.ChunkBytes / 2)
         {
             _filling = chunk;

@@ -51,11 +51,8 @@ public static class LogLimits
     /// </summary>
     public const int ScarceSegments = 4;
 
-    /// <summary>
-    /// If the disk has room for fewer segments than this, the log reserves space in ballast files (placeholders that it deletes when the
-    /// disk is full). The margin is so large that no other program is likely to use it up between two checks of the free space.
-    /// </summary>
-    internal const int BallastSegments = 64;
+    /// <summary>The least that a snapshot must free to be worth its syncs on a disk that is short of room.</summary>
+    internal const long FreedBytesMin = 1 << 20;
 
     /// <summary>
     /// If the disk has room for fewer segments than this, new parts (immutable data files that snapshots share) copy their bytes from the

@@ -1,3 +1,4 @@
+using Wetware.Raft.Log.Files;
 using Wetware.Core;
 using Wetware.Raft.Log.Format;
 
@@ -133,14 +134,15 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         files.SyncFolder();
         _state!.WriteAgain(_slots);
 
-        var snapshotRoom = _sizes.KeepsBallast ? SnapshotBallast.AtOpen(names, LengthOf, _sizes) : 0;
+        // The groups have not said yet what they need, so the ballast of the last run stands for it.
+        var reserved = names.Where(static name => name.StartsWith(Ballast.Prefix, StringComparison.Ordinal)).Sum(LengthOf);
         DeleteGarbage(log);
-        if (_sizes.KeepsBallast && _chain.Count > 0 && files.FreeBytes - snapshotRoom < 2L * _sizes.Full)
+        if (_sizes.CanShrink && _chain.Count > 0 && files.FreeBytes - reserved < 2L * _sizes.Full)
         {
             FreeRoomOnFullDisk(log);
         }
 
-        var bytes = ChooseSegmentBytes(log, snapshotRoom, last);
+        var bytes = ChooseSegmentBytes(log, reserved, last);
         var skipped = TakeSkipped(bytes);
         _spares.ForEach(name => FreeSpare(log, name, bytes));
 
@@ -179,21 +181,19 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
     }
 
     /// <summary>Chooses the size of the new segment. It must hold a copy of the last batch, and should leave room for a snapshot.</summary>
-    private int ChooseSegmentBytes(WriteAheadLog log, long snapshotRoom, in ScanResult last)
+    private int ChooseSegmentBytes(WriteAheadLog log, long reserved, in ScanResult last)
     {
         var parts = log.Snapshots.Parts.Files;
         var spareBytes = _spares.Exists(name => LengthOf(name) == _sizes.Full && !parts.Segments.Contains(NumberOf(name)))
             ? _sizes.Full
             : 0;
         var free = files.FreeBytes;
-        free -= snapshotRoom <= free ? snapshotRoom : 0;
+        
         var bytes = _sizes.AtOpen(_chain.Count > 0 ? _chain[0].Segment.Bytes : 0, Math.Max(free, spareBytes));
         var repeated = last.LastRecordBytes == 0 ? 0 : last.End - last.LastStart;
 
-        // A full-size segment must leave room for the ballast, and for the segments to which its needed entries are copied before it can be
-        // freed.
-        var room = Math.Min(free - _sizes.StartBallastBytes, free / 3 * 2);
-        return _sizes.Within(bytes, Math.Max(room, spareBytes), bytesMin: repeated + (4 * _options.SectorBytes));
+        var plan = new SpacePlan(_sizes.Full, free - reserved);
+        return _sizes.Within(bytes, plan.NextSegmentBytes, bytesMin: repeated + (4 * _options.SectorBytes));
     }
 
     /// <summary>

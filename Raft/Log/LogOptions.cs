@@ -19,9 +19,8 @@ public sealed record LogOptions
     public bool StartsSmall { get; init; }
 
     /// <summary>
-    /// Whether the log reserves about a quarter of <see cref="SegmentBytes"/> in placeholder files when the disk is filling, and uses
-    /// smaller segments when full-size ones no longer fit. The reserve lets the log be opened again on a full disk. Requires folder format
-    /// 4 or later.
+    /// Whether the log keeps a reserve for a restart, a snapshot and the commands that remove data, and holds it in placeholder files when
+    /// the disk is filling. From folder format 4 on, it then also uses smaller segments.
     /// </summary>
     public bool KeepsBallast { get; init; }
 

@@ -4,9 +4,8 @@ using Wetware.Raft.Log.Files;
 namespace Wetware.Raft.Log;
 
 /// <summary>
-/// Frees disk space: it deletes segments that no group needs, and copies the data of idle groups to the end of the log. A batch is one
-/// write and sync. Ballast files are placeholders that reserve disk space. To recycle is to copy the needed entries out of old segments on
-/// a full disk. Must be used on the log's thread, except that <see cref="RunReclaim"/> can run on another thread.
+/// Carries out the plan for the disk's space. It deletes segments that no group needs, and copies the data of idle groups to the end of the
+/// log. Must be used on the log's thread, except that <see cref="RunReclaim"/> can run on another thread.
 /// </summary>
 /// <remarks>
 /// A segment is deleted only if it has no needed entry, the batch that made its last entry unneeded is durable, and the state file has the
@@ -15,7 +14,7 @@ namespace Wetware.Raft.Log;
 /// </remarks>
 public sealed class LogRoom
 {
-    private readonly IFileSystem _files;
+    private readonly Ballast _files;
     private readonly SegmentTable _segments;
     private readonly LogTail _tail;
     private readonly DiskHealth _health;
@@ -23,23 +22,24 @@ public sealed class LogRoom
 
     // The concrete type, because a loop over an interface would allocate an enumerator for each batch that moves entries.
     private readonly Dictionary<GroupId, GroupLog>.ValueCollection _groups;
-    private readonly int _segmentBytes;
+    private readonly SegmentSizes _sizes;
     private readonly List<Segment> _leaving = [];
 
     private readonly SegmentMaker _maker;
-    private readonly Recycling _recycling;
+    private readonly SnapshotStore _snapshots;
     private readonly PartFiles _parts;
+    private SpacePlan _plan;
+    private LogSpace _plannedSpace;
     private int _freed;
+    private long _ballastBytes;
     private bool _hasLastReclaimFailed;
-
-    // A freed segment whose file is reused for the next segment instead of deleted, so that no other program can take its space.
-    private Segment? _reused;
+    private bool _isLending;
 
     // A segment whose remaining entries are damaged and cannot be moved.
     private Segment? _stuck;
 
     internal LogRoom(
-        IFileSystem files,
+        Ballast files,
         SegmentTable segments,
         LogTail tail,
         DiskHealth health,
@@ -47,40 +47,49 @@ public sealed class LogRoom
         Dictionary<GroupId, GroupLog>.ValueCollection groups,
         SegmentSizes sizes,
         SegmentMaker maker,
-        PartFiles parts
-    )
+        SnapshotStore snapshots
+)
     {
-        _parts = parts;
+        _snapshots = snapshots;
+        _parts = snapshots.Parts.Files;
         _maker = maker;
-        _recycling = new(segments, tail, sizes, parts.Segments);
         (_files, _segments, _tail, _health) = (files, segments, tail, health);
-        (_checkpoint, _groups, _segmentBytes) = (checkpoint, groups, sizes.Full);
+        (_checkpoint, _groups, _sizes) = (checkpoint, groups, sizes);
+        _plan = new(sizes.Full, long.MaxValue);
     }
 
-    /// <summary>Whether there is room for the next segment, as of the last <see cref="Look"/>.</summary>
-    public LogSpace Space => _tail.Space;
+    /// <summary>Whether there is room for new data, as of the last <see cref="Look"/>.</summary>
+    public LogSpace Space
+    {
+        get
+        {
+            if (_plannedSpace == LogSpace.Enough && !_tail.LacksSegment)
+            {
+                return LogSpace.Enough;
+            }
+
+            var isLastSegment = !_sizes.CanShrink || UsableBytes == ReserveBytes;
+            return _plannedSpace == LogSpace.Full || (isLastSegment && _tail.IsHalfUsed) ? LogSpace.Full : LogSpace.Short;
+        }
+    }
 
     /// <inheritdoc cref="LogTail.ReserveBytes"/>
     public int ReserveBytes => _tail.ReserveBytes;
 
     /// <summary>The free bytes of the disk that the log could use at the last <see cref="Look"/>. Any thread can read it.</summary>
-    public long FreeBytes => _tail.FreeBytes;
+    public long FreeBytes => Math.Max(0, _tail.FreeBytes - Volatile.Read(ref _ballastBytes));
 
-    /// <summary>
-    /// The bytes that can still be written on a full disk: <see cref="ReserveBytes"/>, plus a share of the next segment if
-    /// <see cref="Recycle"/> can win that space back.
-    /// </summary>
-    public long UsableBytes => ReserveBytes + (CanRecycle ? Math.Min(_tail.NextBytes / 4 * 3, _segmentBytes / 8) : 0);
+    /// <summary>The bytes that can still be written on a full disk, without taking the room of a snapshot or a restart.</summary>
+    public long UsableBytes => Math.Max(ReserveBytes, _plan.FreeBytes >= SmallestBytes ? _tail.NextBytes : 0) + SegmentsBeside(_plan.CommandBytes);
 
     /// <summary>Whether the disk is full, the current segment is nearly used up, and only a snapshot can free space.</summary>
-    public bool IsCramped => Space != LogSpace.Enough && ReserveBytes < _segmentBytes / 8 && !CanRecycle;
+    public bool IsCramped => Space != LogSpace.Enough && UsableBytes < _plan.UnitBytes && !_maker.IsWorking;
 
     /// <summary>
     /// Whether the disk is full and the next segment is not ready. The code that owns the log should then write few, large batches, which
     /// waste less of the current segment on padding.
     /// </summary>
-    public bool AwaitsSegment =>
-        Space != LogSpace.Enough && _tail.NextBytes == 0 && (_recycling.IsRunning || ReserveBytes < _segmentBytes / 4);
+    public bool AwaitsSegment => Space != LogSpace.Enough && _tail.NextBytes == 0 && ReserveBytes < _plan.CommandBytes;
 
     /// <summary>
     /// The estimated size in bytes of the largest snapshot, if it were written now. With <see cref="LogOptions.KeepsBallast"/>, room is
@@ -88,8 +97,8 @@ public sealed class LogRoom
     /// </summary>
     public long SnapshotBytes
     {
-        get => _maker.ForState.SnapshotBytes;
-        set => _maker.ForState.SnapshotBytes = value;
+        get => Demand.SnapshotBytes;
+        set => Demand = Demand with { SnapshotBytes = Math.Max(0, value) };
     }
 
     /// <summary>
@@ -97,39 +106,55 @@ public sealed class LogRoom
     /// </summary>
     public long SnapshotGrowthBytes
     {
-        get => _maker.ForState.GrowthBytes;
-        set => _maker.ForState.GrowthBytes = value;
+        get => Demand.GrowthBytes;
+        set => Demand = Demand with { GrowthBytes = Math.Max(0, value) };
     }
 
     /// <summary>Whether a snapshot is being written, or disk space is reserved for one that is larger than a segment.</summary>
-    public bool ExpectsSnapshot => _maker.ForState.IsInUse || _maker.ForState.Bytes > 0;
+    public bool ExpectsSnapshot => _snapshots.IsWriting || (_sizes.KeepsReserve && SnapshotBytes > _sizes.Full);
 
-    private bool CanRecycle => Space != LogSpace.Enough && _segments.Oldest != _stuck && (_recycling.IsRunning || _recycling.CanFreeAll());
+    /// <summary>What the groups need. It takes effect with the next <see cref="Look"/>.</summary>
+    internal SpaceDemand Demand { get; set; }
+
+    /// <summary>The plan of the last <see cref="Look"/>.</summary>
+    internal ref readonly SpacePlan Plan => ref _plan;
+
+    /// <summary>The room for a received snapshot at this moment. Any thread can read it.</summary>
+    internal long TransferRoomBytes => _files.FreeBytes - _plan.SlackBytes;
+
+    private int SmallestBytes => _sizes.CanShrink ? _sizes.Smallest : _sizes.Full;
 
     /// <summary>
-    /// Whether the log could still recycle all its segments after <c>group</c> has stored a snapshot that is <c>grownBytes</c> larger than
-    /// its previous one.
+    /// Whether the log could still go on after <c>group</c> has stored a snapshot that is <c>grownBytes</c> larger than its previous one.
     /// </summary>
     public bool CanAfford(GroupLog group, long grownBytes)
     {
         ArgumentNullException.ThrowIfNull(group);
-        var kept = 1 - ((double)group.Bytes / Math.Max(1, _groups.Sum(static one => one.Bytes)));
-        grownBytes -= _maker.ForState.Bytes;
-        return grownBytes <= _maker.ForLoan.Bytes / 2 || _recycling.CanFreeAll(grownBytes - _maker.ForLoan.Bytes, kept);
+        return grownBytes <= 0 || grownBytes + _plan.SlackBytes - _tail.NextBytes <= _plan.FreeBytes;
     }
 
     /// <summary>
-    /// Frees disk space for another file until <see cref="EndLoan"/>: it deletes a ballast file and, if that is too little, the prepared
-    /// next segment.
+    /// Frees disk space for another file until <see cref="EndLoan"/>: it deletes the prepared next segment, and placeholder files as needed.
+    /// The log's own snapshots need no loan.
     /// </summary>
-    /// <param name="bytes">The approximate size of the other file, such as a snapshot, in bytes.</param>
+    /// <param name="bytes">The approximate size of the other file in bytes.</param>
     /// <returns>False if too little space can be freed, or if that space is already lent or in use.</returns>
     /// <exception cref="LogFailedException">The disk failed.</exception>
-    public bool TryLend(long bytes) => !(_recycling.IsRunning && _tail.NextBytes > 0) && _tail.TryLend(bytes);
+    public bool TryLend(long bytes)
+    {
+        if (_isLending || _maker.IsWorking || bytes - _tail.NextBytes > _plan.FreeBytes - Math.Min(_ballastBytes, _plan.SlackBytes))
+        {
+            return false;
+        }
+
+        _isLending = true;
+        LookAndFree(bytes);
+        return true;
+    }
 
     /// <summary>
-    /// On a full disk, copies some needed entries out of the oldest segment, or moves on to the next segment, so that the oldest can be
-    /// freed later. Call it between flushes, when <c>CanReclaim</c> is false.
+    /// On a disk that is short of room, copies some needed entries out of the oldest segment, if the log is mostly padding and the copies
+    /// fit. Call it between flushes, when <c>CanReclaim</c> is false.
     /// </summary>
     /// <param name="bytesMax">The approximate limit on the copied bytes.</param>
     /// <returns>Whether the caller should flush, because records may have been added to the open batch (the next write).</returns>
@@ -137,28 +162,19 @@ public sealed class LogRoom
     public bool Recycle(long bytesMax)
     {
         var oldest = _segments.Oldest;
-        if (oldest == _stuck)
+        if (!_plan.IsTight || !CanMoveOldest)
         {
             return false;
         }
 
-        _recycling.Update();
-        if (!_recycling.IsRunning || CanReclaim)
-        {
-            return false;
-        }
+        var (live, all) = Measure();
+        var isMostlyUnused = IsSparse || 2 * (live - _tail.Active.LiveBytes) < all - _tail.Active.Bytes;
 
-        if (oldest == _tail.Active && _tail.NextBytes > 0)
-        {
-            _tail.Leave();
-            return true;
-        }
-
+        // Half of the room stays for the padding of the copies, and for new entries.
+        var fits = oldest.LiveBytes <= (ReserveBytes + SegmentsBeside(SmallestBytes) + _tail.NextBytes) / 2;
         try
         {
-            // Without a next segment, the copies go to the current one. They must leave some of it for new entries.
-            var fits = _tail.NextBytes > 0 || oldest.LiveBytes + (_segmentBytes / 32) < ReserveBytes;
-            return oldest != _tail.Active && (oldest.Live == 0 || (fits && MoveOldest(bytesMax)));
+            return oldest.Live == 0 || (isMostlyUnused && fits && MoveOldest(bytesMax));
         }
         catch (DiskFullException)
         {
@@ -166,21 +182,14 @@ public sealed class LogRoom
             _stuck = oldest;
             return true;
         }
-        finally
-        {
-            if (oldest == _stuck)
-            {
-                _recycling.End();
-            }
-        }
     }
 
     /// <summary>Ends a loan of <see cref="TryLend"/>. The next <see cref="Look"/> prepares the next segment again.</summary>
-    public void EndLoan() => _tail.EndLoan();
+    public void EndLoan() => _isLending = false;
 
     /// <summary>Checks whether there is room for the next segment. Call it from time to time.</summary>
     /// <exception cref="LogFailedException">The disk failed.</exception>
-    public void Look() => _tail.LookForRoom();
+    public void Look() => LookAndFree(bytes: 0);
 
     /// <inheritdoc cref="LogTail.IsLookDue"/>
     public bool IsLookDue => _tail.IsLookDue;
@@ -195,27 +204,12 @@ public sealed class LogRoom
     /// Whether the oldest segment is mostly unused, or the log <see cref="IsOversized"/>. Then <see cref="MoveOldest"/> frees room. This
     /// happens because a group that writes little keeps old segments alive, and because each start leaves a nearly empty segment.
     /// </summary>
-    public bool IsSparse =>
-        _segments.Count >= 2
-        && _segments.Oldest != _tail.Active
-        && _segments.Oldest != _stuck
-        && !CanReclaim
-        && (_segments.Oldest.LiveBytes < _segments.Oldest.Bytes / 2 || IsOversized);
+    public bool IsSparse => CanMoveOldest && (_segments.Oldest.LiveBytes < _segments.Oldest.Bytes / 2 || IsOversized);
+
+    private bool CanMoveOldest => _segments.Count >= 2 && _segments.Oldest != _tail.Active && _segments.Oldest != _stuck && !CanReclaim;
 
     /// <summary>Whether the segments take more than twice the size of the needed entries, plus two full segments.</summary>
-    public bool IsOversized
-    {
-        get
-        {
-            var (live, all) = (0L, 0L);
-            foreach (var segment in _segments.All)
-            {
-                (live, all) = (live + segment.LiveBytes, all + segment.Bytes);
-            }
-
-            return all - (2L * _segmentBytes) > 2 * live;
-        }
-    }
+    public bool IsOversized => Measure() is var (live, all) && all - (2L * _sizes.Full) > 2 * live;
 
     /// <summary>
     /// Frees segments that no group needs any more. Call it between flushes, after compactions. It syncs a few times if it can free
@@ -276,20 +270,7 @@ public sealed class LogRoom
             return false;
         }
 
-        if (Space != LogSpace.Enough && (_hasLastReclaimFailed || _groups.Any(static group => !group.HasSlots)))
-        {
-            // The state file grows when a group is saved in it for the first time, so a ballast file is deleted to make room.
-            _tail.MakeRoomForState(_hasLastReclaimFailed);
-        }
-
         _parts.Segments.CloseBefore(kept.Number);
-        _reused =
-            _recycling.IsRunning
-            && _maker.ForState.Bytes == 0
-            && !_tail.IsTight(_tail.RoomBytes)
-            && (_maker.IsWorking ? _maker.Bytes : _tail.NextBytes) + _maker.SpareBytes < _segmentBytes
-                ? _leaving.Find(segment => segment.Bytes == _segmentBytes && !_parts.Segments.Contains(segment.Number))
-                : null;
         _checkpoint.Prepare(_groups, _tail.Durable, _segments.Oldest.Number, kept.Number);
         return true;
     }
@@ -304,8 +285,10 @@ public sealed class LogRoom
     {
         try
         {
+            // The state file grows when a group is saved in it for the first time.
+            _files.MakeRoom(_sizes.Smallest);
             _checkpoint.Write();
-            foreach (var segment in _leaving.Where(segment => segment != _reused && !_parts.TryRetain(segment.Number)))
+            foreach (var segment in _leaving.Where(segment =>  !_parts.TryRetain(segment.Number)))
             {
                 _files.Delete(FileNames.Segment(segment.Number));
             }
@@ -326,11 +309,6 @@ public sealed class LogRoom
         {
             Invariant.Check(_segments.Oldest == _leaving[i] && _leaving[i].Live == 0);
             _segments.RemoveOldest().Dispose();
-        }
-
-        if (isDone && _reused is not null)
-        {
-            _maker.Reuse(_reused.Name, isWanted: true);
         }
 
         _leaving.Clear();
@@ -364,6 +342,83 @@ public sealed class LogRoom
 
         _stuck = moved == 0 ? oldest : _stuck;
         return moved > 0;
+    }
+
+    /// <summary>Makes a plan from the present state of the disk.</summary>
+    internal void Replan()
+    {
+        _plan = new(_sizes.Full, FreeBytes: 0)
+        {
+            // In this order, files that are deleted meanwhile count in at least one of the two.
+            IsDeleting = _snapshots.Parts.IsDeleting,
+            DetachedBytes = _snapshots.Parts.DetachedBytes,
+            FreeBytes = _files.FreeBytes,
+            Demand = Demand,
+            LogBytes = (long)ReserveBytes + (_maker.IsBusy ? _maker.Bytes : 0),
+            HasMaps = !_parts.Segments.IsEmpty,
+            WasShort = Space != LogSpace.Enough,
+        };
+        if (_sizes.KeepsReserve)
+        {
+            var shortage = _plan.IsCritical ? LogSpace.Full : LogSpace.Short;
+            _plannedSpace = _plan.IsShort ? shortage : LogSpace.Enough;
+            Volatile.Write(ref _ballastBytes, _plan.BallastBytes);
+        }
+    }
+
+    private void LookAndFree(long bytes)
+    {
+        _health.ThrowIfFailed();
+        try
+        {
+            _maker.Look();
+            Replan();
+
+            // No old segment can be freed until the state file has grown, so that gets the room of the next segment.
+            var yieldsNext = _isLending || (_hasLastReclaimFailed && _plan.FreeBytes <= _maker.Bytes);
+            if (_maker.IsReady && (yieldsNext || (_sizes.CanShrink && _plan.IsTooLarge(_maker.Bytes))))
+            {
+                _maker.Discard();
+                Replan();
+            }
+
+            var next = _sizes.CanShrink ? _plan.NextSegmentBytes : _sizes.Full;
+            if (next < _sizes.Full)
+            {
+                _maker.DeleteSpares();
+            }
+
+            _tail.Follow(_plan.FreeBytes, yieldsNext ? 0 : next);
+            _files.KeepsLast = !_maker.IsReady;
+            if (_isLending)
+            {
+                _files.MakeRoom(bytes);
+            }
+            else
+            {
+                _files.Approach(_ballastBytes);
+            }
+        }
+        catch (IOException failure)
+        {
+            throw _health.Fail(failure);
+        }
+    }
+
+    /// <summary>The size of the further segments that fit while <c>keptBytes</c> stay free.</summary>
+    private long SegmentsBeside(int keptBytes) =>
+        _maker.IsShort ? 0 : Math.Max(0, _plan.SegmentRoomBytes - keptBytes) / SmallestBytes * SmallestBytes;
+
+    private (long Live, long All) Measure()
+    {
+        var (live, all) = (0L, 0L);
+        foreach (var segment in _segments.All)
+        {
+            live += segment.LiveBytes;
+            all += segment.Bytes;
+        }
+
+        return (live, all);
     }
 
     private bool IsFree(Segment segment) => segment.Live == 0 && segment != _tail.Active && segment.NeededUntil <= _tail.Durable;

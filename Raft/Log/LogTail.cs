@@ -6,8 +6,7 @@ namespace Wetware.Raft.Log;
 
 /// <summary>
 /// The end of the log: the current segment, the open batch, and the batch that is being written. Must be used on the log's thread, except
-/// that <see cref="RunFlush"/> can run on another thread. A batch is the records of one write and sync. Ballast files are placeholders that
-/// reserve disk space.
+/// that <see cref="RunFlush"/> can run on another thread. A batch is the records of one write and sync. 
 /// </summary>
 /// <remarks>
 /// Invariants: batches have consecutive numbers, and each lies within one segment. Those up to <see cref="Durable"/> are on disk, and
@@ -38,11 +37,11 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     // Whether the disk had no room for a further segment when the active one was begun.
     private bool _beganShort;
 
-    // Whether the next segment is smaller than usual, for lack of room.
-    private bool _isNextShrunk;
-
     // The values of _nextSegment and _position at the last check of the free disk space.
     private (ulong Segment, long Position) _lookedAt;
+    
+    // The largest segment to prepare in advance; 0 for none.
+    private int _nextBytesMax;
     private FlushPhase _flushPhase;
 
     /// <summary>The steps of a flush, which always follow in this order.</summary>
@@ -77,14 +76,13 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     public bool IsFlushing => _flushPhase != FlushPhase.Idle;
 
     /// <summary>
-    /// Whether there is room for the next segment, and for one after it. The extra one is needed because each start of the log begins a new
-    /// segment, even on a full disk.
+    /// Whether the next segment could not be made. If segments cannot shrink, a further one must fit too, because each start of the log
+    /// begins a new segment.
     /// </summary>
-    public LogSpace Space =>
-        (!IsPastBeginning && !_beganShort) || (!maker.IsShort && !_isNextShrunk && FreeBytes >= options.SegmentBytes - maker.BallastBytes)
-            ? LogSpace.Enough
-        : _position < Active.Bytes / 2 ? LogSpace.Short
-        : LogSpace.Full;
+    public bool LacksSegment =>
+        sizes.CanShrink ? maker.IsShort : (IsPastBeginning || _beganShort) && (maker.IsShort || FreeBytes < options.SegmentBytes);
+
+    public bool IsHalfUsed => _position >= Active.Bytes / 2;
 
     /// <summary>
     /// Whether the free disk space should be checked again, because the log has begun a segment or filled an eighth of one since the last
@@ -96,29 +94,13 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     /// <summary>Bytes that can still be written without another segment.</summary>
     public int ReserveBytes => Active.Bytes - _position - PendingBytes;
 
-    /// <summary>The free disk space that the log can use, as of the last <see cref="LookForRoom"/>.</summary>
+    /// <summary>The free disk space, as of the last <see cref="Follow"/>.</summary>
     public long FreeBytes { get; private set; } = long.MaxValue;
 
     /// <summary>The size of the next segment; 0 until it is ready.</summary>
     public int NextBytes => maker.IsReady ? maker.Bytes : 0;
 
-    /// <summary>The disk space for further segments: the prepared one, a spare file, and the free space.</summary>
-    public long RoomBytes => (maker.IsWorking ? maker.Bytes : NextBytes + Math.Min(FreeBytes, int.MaxValue)) + maker.SpareBytes;
-
-    /// <summary>
-    /// Whether the space of the next segment is lent to another file, such as a snapshot. Meanwhile, no next segment is prepared in
-    /// advance.
-    /// </summary>
-    public bool IsLending { get; private set; }
-
-    private bool NeedsBallast => sizes.KeepsBallast && FreeBytes < (long)LogLimits.BallastSegments * options.SegmentBytes;
-
-    /// <summary>
-    /// Whether the log leaves the remaining disk space to a snapshot that is being written, instead of using it for new small segments.
-    /// </summary>
-    private bool YieldsToSnapshot => FreeBytes < sizes.Smallest && maker.ForState is { WithheldBytes: > 0, IsInUse: true };
-
-    private bool IsScarce => FreeBytes < (long)LogLimits.ScarceSegments * options.SegmentBytes;
+    private bool IsScarce => FreeBytes < (long)LogLimits.ScarceSegments * options.SegmentBytes || _nextBytesMax < sizes.Full;
 
     private bool IsPastBeginning => _position > Active.Bytes / LogLimits.SegmentPartBeforeNext;
 
@@ -126,11 +108,11 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     public int EntryBytesMax => BatchLayout.PayloadBytesMax(options.SegmentBytes, options.SectorBytes);
 
     /// <summary>Starts a new segment, linked to the end of the log, with an open batch.</summary>
-    public void Start(ulong number, ulong sequence, ulong previous, int end, int bytes)
+    public void Start(ulong number, ulong sequence, ulong previous, int end, int bytes, long freeBytes)
     {
         (_sequence, _nextSegment, Durable) = (sequence, number, sequence - 1);
-        FreeBytes = maker.FreeBytes;
-        _beganShort = sizes.KeepsBallast && previous > 0 && FreeBytes + (double)maker.SpareBytes - bytes < options.SegmentBytes;
+        FreeBytes = freeBytes;
+        _nextBytesMax = sizes.CanShrink ? new SpacePlan(sizes.Full, freeBytes - bytes).NextSegmentBytes : sizes.Full;
         Roll(bytes);
         _building.Open(_active!, _position, _sequence);
         AddLink(previous, end);
@@ -147,18 +129,6 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
             OpenBatch(payload);
         }
     }
-
-    /// <summary>Continues in the next segment, so that the current one can be freed.</summary>
-    public void Leave() => OpenBatch(0, leaves: true);
-
-    /// <summary>
-    /// Whether the existing segments plus <c>room</c> bytes are too little space to use full-size segments and still copy needed entries
-    /// out of old ones.
-    /// </summary>
-    public bool IsTight(long room) =>
-        sizes.KeepsBallast
-        && room < 2L * sizes.Full
-        && room + segments.All.Sum(static segment => (long)segment.Bytes) < sizes.Full * 3L / 2;
 
     /// <summary>Whether the open batch has room for a record.</summary>
     public bool Fits(int payload) => _building.Fits(payload, Active.Bytes);
@@ -235,7 +205,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private void OpenBatch(int payload, bool leaves = false)
+    private void OpenBatch(int payload)
     {
         health.ThrowIfFailed();
         if (payload > EntryBytesMax)
@@ -248,15 +218,11 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
 
         SealOpenBatch();
         var (previous, end) = (_active!.Number, _position);
-        var isFresh = leaves || _position + BatchLayout.Total(RecordHeader.Padded(payload), 1, options.SectorBytes) > Active.Bytes;
+        var isFresh =  _position + BatchLayout.Total(RecordHeader.Padded(payload), 1, options.SectorBytes) > Active.Bytes;
         if (isFresh)
         {
-            var bytes = _isNextShrunk ? maker.Bytes : sizes.After(Active.Bytes, FreeBytes);
-            _beganShort = FreeBytes < options.SegmentBytes - maker.BallastBytes;
-            Roll(
-                payload <= BatchLayout.PayloadBytesMax(bytes, options.SectorBytes) ? bytes : sizes.Full,
-                isForBulk: payload > options.BulkBatchBytes && !IsScarce
-            );
+            _beganShort = FreeBytes < options.SegmentBytes;
+            Roll(SegmentFor(payload), isForBulk: payload > options.BulkBatchBytes && !IsScarce);
         }
 
         _building.Open(_active!, _position, _sequence);
@@ -269,124 +235,25 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
     private void AddLink(ulong previous, int end) =>
         _building.Add(new LinkRecord(previous, (ulong)end, _sequence - 1).ToHeader(_building.BatchNumber), default);
 
-    /// <summary>Checks whether there is room for the next segment, and tries again if there was none.</summary>
-    /// <exception cref="LogFailedException">The disk failed.</exception>
-    public void LookForRoom()
+    /// <summary>Takes the result of a look at the disk, and prepares a next segment of at most <c>nextBytesMax</c> if one is due.</summary>
+    public void Follow(long freeBytes, int nextBytesMax)
     {
-        health.ThrowIfFailed();
-        try
-        {
-            maker.Look();
-            KeepRoomForSnapshot();
-            FreeBytes = maker.FreeBytes;
-            if (sizes.KeepsBallast && !maker.IsWorking && !IsLending)
-            {
-                DivideRoom();
-            }
-        }
-        catch (IOException failure)
-        {
-            throw health.Fail(failure);
-        }
-
+        FreeBytes = freeBytes;
+        _nextBytesMax = nextBytesMax;
         _lookedAt = (_nextSegment, _position);
         PrepareNext();
     }
 
-    /// <inheritdoc cref="LogRoom.TryLend"/>
-    public bool TryLend(long bytes)
+    /// <summary>The least size of the segment that a record begins.</summary>
+    private int SegmentFor(int payload)
     {
-        if (IsLending || maker.IsWorking || bytes - maker.ForLoan.Bytes - maker.ForState.Bytes - NextBytes > FreeBytes)
+        var bytes = sizes.Within(sizes.After(Active.Bytes, FreeBytes), maker.IsBusy ? 0 : _nextBytesMax);
+        while (payload > BatchLayout.PayloadBytesMax(bytes, options.SectorBytes))
         {
-            return false;
+            bytes = sizes.CanShrink ? bytes * SegmentSizes.Growth : sizes.Full;
         }
 
-        try
-        {
-            if (maker.IsReady && bytes > maker.ForLoan.Bytes / 2)
-            {
-                maker.Discard();
-            }
-
-            maker.ForLoan.Release();
-        }
-        catch (IOException failure)
-        {
-            throw health.Fail(failure);
-        }
-
-        return IsLending = true;
-    }
-
-    /// <summary>
-    /// Makes room for the state file, by deleting the ballast file for small snapshots. That ballast file is created again when the next
-    /// segment is prepared.
-    /// </summary>
-    /// <remarks>
-    /// Why the prepared segment may have to go: say that ballast file is missing, segment 1 has no needed entries, 3 is the current one,
-    /// and 4 is prepared. Freeing segment 1 needs two more sectors in the state file. No snapshot may borrow segment 4 while old segments
-    /// are being freed, so unless segment 4 is deleted here, the disk stays full for ever.
-    /// </remarks>
-    /// <param name="hasFailed">
-    /// Whether the state file has already failed to grow. If so, and that ballast file does not exist, the prepared segment is deleted.
-    /// </param>
-    public void MakeRoomForState(bool hasFailed)
-    {
-        try
-        {
-            if (hasFailed && maker.ForLoan.Bytes == 0 && maker.IsReady)
-            {
-                maker.Discard();
-            }
-
-            maker.ForLoan.Release();
-        }
-        catch (IOException failure)
-        {
-            throw health.Fail(failure);
-        }
-    }
-
-    public void EndLoan() => IsLending = false;
-
-    /// <summary>
-    /// How much of the given disk space the next segment may take. If space is tight, it gets at most half the full size. That leaves room
-    /// for the segments to which its entries must be copied before it can be freed.
-    /// </summary>
-    private long ShareOf(long room) => IsTight(room) ? Math.Min(room, sizes.Full / 2) : room;
-
-    private void KeepRoomForSnapshot()
-    {
-        var next = maker.IsWorking ? maker.Bytes : NextBytes;
-        var ballast = sizes.StartBallastBytes + sizes.LoanBallastBytes - maker.BallastBytes;
-        maker.ForState.Adjust(segments, next, ballast);
-    }
-
-    /// <summary>
-    /// Creates the ballast files if the disk is filling, and deletes the prepared next segment if its space is needed or a larger one now
-    /// fits.
-    /// </summary>
-    private void DivideRoom()
-    {
-        if (NeedsBallast && FreeBytes > options.SegmentBytes / 2 && (!IsScarce || NextBytes == sizes.Full))
-        {
-            maker.HoldBallast();
-        }
-
-        // If the disk filled up between two checks, the ballast was never created. The prepared segment is then deleted to make room for
-        // it.
-        var lacksBallast = NeedsBallast && !maker.HasBallast && NextBytes > sizes.Smallest;
-        var canGrow =
-            _isNextShrunk
-            && maker.IsReady
-            && sizes.Within(sizes.Full, ShareOf(RoomBytes - (2 * sizes.Smallest)) + maker.SpareBytes) > NextBytes;
-        var blocksSnapshot = maker.ForState.IsShort && NextBytes > sizes.Smallest;
-        if (lacksBallast || canGrow || blocksSnapshot)
-        {
-            maker.Discard();
-            KeepRoomForSnapshot();
-            FreeBytes = maker.FreeBytes;
-        }
+        return bytes;
     }
 
     private void Seal(Segment segment)
@@ -424,20 +291,11 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         maker.Throttle(hasTime: !IsScarce && _position < Active.Bytes / 4 * 3);
 
         // The next segment is normally prepared once an eighth of this one is used. If space is scarce, it is prepared at once, because on
-        // a full disk the log accepts too few entries to reach that mark. It is also prepared at once after the previous attempt was
-        // discarded, because a missing next segment would look like a full disk.
-        var isDue = IsPastBeginning || IsScarce || maker.IsShort || Space != LogSpace.Enough;
-        if (isDue && !maker.IsBusy && !IsLending && !YieldsToSnapshot)
+        // a full disk the log accepts too few entries to reach that mark. 
+        if ((IsPastBeginning || IsScarce || maker.IsShort) && !maker.IsBusy && _nextBytesMax > 0)
         {
-            var wanted = sizes.After(Active.Bytes, FreeBytes);
-            var bytes = sizes.Within(wanted, Math.Max(ShareOf(FreeBytes), maker.SpareBytes));
-            _isNextShrunk = bytes < wanted;
-            maker.Start(
-                _nextSegment,
-                bytes,
-                isForBulk: !IsScarce && _position / Math.Max(1, _batches) > options.BulkBatchBytes,
-                holdsBallast: NeedsBallast
-            );
+            var bytes = sizes.Within(sizes.After(Active.Bytes, FreeBytes), _nextBytesMax);
+            maker.Start(_nextSegment, bytes, isForBulk: !IsScarce && _position / Math.Max(1, _batches) > options.BulkBatchBytes);
         }
     }
 
@@ -473,6 +331,6 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         _active = made;
         (_position, _batches) = (options.SectorBytes, 0);
         _nextSegment++;
-        _isNextShrunk = false;
+        
     }
 }

@@ -32,12 +32,6 @@ internal sealed class Segment(ulong number, IFile file, ulong incarnation) : IDi
     /// <summary>The size of the needed entries in bytes. Invariant: never negative.</summary>
     public long LiveBytes { get; private set; }
 
-    /// <summary>
-    /// The bytes of padding that were written when entries were copied into this segment to free older ones. Copying the entries again
-    /// would not win these bytes back.
-    /// </summary>
-    public long SlackBytes { get; set; }
-
     /// <summary>The last batch that marks data of this segment as unneeded. It must be on disk before the file is deleted.</summary>
     public ulong NeededUntil { get; private set; }
 

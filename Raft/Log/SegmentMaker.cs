@@ -1,3 +1,4 @@
+using Wetware.Raft.Log.Files;
 using Wetware.Core;
 using Wetware.Raft.Log.Format;
 
@@ -5,10 +6,9 @@ namespace Wetware.Raft.Log;
 
 /// <summary>
 /// Prepares the next segment while the current one fills: it reserves the file, writes zeros and the header, syncs and renames it. A sync
-/// is several times faster if the file system has already allocated the blocks. Ballast files are placeholders that reserve disk space, and
-/// that are deleted when the disk is full.
+/// is several times faster if the file system has already allocated the blocks. 
 /// </summary>
-internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, SegmentSizes sizes, int sectorBytes)
+internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, SegmentSizes sizes, int sectorBytes, Ballast? ballast = null)
 {
     private const int ChunkBytes = 1 << 20;
     private const int ChunksPerSync = 8;
@@ -17,17 +17,12 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
 
     // Names of unused segments whose blocks are reused.
     private readonly Queue<string> _spares = new();
-    private readonly Ballast _forStart = new(files, "start");
-    private readonly Ballast _forLoan = new(files, "snapshot");
     private IBackgroundWork? _work;
     private Segment? _made;
     private ulong _number;
     private int _bytes;
     private volatile bool _isHurried;
     private volatile bool _isThrottled;
-
-    /// <summary>The free bytes of the disk that the log can use.</summary>
-    public long FreeBytes => Math.Max(0, files.FreeBytes - ForState.WithheldBytes);
 
     /// <summary>Whether a segment is ready or being prepared.</summary>
     public bool IsBusy => _work is not null;
@@ -44,32 +39,19 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
     /// <summary>The size of the last requested segment.</summary>
     public int Bytes => _bytes;
 
-    /// <summary>The size of the unused segment file that the next full-size segment will reuse; 0 if there is none.</summary>
-    public int SpareBytes => _spares.Count > 0 ? sizes.Full : 0;
-
-    /// <summary>The ballast file that is deleted to make room for a small snapshot.</summary>
-    public Ballast ForLoan => _forLoan;
-
-    /// <summary>The disk space that is reserved for a snapshot larger than a segment.</summary>
-    public SnapshotBallast ForState { get; } = new(files, sizes);
-
-    /// <summary>The total size of the two ballast files: one for a restart and one for a small snapshot.</summary>
-    public int BallastBytes => _forStart.Bytes + _forLoan.Bytes;
-
-    /// <summary>Whether the ballast file exists that lets the log be opened again on a full disk.</summary>
-    public bool HasBallast => _forStart.Bytes > 0;
-
     /// <summary>
     /// Sets whether there is time before the next segment is needed. If so, its zeros are written slowly, so that they do not delay the
     /// log's syncs.
     /// </summary>
     public void Throttle(bool hasTime) => _isThrottled = hasTime;
 
-    /// <summary>Creates the ballast files that are missing, if they fit. Must not be called while a segment is being prepared.</summary>
-    public void HoldBallast()
+    /// <summary>Deletes the files that were kept for reuse.</summary>
+    public void DeleteSpares()
     {
-        _forStart.Hold(sizes.StartBallastBytes, sizes.StartBallastBytes);
-        _forLoan.Hold(sizes.LoanBallastBytes, sizes.LoanBallastBytes);
+        while (_spares.TryDequeue(out var spare))
+        {
+            files.Delete(spare);
+        }
     }
 
     /// <summary>Deletes the segment that is ready.</summary>
@@ -77,7 +59,6 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
     {
         Invariant.Check(IsReady);
         Stop();
-        IsShort = true;
         files.Delete(FileNames.Segment(_number));
     }
 
@@ -121,32 +102,12 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
     /// <param name="number">Its number.</param>
     /// <param name="bytes">Its size.</param>
     /// <param name="isForBulk">Whether its batches will be so large that writing zeros first costs more than it saves.</param>
-    /// <param name="holdsBallast">
-    /// Whether missing ballast files are created too: the file for a restart is created before the segment, and the file for snapshots
-    /// after the segment.
-    /// </param>
-    public void Start(ulong number, int bytes, bool isForBulk = false, bool holdsBallast = false)
+    public void Start(ulong number, int bytes, bool isForBulk = false)
     {
         Invariant.Check(_work is null);
         var spare = bytes == sizes.Full && _spares.Count > 0 ? _spares.Dequeue() : null;
         (_number, _bytes) = (number, bytes);
-        _work = files.Start(() =>
-        {
-            if (holdsBallast)
-            {
-                // The ballast for a restart exceeds its minimum size only as far as the ballast for snapshots still fits. With 11 MiB free
-                // and a segment of 4 MiB, it takes 6 MiB and leaves 1. If it took 7, the snapshot that frees the log after a queue is
-                // purged would find no room.
-                var beside = FreeBytes - (spare is null ? bytes : 0) - (_forLoan.Bytes == 0 ? sizes.LoanBallastBytesMin : 0);
-                _forStart.Hold(sizes.Smallest, (int)Math.Clamp(beside, sizes.Smallest, sizes.StartBallastBytes));
-            }
-
-            _made = Make(number, bytes, spare, isForBulk);
-            if (holdsBallast)
-            {
-                _forLoan.Hold(sizes.LoanBallastBytesMin, sizes.LoanBallastBytes);
-            }
-        });
+        _work = files.Start(() => _made = Make(number, bytes, spare, isForBulk));
     }
 
     /// <summary>
@@ -262,9 +223,16 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
 
     private IFile Acquire(string temporary, int bytes, string? spare)
     {
-        if (spare is null)
+        while (spare is null)
         {
-            return files.Create(temporary, bytes);
+            try
+            {
+                return files.Create(temporary, bytes);
+            }
+            catch (DiskFullException) when (ballast?.FreeBytes >= bytes && ballast.TryRelease(kept: 0))
+            {
+                continue;
+            }
         }
 
         // The removal of the old name must be durable before the old contents are overwritten. Otherwise, a crash could leave the old name

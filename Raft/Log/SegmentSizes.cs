@@ -10,7 +10,8 @@ internal sealed class SegmentSizes(LogOptions options)
     /// <summary>The first format in which files can be shorter than the full size.</summary>
     public const int FormatMin = 4;
 
-    private const int Growth = 4;
+    /// <summary>The ratio between one size and the next.</summary>
+    public const int Growth = 4;
 
     /// <summary>
     /// A log starts with small segments only if the disk has room for this many full ones. On a full disk, the rest of the current segment
@@ -33,21 +34,12 @@ internal sealed class SegmentSizes(LogOptions options)
     public bool Pads => Format < FormatMin;
 
     /// <inheritdoc cref="LogOptions.KeepsBallast"/>
-    public bool KeepsBallast => options.KeepsBallast && CanVary && !Pads;
+    public bool KeepsReserve => options.KeepsBallast;
+
+    /// <summary>Whether segments become smaller when the disk fills.</summary>
+    public bool CanShrink => KeepsReserve && CanVary && !Pads;
 
     public int Smallest => Full / Growth / Growth;
-
-    /// <summary>
-    /// The size of the ballast file (a placeholder that reserves disk space) for a restart. Deleting it and the ballast file for snapshots
-    /// frees room for a quarter-size segment. Opening the log copies the last write, which may be large, into that segment.
-    /// </summary>
-    public int StartBallastBytes => (Growth - 1) * Smallest;
-
-    /// <summary>The size of the ballast file that is lent to snapshots: the smallest segment, plus an eighth for small files.</summary>
-    public int LoanBallastBytes => Smallest + (Smallest / 8);
-
-    /// <summary>The smallest ballast file for snapshots that is worth creating.</summary>
-    public int LoanBallastBytesMin => Smallest / 4;
 
     private bool CanVary => Smallest % options.SectorBytes == 0 && Smallest >= LogLimits.SegmentSectorsMin * options.SectorBytes;
 
@@ -75,7 +67,7 @@ internal sealed class SegmentSizes(LogOptions options)
     /// </summary>
     public int Within(int wanted, long freeBytes, int bytesMin = 0)
     {
-        while (KeepsBallast && wanted > freeBytes && wanted / Growth >= Math.Max(Smallest, bytesMin))
+        while (CanShrink && wanted > freeBytes && wanted / Growth >= Math.Max(Smallest, bytesMin))
         {
             wanted /= Growth;
         }

@@ -151,7 +151,7 @@ public sealed class SnapshotReader : IDisposable
             _own.VerifyHeader();
         }
 
-        var isDeleted = position > 0 && Folder?.IsLinked(_name, null) == false;
+        var isDeleted = position > 0 && Folder?.IsLinked(_name, _file) == false;
         return position < _own.Bytes && !isDeleted ? _own.Read(position).Length : 0;
     }
 

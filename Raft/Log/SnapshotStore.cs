@@ -10,14 +10,19 @@ namespace Wetware.Raft.Log;
 public sealed class SnapshotStore
 {
     private readonly IFileSystem _files;
-    private readonly SnapshotBallast? _ballast;
+    
     private readonly List<Stored> _stored = [];
 
-    internal SnapshotStore(IFileSystem files, SnapshotBallast? ballast = null) =>
-        (_files, _ballast, Parts) = (files, ballast, new PartStore(files));
+    internal SnapshotStore(IFileSystem files)
+    {
+        _files = files;
+        Parts = new(files);
+    }
 
     /// <summary>The immutable data files (parts) that snapshots refer to and share. Safe for concurrent use.</summary>
     public PartStore Parts { get; }
+
+    internal bool IsWriting => _stored.Exists(static one => one.Writer is { IsOpen: true });
 
     private readonly record struct Stored(
         GroupId Group,
@@ -61,9 +66,7 @@ public sealed class SnapshotStore
         }
 
         var isPartial = at >= 0 && _stored[at].Writer is not { IsComplete: true };
-        _ballast?.Lend();
         var writer = new SnapshotWriter(_files, Parts, group, metadata, isPartial);
-        _ballast?.Await(writer);
         var stored = new Stored(group, index, term, IsPartial: true, null, writer);
         if (at >= 0)
         {
@@ -183,6 +186,12 @@ public sealed class SnapshotStore
     internal void Completed(GroupId group, Snapshot snapshot)
     {
         var (index, term, _) = snapshot.Metadata;
+        if (_stored.Find(s => s.Group == group && s.Index == index && s.Term == term && s.IsPartial).Writer is { IsComplete: true } last)
+        {
+            // Its file has durably replaced any earlier one of the same name.
+            Parts.ReleaseFor(FileNames.Snapshot(group, index, term), except: last.Parts);
+        }
+
         // Another writer may have started to store the same snapshot again. That writer's item in the list stays until it has finished.
         _stored.RemoveAll(s => s.Group == group && s.Index == index && s.Term == term && s.Writer is not { IsOpen: true });
         _stored.Add(new(group, index, term, IsPartial: false, snapshot));

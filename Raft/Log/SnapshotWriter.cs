@@ -20,6 +20,7 @@ public sealed class SnapshotWriter : IDisposable
     private readonly PartStore _store;
     private readonly PartTable _table = new();
     private long _chunks;
+    private long _newPartBytes;
     private int _filled;
     private volatile bool _isDone;
 
@@ -63,10 +64,10 @@ public sealed class SnapshotWriter : IDisposable
     /// <summary>Whether this writer still has the file open: it has not been completed, discarded or disposed.</summary>
     internal bool IsOpen => !_isDone;
 
-    /// <summary>
-    /// The approximate size of the snapshot's file so far, without the shared files that it refers to. Any thread can read it.
-    /// </summary>
-    internal long FileBytes => Volatile.Read(ref _chunks) * LogLimits.SnapshotChunkBytes;
+    /// <summary>About how many bytes it has written so far, to its file and to new parts. Any thread can read it.</summary>
+    internal long WrittenBytes => (Volatile.Read(ref _chunks) * LogLimits.SnapshotChunkBytes) + Volatile.Read(ref _newPartBytes);
+
+    internal IReadOnlyList<PartReference> Parts => _table.Parts;
 
     /// <summary>Whether the file has its final name.</summary>
     internal bool IsComplete { get; private set; }
@@ -113,6 +114,7 @@ public sealed class SnapshotWriter : IDisposable
     public IStoredBytes WritePart(ReadOnlySpan<byte> bytes)
     {
         var part = _store.Write(bytes);
+        _newPartBytes += bytes.Length;
         Invariant.Check(TryRefer(part));
         return part;
     }

@@ -1,3 +1,4 @@
+using Wetware.Raft.Log.Files;
 using System.Runtime.CompilerServices;
 using Wetware.Core;
 using Wetware.Raft.Log.Format;
@@ -20,6 +21,7 @@ public sealed class WriteAheadLog : IDisposable
     private readonly LogOptions _options;
     private readonly SegmentTable _segments;
     private readonly SegmentSizes _sizes;
+    private readonly Ballast _ballast;
     private readonly SegmentMaker _maker;
     private readonly DiskHealth _health;
     private readonly LogTail _tail;
@@ -43,11 +45,12 @@ public sealed class WriteAheadLog : IDisposable
         _segments = segments;
         _state = state;
         _sizes = sizes;
-        _maker = new(files, options.Identity, sizes, options.SectorBytes);
+        _ballast = new(files, sizes.Smallest);
+        _maker = new(files, options.Identity, sizes, options.SectorBytes, _ballast);
         _health = new(files);
         _tail = new(options, segments, sizes, _maker, _health);
-        Snapshots = new(files, _maker.ForState);
-        Room = new(files, segments, _tail, _health, new(state), _groups.Values, sizes, _maker, Snapshots.Parts.Files);
+        Snapshots = new(options.KeepsBallast ? _ballast : files);
+        Room = new(_ballast, segments, _tail, _health, new(state), _groups.Values, sizes, _maker, Snapshots);
         _metadata = new(files, options, sizes, state, Room, _health);
     }
 
@@ -93,7 +96,7 @@ public sealed class WriteAheadLog : IDisposable
     /// Whether new parts (immutable data files that snapshots share) can refer to bytes in segments instead of copying them. Such
     /// references keep the segments on the disk, so this is false when free space runs low.
     /// </summary>
-    internal bool LendsSegments => Format >= LogLimits.MapFormatMin && _tail.FreeBytes >= (long)LogLimits.LendingSegmentsMin * _sizes.Full;
+    internal bool LendsSegments => Format >= LogLimits.MapFormatMin && Room.FreeBytes >= (long)LogLimits.LendingSegmentsMin * _sizes.Full;
 
     /// <inheritdoc cref="LogLimits.LentEntrySectorsMin"/>
     internal int LentEntryBytesMin => LogLimits.LentEntrySectorsMin * _options.SectorBytes;
@@ -310,7 +313,7 @@ public sealed class WriteAheadLog : IDisposable
     /// </summary>
     internal void Start(ulong number, ulong sequence, ulong previous, int end, int bytes, ReadOnlySpan<byte> records)
     {
-        _tail.Start(number, sequence, previous, end, bytes);
+        _tail.Start(number, sequence, previous, end, bytes, _ballast.FreeBytes);
         while (records.Length >= RecordHeader.Bytes)
         {
             var header = RecordHeader.Read(records);
@@ -319,6 +322,7 @@ public sealed class WriteAheadLog : IDisposable
         }
 
         Commit();
+        Room.Replan();
     }
 
     private void Restate(in RecordHeader header, ReadOnlySpan<byte> payload)

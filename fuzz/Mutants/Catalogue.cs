@@ -213,9 +213,9 @@ internal static class Catalogue
             "segment-freed-before-release",
             "Raft/Log/LogRoom.cs",
             "_checkpoint.Write(); "
-                + "foreach (var segment in _leaving.Where(segment => segment != _reused && !_parts.TryRetain(segment.Number))) "
+                + "foreach (var segment in _leaving.Where(segment => !_parts.TryRetain(segment.Number))) "
                 + "{ _files.Delete(FileNames.Segment(segment.Number)); }",
-            "foreach (var segment in _leaving.Where(segment => segment != _reused && !_parts.TryRetain(segment.Number))) "
+            "foreach (var segment in _leaving.Where(segment => !_parts.TryRetain(segment.Number))) "
                 + "{ _files.Delete(FileNames.Segment(segment.Number)); } _checkpoint.Write();",
             World.Reclaims
         ),

@@ -98,7 +98,7 @@ internal sealed class RaftGroup : IAppendOwner
         _prefetch = new ApplyPrefetch(id, state, log);
         _transfer = new LeadershipTransfer(node, log, _members);
         _election = new EarlyElection(id, node);
-        _snapshots = new GroupSnapshots(id, node, state, directory, log, settings, logger);
+        _snapshots = new GroupSnapshots(id, node, state, directory, _members.Quorum, log, settings, logger);
         _board = new StatusBoard(id, node, state, logger);
         var clock = new CommandClock(settings.TimeAtZero);
         _dates = settings.Dates is { } policy ? new(node, state, clock, policy) : null;

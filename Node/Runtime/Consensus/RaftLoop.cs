@@ -88,6 +88,9 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     /// <summary>The free bytes on the log's disk. Safe for concurrent use.</summary>
     public long FreeBytes => _outputs.LogWriter.FreeBytes;
 
+    /// <inheritdoc cref="IDiskState.LackingBytes"/>
+    public long LackingBytes => _outputs.LogWriter.LackingBytes;
+
     /// <summary>The status of group 1, and of the others in which this node votes. Safe for concurrent use.</summary>
     public IEnumerable<GroupStatus> Status =>
         _groups.All.Select(static group => group.Status).Where(static (status, i) => i == 0 || status.Voters.Contains(status.Node));

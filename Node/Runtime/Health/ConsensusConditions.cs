@@ -64,11 +64,17 @@ internal sealed class ConsensusConditions(
     private HealthCondition? ReadDisk() =>
         loop.Failure is not null ? Own(ConditionKind.ConsensusStopped, loop.WhyEnded)
         : loop.DiskFault is not DiskFault.None and var fault
-            ? Own(
-                fault == DiskFault.Full ? ConditionKind.DiskFull : ConditionKind.DiskStalled,
-                $"this node stores no commands: {DiskMonitor.Describe(fault)}"
-            )
+            ? OfDisk(fault)
         : null;
+
+    private HealthCondition OfDisk(DiskFault fault)
+    {
+        var kind = fault == DiskFault.Full ? ConditionKind.DiskFull : ConditionKind.DiskStalled;
+        var condition = Own(kind, $"this node stores no commands: {DiskMonitor.Describe(fault)}");
+        return fault == DiskFault.Full && loop.LackingBytes is > 0 and var bytes
+            ? condition with { Remedy = $"{condition.Remedy} (it needs {(bytes >> 20) + 1} MiB more)" }
+            : condition;
+    }
 
     /// <summary>
     /// The health condition about this node's membership. Only the most specific one is reported, because their remedies contradict each

@@ -22,6 +22,7 @@ public sealed class PartStore
     private ulong _last;
     private bool _isDeleting;
     private bool _isCompacting;
+    private long _detachedBytes;
 
     /// <summary>Creates a store in an empty folder. An open log already has a store.</summary>
     public PartStore(IFileSystem files)
@@ -62,6 +63,12 @@ public sealed class PartStore
 
     /// <summary>Whether <see cref="Compact"/> still works in the background.</summary>
     internal bool IsCompacting => Volatile.Read(ref _isCompacting);
+
+    /// <inheritdoc cref="SpacePlan.IsDeleting"/>
+    internal bool IsDeleting => Volatile.Read(ref _isDeleting);
+
+    /// <inheritdoc cref="SpacePlan.DetachedBytes"/>
+    internal long DetachedBytes => Volatile.Read(ref _detachedBytes);
 
     /// <summary>Writes and syncs a new part. A read of the whole part verifies its checksum.</summary>
     /// <param name="bytes">At least one byte, and at most <see cref="LogLimits.PartBytesMax"/>.</param>
@@ -257,7 +264,8 @@ public sealed class PartStore
         Hold(parts);
         lock (_gate)
         {
-            _snapshots[snapshot] = [.. _snapshots.GetValueOrDefault(snapshot) ?? [], .. parts];
+            _ = _snapshots.TryAdd(snapshot, []);
+            _snapshots[snapshot].AddRange(parts);
         }
     }
 
@@ -280,6 +288,20 @@ public sealed class PartStore
         }
 
         Release(parts ?? []);
+    }
+
+    /// <summary>Lets a snapshot hold exactly the parts in <c>except</c>, which must be in use.</summary>
+    internal void ReleaseFor(string snapshot, IReadOnlyList<PartReference> except)
+    {
+        List<PartReference>? before;
+        lock (_gate)
+        {
+            Hold(except);
+            before = _snapshots.GetValueOrDefault(snapshot);
+            _snapshots[snapshot] = [.. except];
+        }
+
+        Release(before ?? []);
     }
 
     /// <summary>Reads from a part that the caller holds. A read of the whole part verifies it.</summary>
@@ -379,15 +401,30 @@ public sealed class PartStore
     /// file of its own, in the background. So one unconsumed message does not keep a whole segment on the disk. Call this method once a
     /// second.
     /// </summary>
-    /// <param name="isUrgent">Whether the disk is short of room.</param>
-    /// <param name="prepare">Called with the number of bytes that will be copied, before the copying begins.</param>
-    internal void Compact(bool isUrgent, Action<long>? prepare = null)
+    internal void Compact()
     {
-        if (!IsCompacting && Files.Segments.Look(isUrgent) is [_, ..] parts)
+        if (!IsCompacting)
         {
-            prepare?.Invoke(parts.Sum(static part => (long)part.Bytes));
+            BeginDetaching(Files.Segments.Look(), goesOn: true);
+        }
+    }
+
+    /// <summary>Like <see cref="Compact"/>, but at once, and also for a mostly used segment, if a plan needs its room.</summary>
+    internal void Reclaim(in SpacePlan plan)
+    {
+        if (!IsCompacting && !plan.IsDeleting)
+        {
+            BeginDetaching(Files.Segments.TakeWasteful(plan), goesOn: false);
+        }
+    }
+
+    private void BeginDetaching(PartReference[] parts, bool goesOn)
+    {
+        if (parts.Length > 0)
+        {
             _isCompacting = true;
-            _ = _files.Start(() => Detach(parts, isUrgent));
+            var first = (Parts: parts, GoesOn: goesOn);
+            _ = _files.Start(() => Detach(first.Parts, first.GoesOn));
         }
     }
 
@@ -425,14 +462,12 @@ public sealed class PartStore
         }
     }
 
-    private void Detach(PartReference[] parts, bool isUrgent)
+    private void Detach(PartReference[] parts, bool goesOn)
     {
-        for (; parts.Length > 0; parts = Files.Segments.Look(isUrgent))
+        while (parts.Length > 0)
         {
-            if (!Array.TrueForAll(parts, TryDetach))
-            {
-                break;
-            }
+            parts = Array.TrueForAll(parts, TryDetach) && goesOn ? Files.Segments.Look() : [];
+            Volatile.Write(ref _detachedBytes, 0);
         }
 
         Volatile.Write(ref _isCompacting, false);
@@ -462,6 +497,7 @@ public sealed class PartStore
             {
                 var buffer = ByteArrays.Rent(reference.Bytes);
                 part.Read(0, buffer.AsSpan(0, reference.Bytes));
+                _detachedBytes += reference.Bytes;
                 Files.Detach(reference.Number, buffer.AsSpan(0, reference.Bytes));
                 ByteArrays.Return(buffer);
                 return true;
@@ -506,6 +542,8 @@ public sealed class PartStore
         public PartReference Reference => reference;
 
         public long Length => reference.Bytes;
+
+        ulong IStoredBytes.Sequence => reference.Number;
 
         public bool IsDamaged => store.IsDamaged(reference);
 

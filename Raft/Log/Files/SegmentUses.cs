@@ -29,6 +29,17 @@ internal sealed class SegmentUses
     private readonly Dictionary<ulong, Use> _uses = [];
     private ulong _firstOpen;
 
+    public bool IsEmpty
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _uses.Count == 0;
+            }
+        }
+    }
+
     /// <summary>
     /// Records that a part has its bytes in a segment of the log. Returns false if the log has begun to free that segment.
     /// </summary>
@@ -112,8 +123,7 @@ internal sealed class SegmentUses
     }
 
     /// <summary>Returns the parts of a retained segment that is more than half unused and due to be emptied. Call it once a second.</summary>
-    /// <param name="isUrgent">Whether the disk is short of room.</param>
-    public PartReference[] Look(bool isUrgent)
+    public PartReference[] Look()
     {
         lock (_gate)
         {
@@ -121,19 +131,46 @@ internal sealed class SegmentUses
             var sparse = 0;
             foreach (var use in _uses.Values)
             {
-                if (use.IsRetained && use.LiveBytes < use.FileBytes / 2 && ++use.Looks > 0)
+                if (use.IsRetained && (use.Looks < 0 || use.LiveBytes < use.FileBytes / 2) && ++use.Looks > 0)
                 {
                     sparse++;
                     due = due is null || use.Looks > due.Looks ? use : due;
                 }
             }
 
-            if (due is null || (due.Looks < QuietLooks && sparse <= SparseMax && !isUrgent))
+            if (due is null || (due.Looks < QuietLooks && sparse <= SparseMax ))
             {
                 return [];
             }
 
-            due.Looks = isUrgent ? -QuietLooks : -PauseLooks;
+            due.Looks = -PauseLooks;
+            return [.. due.Parts];
+        }
+    }
+
+    /// <summary>Returns the parts of the retained segment with the most unused bytes, if a plan needs them and has room for the copy.</summary>
+    public PartReference[] TakeWasteful(in SpacePlan plan)
+    {
+        var (share, room) = (plan.DetachShare, plan.SegmentRoomBytes);
+        lock (_gate)
+        {
+            Use? due = null;
+            var wasted = 0L;
+            foreach (var use in _uses.Values)
+            {
+                if (use is { IsRetained: true, Looks: >= 0 } && use.UnusedBytes > use.FileBytes / share && use.LiveBytes < room)
+                {
+                    wasted += use.UnusedBytes;
+                    due = due is null || use.UnusedBytes > due.UnusedBytes ? use : due;
+                }
+            }
+
+            if (due is null || wasted <= plan.WasteBytesMax)
+            {
+                return [];
+            }
+
+            due.Looks = -QuietLooks;
             return [.. due.Parts];
         }
     }
@@ -147,6 +184,8 @@ internal sealed class SegmentUses
         public bool IsRetained { get; set; }
 
         public long FileBytes { get; set; }
+
+        public long UnusedBytes => FileBytes - LiveBytes;
 
         /// <summary>
         /// Calls of <see cref="Look"/> since the segment became sparse or one of its parts was deleted; negative while a retry is delayed.

@@ -38,6 +38,12 @@ internal sealed class SimLog(LogWriter inner, SimMember[] members) : ILogWriter
 
     public bool Offer(GroupId group, Snapshot stored, LogRetention keep) => inner.Offer(group, stored, keep);
 
+    public void Trim(GroupId group, Snapshot stored, LogRetention keep) => inner.Trim(group, stored, keep);
+
+    public SpaceGrant Plan(GroupId group, in SpaceDemand demand) => inner.Plan(group, demand);
+
+    public bool HasRoomForSnapshot(long bytes) => inner.HasRoomForSnapshot(bytes);
+
     public LogSpace Space => inner.Space;
 
     public DiskFault Trouble => inner.Trouble;

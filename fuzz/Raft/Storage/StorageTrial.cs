@@ -108,7 +108,7 @@ internal sealed class StorageTrial : IDisposable
     {
         for (var second = 0; second < seconds; second++)
         {
-            _replica.Log.Snapshots.Parts.Compact(isUrgent: false);
+            _replica.Log.Snapshots.Parts.Compact();
         }
     }
 
@@ -231,7 +231,7 @@ internal sealed class StorageTrial : IDisposable
         Disk.Capacity = Disk.List().Sum(name => (long)Disk.Contents(name).Length) + _random.Between(0, 3 * StoredReplica.ChunkBytes);
         try
         {
-            _replica.Log.Snapshots.Parts.Compact(isUrgent: true);
+            _replica.Log.Snapshots.Parts.Reclaim(new(StoredReplica.SegmentBytes, StoredReplica.SegmentBytes) { WasShort = true });
             _replica.Store(static () => { });
         }
         catch (DiskFullException)

@@ -14,6 +14,12 @@ internal interface IDiskState
     /// <summary>The bytes that the log can still write to its reserved space when the disk is full.</summary>
     long ReserveBytes => 0;
 
+    /// <summary>Whether the disk is so nearly full that its space is planned at each tick.</summary>
+    bool IsTight => false;
+
+    /// <summary>The free space that would end the disk alarm. Safe for concurrent use.</summary>
+    long LackingBytes => 0;
+
     /// <inheritdoc cref="LogRoom.IsCramped"/>
     bool IsCramped => false;
 

@@ -8,7 +8,7 @@ using Wetware.Raft.Log;
 namespace Wetware.Host.Consensus.Proposals;
 
 /// <summary>
-/// Decides which commands are still accepted when disks are full. The unused rest of the log's current segment is a reserve for commands
+/// Decides which commands are still accepted when disks are full. The log has a reserve for commands
 /// that remove data. Without such commands, the disks would stay full. Owned by the Raft loop.
 /// </summary>
 internal sealed class DiskReserve(NodeId self, IReplicatedState state, IDiskState log, Members members)
@@ -48,34 +48,55 @@ internal sealed class DiskReserve(NodeId self, IReplicatedState state, IDiskStat
     {
         Invariant.Check(bytes >= command.Length);
         var effect = state.EffectOf(command);
-        var fits = effect != SpaceEffect.Fills && log.ReserveBytes - bytes > (effect == SpaceEffect.Clears ? VoteBytes : ClearBytes);
-        return log.Trouble != DiskFault.None && !(log.Trouble == DiskFault.Full && fits)
-                ? $"member {self} refuses commands: {DiskMonitor.Describe(log.Trouble)}"
-            : members.Hindrance is { } hindrance
-            && (effect == SpaceEffect.Fills || !members.CanDrain || (effect == SpaceEffect.Drains && members.Quorum.IsSpent))
-                ? $"no majority can store commands: {hindrance.Message}"
-            : effect == SpaceEffect.Fills ? MemoryRefusal
-            : null;
+        var isAllowed = effect != SpaceEffect.Fills && (effect != SpaceEffect.Consumes || log.Space != LogSpace.Full);
+        var fits = isAllowed && log.ReserveBytes - bytes > (effect == SpaceEffect.Clears ? VoteBytes : ClearBytes);
+        if (log.Trouble != DiskFault.None && !(log.Trouble == DiskFault.Full && fits))
+        {
+            return $"member {self} refuses commands: {DiskMonitor.Describe(log.Trouble)}";
+        }
+
+        if (members.Hindrance is { } hindrance
+            && (effect == SpaceEffect.Fills || !members.CanDrain || (effect != SpaceEffect.Clears && members.Quorum.IsSpent)))
+        {
+            return $"no majority can store commands: {hindrance.Message}";
+        }
+
+        return effect is SpaceEffect.Fills or SpaceEffect.Consumes ? MemoryRefusal : null;
     }
+
+    /// <summary>
+    /// The most bytes of commands to append at once, so that a burst cannot use up the reserve before the alarm begins. Each byte is written
+    /// to the log and to a part, and half of the room must stay.
+    /// </summary>
+    public long BurstBytesMax => log.IsTight ? log.ReserveBytes / 4 : long.MaxValue;
 
     /// <summary>Whether a refused command is likely to be accepted in a moment, so that its client should retry.</summary>
     public bool WillHaveRoom(ReadOnlyMemory<byte> command) =>
         log.Trouble == DiskFault.Full && log.IsMakingRoom && state.EffectOf(command) != SpaceEffect.Fills;
 
     /// <summary>Whether a follower has room for the entries of a message.</summary>
+    /// <remarks>
+    /// Node 3 has the smallest disk, and lacks 500 MiB of committed messages. If it stored them in its reserve, it could never compact
+    /// again. But it stores messages that are not committed yet once the leader refuses further ones, because a purge waits behind them.
+    /// </remarks>
     public bool HasRoomFor(in Message message)
     {
-        if (log.Space == LogSpace.Enough || message is not { Type: MessageType.MsgApp, Entries.IsEmpty: false })
+        if ((log.Space == LogSpace.Enough && !log.IsTight) || message is not { Type: MessageType.MsgApp, Entries.IsEmpty: false })
         {
             return true;
         }
 
         var left = log.ReserveBytes;
+var isAllowed = true;
         foreach (ref readonly var entry in message.Entries.Span)
         {
             left -= entry.Data.Length;
+isAllowed = isAllowed && (log.Space != LogSpace.Full || !Fills(entry));
         }
 
-        return (IsNeeded || log.Space == LogSpace.Short) && left > VoteBytes;
+        return left > VoteBytes && (isAllowed || (IsNeeded && message.Entries.Span[^1].Index > message.Commit));
     }
+
+    private bool Fills(in Entry entry) =>
+        entry is { Type: EntryType.Normal, Data.Length: > EntryHeader.Bytes } && state.EffectOf(entry.Data[EntryHeader.Bytes..]) == SpaceEffect.Fills;
 }

@@ -51,6 +51,10 @@ internal sealed class ProposalBatch(RawNode node, PendingProposals pending, Disk
         {
             RefuseWithoutRoom();
         }
+else
+{
+DropBeyond(reserve.BurstBytesMax);
+}
 
         if (IsEmpty)
         {
@@ -91,6 +95,17 @@ internal sealed class ProposalBatch(RawNode node, PendingProposals pending, Disk
         }
 
         _arrived.Clear();
+    }
+
+    private void DropBeyond(long bytesMax)
+    {
+        while (_bytes > bytesMax && _arrived is [_, .., var last])
+        {
+            _arrived.RemoveAt(_arrived.Count - 1);
+            _bytes -= last.Command.Length;
+            last.Complete(Outcome.Dropped("the disk is too full for so many commands at once"));
+            last.Release();
+        }
     }
 
     private void RefuseWithoutRoom()

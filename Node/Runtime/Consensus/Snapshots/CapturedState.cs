@@ -20,6 +20,9 @@ internal sealed record CapturedState(SnapshotMetadata Metadata, ReadOnlyMemory<b
     /// <summary>The bytes of the state that the snapshot writes to its own file, excluding payload files that it only refers to.</summary>
     public required long OwnBytes { get; init; }
 
+    /// <inheritdoc cref="Queue.DiskUse"/>
+    public Queue.DiskUse DiskUse { get; init; }
+
     /// <summary>Writes the members and then the state. Can be called on any thread.</summary>
     public void WriteTo(IBufferWriter<byte> output)
     {

@@ -1,3 +1,5 @@
+using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Consensus.Membership;
 using Wetware.Core;
 using Wetware.Raft;
 
@@ -5,7 +7,8 @@ namespace Wetware.Host.Consensus.Snapshots;
 
 /// <summary>Determines which old log entries a leader keeps for members that are catching up.</summary>
 /// <param name="node">The Raft core of this member.</param>
-internal sealed class CatchUpRetention(RawNode node)
+/// <param name="quorum">Knows whose disk is full. Such a member cannot store the entries, but perhaps a smaller state after them.</param>
+internal sealed class CatchUpRetention(RawNode node, QuorumMonitor quorum)
 {
     /// <summary>
     /// Ticks for which entries are kept for a silent member: a minute at the default tick, which is enough for a restart.
@@ -39,7 +42,8 @@ internal sealed class CatchUpRetention(RawNode node)
         var needed = LogIndex.Zero;
         foreach (var member in node.ConfState.Voters.Concat(node.ConfState.Learners))
         {
-            if (node.TryProgress(member, out var progress) && (progress.NeedsSnapshot || (isLarge && _heardAt.ContainsKey(member))))
+            var isAwaited = isLarge && _heardAt.ContainsKey(member) && quorum.FaultOf(member) != DiskFault.Full;
+            if (node.TryProgress(member, out var progress) && (progress.NeedsSnapshot || isAwaited))
             {
                 var next = progress.NeedsSnapshot || progress.Match == LogIndex.Zero ? progress.Next : progress.Match.Next;
                 Invariant.Check(next > LogIndex.Zero);

@@ -42,6 +42,12 @@ internal sealed class GroupSnapshots
     // The newest snapshot on the disk that the log uses.
     private Snapshot? _stored;
 
+    // Whether that snapshot was loaded, so that the one before it may still be on the disk.
+    private bool _mayHaveOlder;
+
+    // The snapshot that is being written.
+    private CapturedState? _writing;
+
     // The index of the newest snapshot, including one that is captured and not yet stored.
     private LogIndex _latest;
 
@@ -58,7 +64,8 @@ internal sealed class GroupSnapshots
         RawNode node,
         IReplicatedState state,
         MemberDirectory directory,
-        ILogWriter log,
+ QuorumMonitor quorum,
+ ILogWriter log,
         GroupSettings settings,
         ILogger logger
     )
@@ -74,7 +81,7 @@ internal sealed class GroupSnapshots
         _sizes = new(id, state, log, _policy);
         _retry = new(log);
         _trimmer = new(id, state, log, settings.Heap);
-        _needs = new(node);
+        _needs = new(node, quorum);
         _members = node.ConfState;
     }
 
@@ -115,15 +122,15 @@ internal sealed class GroupSnapshots
         /// <summary>The log, or the last snapshot, is large in comparison with the state.</summary>
         Size,
 
-        /// <summary>The disk is full, and a snapshot frees room.</summary>
-        DiskFull,
+        /// <summary>The disk needs the room that a snapshot frees.</summary>
+        Room,
 
         /// <summary>The last snapshot has failed, and only a successful one ends the health condition.</summary>
         Retry,
     }
 
     /// <summary>Whether a snapshot, a reload or a compaction of the state is in progress or expected.</summary>
-    public bool IsBusy => IsBlocked || IsRequested || _trimmer.IsBusy;
+    public bool IsBusy => IsBlocked || IsRequested || _trimmer.IsBusy || _sizes.HoldsCompacted;
 
     /// <summary>Whether a state is captured and not yet stored. There can be one at a time.</summary>
     public bool IsStoring => _stage != Stage.Idle;
@@ -142,25 +149,34 @@ internal sealed class GroupSnapshots
     // Whether the group is idle, and its replicated state holds far more memory than it needs.
     private bool IsSlack => _policy.IsAtRest && _trimmer.HasUnusedMemory(_sizes.StateBytes);
 
-    // Whether a snapshot would free room on a full disk. It is not asked while the state is still compacting itself.
-    private bool FreesRoom => !_trimmer.IsCompacting && _sizes.FreesRoom;
+    // Whether the disk needs a snapshot. It waits for the end of a step of compaction, unless the log cannot.
+    private bool FreesRoom =>
+        (_sizes.Grant.WantsSnapshot || (_sizes.HoldsCompacted && _policy.AllowsIdleSnapshot))
+        && (!_trimmer.IsCompacting || _log.IsCramped)
+        && !_retry.HasJustFailed;
 
     public void Tick(LogIndex applied)
     {
         _retry.Tick();
         _policy.Tick(applied);
+        var isMeasured = ++_ticks % MeasureTicks == 0;
+        if (isMeasured || _log.IsTight)
+        {
+            _sizes.Plan(hasEntries: applied > _latest, _writing);
+        }
+
         _trimmer.Tick(applied);
         if (_policy.SharedBytes > 0)
         {
             _needs.Tick();
         }
 
-        if (++_ticks % MeasureTicks != 0)
-        {
-            return;
-        }
+        if (!isMeasured)
+{
+return;
+}
 
-        _sizes.Measure();
+Trim();
         _policy.Sample(_sizes.StateBytes);
         _policy.Rank = Math.Max(0, _node.ConfState.Voters.IndexOf(_node.Id));
         if (_sizes.CatchUpBytes > 0 && !IsCovered(NeededNext(), _latest))
@@ -236,6 +252,7 @@ internal sealed class GroupSnapshots
             _latest = snapshot.Metadata.Index;
             _sizes.RecordLoaded(bytes);
             _stored = snapshot;
+_mayHaveOlder = true;
             _members = _node.ConfState;
         };
     }
@@ -266,12 +283,14 @@ internal sealed class GroupSnapshots
             Answer(stored);
         }
 
-        if (IsBlocked || applied == _latest)
+        // Compaction changes the files of a state without an entry, so a snapshot can replace one at the same index.
+        if (IsBlocked || (applied == _latest && (_stored is null || _trimmer.IsReloading || !(FreesRoom || _retry.IsDue))))
         {
             return;
         }
 
-        if (FindReason(applied) == Reason.None)
+        var reason = FindReason(applied);
+        if (reason == Reason.None || (reason is Reason.Size or Reason.Room && !_log.HasRoomForSnapshot(_sizes.OwnBytes)))
         {
             return;
         }
@@ -286,7 +305,7 @@ internal sealed class GroupSnapshots
         : _settings.IsPlaced && !ReferenceEquals(_members, _node.ConfState) ? Reason.MembersChanged
         : _policy.AllowsIdleSnapshot && IsSlack ? Reason.UnusedMemory
         : IsDue(applied) ? Reason.Size
-        : FreesRoom ? Reason.DiskFull
+        : FreesRoom ? Reason.Room
         : _retry.IsDue ? Reason.Retry
         : Reason.None;
 
@@ -304,27 +323,15 @@ internal sealed class GroupSnapshots
     public void Store(CapturedState captured)
     {
         Move(Stage.Captured, Stage.Writing);
-        var keep = _policy.Keep(_sizes.StateBytes);
-        keep = FreesRoom ? keep with { Bytes = SnapshotSizes.FreedBytesMin / 4 } : keep;
-        var hasBorrowed =
-            HasFailed
-            && FreesRoom
-            && _log.TryBorrowRoom(
-                _id,
-                captured.OwnBytes,
-                SnapshotSizes.FreedBytesMin + Math.Min(captured.Bytes - _sizes.SnapshotBytes, captured.OwnBytes)
-            );
+        _writing = captured;
+        var keep = _policy.Keep(_sizes.StateBytes).AtMost(_sizes.Grant.RetainedBytes);
         _policy.CountSnapshot();
         _log.StoreSnapshot(_id, captured.Metadata, captured.WriteTo, stored =>
         {
-            _retry.Record(isStored: stored is not null);
+            _writing = null;
+_retry.Record(isStored: stored is not null);
             var isLatest = _latest == captured.Metadata.Index;
             Release(captured, Stage.Writing, isStored: stored is not null);
-            if (hasBorrowed)
-            {
-                _log.ReturnRoom(hasHelped: !HasFailed);
-            }
-
             if (stored is not null)
             {
                 Adopt(captured, stored, keep);
@@ -348,11 +355,13 @@ internal sealed class GroupSnapshots
         var members = new ArrayBufferWriter<byte>();
         _directory.Save(members);
         var capture = isEarly ? _state.CaptureEarly() : _state.Capture();
-        var captured = new CapturedState(new(applied, term, _node.ConfState), members.WrittenMemory, capture)
+        var metadata = _stored?.Metadata.Index == applied ? _stored.Metadata : new(applied, term, _node.ConfState);
+        var captured = new CapturedState(metadata, members.WrittenMemory, capture)
         {
             Previous = _latest,
             Bytes = _state.Bytes,
             OwnBytes = _sizes.OwnBytes,
+DiskUse = _state.DiskUse,
         };
         _latest = applied;
         Move(Stage.Idle, Stage.Captured);
@@ -381,6 +390,17 @@ internal sealed class GroupSnapshots
         _sizes.RecordStored(captured, stored);
         _stored = _log.Offer(_id, stored, keep with { Needed = needed }) ? stored : _stored;
         _sizes.CatchUpBytes = IsCovered(needed, stored.Metadata.Index) ? Math.Max(0, _log.BytesOf(_id) - keep.Bytes) : 0;
+    }
+
+    /// <summary>Deletes what the stored snapshot has replaced, without waiting for the next one.</summary>
+    private void Trim()
+    {
+        if (!IsStoring && _stored is { } stored && (_mayHaveOlder || _log.BytesOf(_id) > _sizes.Grant.RetainedBytes))
+        {
+            _mayHaveOlder = false;
+            _log.Trim(_id, stored, new(Entries: ulong.MaxValue, _sizes.Grant.RetainedBytes));
+            _sizes.CatchUpBytes = Math.Min(_sizes.CatchUpBytes, _sizes.Grant.RetainedBytes);
+        }
     }
 
     /// <summary>

@@ -28,6 +28,9 @@ internal sealed class SnapshotRetry(IDiskState disk)
 
     public bool IsDue => HasFailedOnSoundDisk && _ticksUntilDue == 0;
 
+    /// <summary>Whether the last attempt has failed within the interval. Another one on a full disk would take the log's room in vain.</summary>
+    public bool HasJustFailed => HasFailed && _ticksUntilDue > 0;
+
     private bool HasFailedOnSoundDisk => HasFailed && disk.Trouble == DiskFault.None;
 
     public void Tick()

@@ -1,5 +1,5 @@
+using Wetware.Queue;
 using Wetware.Core;
-using Wetware.Host.Consensus.Alarms;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Host.Consensus.Storage;
 using Wetware.Raft;
@@ -9,15 +9,21 @@ namespace Wetware.Host.Consensus.Snapshots;
 
 /// <summary>
 /// The sizes of a group's state, its stored snapshot and its log, and what another snapshot would free. It passes them on to the policy,
-/// and to the log, which keeps room for the next snapshot.
+/// and to the plan for the disk's space.
 /// </summary>
 internal sealed class SnapshotSizes(GroupId id, IReplicatedState state, ILogWriter log, SnapshotPolicy policy)
 {
-    /// <summary>The minimum number of bytes that a snapshot must free to be worth writing on a full disk.</summary>
-    public const long FreedBytesMin = 1 << 20;
-
     // The bytes that the stored snapshot wrote to its own file, without the payload files that it only refers to.
     private long _writtenBytes;
+
+    // The state's files when the stored snapshot was captured.
+    private DiskUse _storedUse;
+
+    /// <summary>The group's share of the disk at the last <see cref="Plan"/>.</summary>
+    public SpaceGrant Grant { get; private set; } = SpaceGrant.Unlimited;
+
+    /// <summary>Whether the stored snapshot holds more files that compaction has emptied than a log may take before a snapshot.</summary>
+    public bool HoldsCompacted { get; private set; }
 
     /// <summary>The size of the state at the last <see cref="Measure"/>.</summary>
     public long StateBytes { get; private set; }
@@ -31,19 +37,6 @@ internal sealed class SnapshotSizes(GroupId id, IReplicatedState state, ILogWrit
     /// <summary>The bytes of the log that count towards another snapshot.</summary>
     public long LogBytes => log.BytesOf(id) - CatchUpBytes;
 
-    /// <summary>
-    /// Whether the disk is full and a new snapshot would free room: the stored data is much larger than the state, or the log is larger
-    /// than what the snapshot would write. If the log has no room left to continue, any log above <see cref="FreedBytesMin"/> is enough.
-    /// </summary>
-    public bool FreesRoom =>
-        log.Trouble == DiskFault.Full
-        && (
-            Garbage(SnapshotBytes) > state.Bytes / 4
-            // Snapshots refer to shared payloads instead of copying them, so those bytes add little to the cost of a snapshot.
-            || Garbage(policy.StoredStateBytes) > (OwnBytes / 4) + (state.SharedBytes / 32)
-            || LogBytes - FreedBytesMin > (log.IsCramped ? 0 : 2 * OwnBytes)
-        );
-
     /// <inheritdoc cref="CapturedState.OwnBytes"/>
     public long OwnBytes => state.Bytes - state.SharedBytes;
 
@@ -51,8 +44,34 @@ internal sealed class SnapshotSizes(GroupId id, IReplicatedState state, ILogWrit
     {
         StateBytes = state.Bytes;
         policy.SharedBytes = state.SharedBytes;
-        var written = StateBytes - policy.SharedBytes;
-        log.ExpectSnapshot(id, written, written - _writtenBytes);
+        }
+
+    /// <summary>Reports what the group needs and could free, and limits its compaction to its share of the disk.</summary>
+    /// <param name="hasEntries">Whether entries were applied since the last snapshot, so that another one would shorten the log.</param>
+    /// <param name="writing">The snapshot in progress, if there is one.</param>
+    public void Plan(bool hasEntries, CapturedState? writing)
+    {
+        Measure();
+        var use = state.DiskUse;
+        var own = Math.Max(StateBytes - policy.SharedBytes, writing?.OwnBytes ?? 0);
+
+        // A reload of the state begins the count anew.
+        _storedUse = _storedUse with { CopiedBytes = Math.Min(_storedUse.CopiedBytes, use.CopiedBytes) };
+        var copied = use.CopiedBytes - _storedUse.CopiedBytes;
+        var released = copied + Math.Max(0, policy.StoredStateBytes + _storedUse.GarbageBytes - StateBytes - use.GarbageBytes);
+        var freed = released + (hasEntries ? Math.Max(0, log.BytesOf(id) - Grant.RetainedBytes) : 0);
+        HoldsCompacted = copied > 0 && released > own + Limits.LogBytesBeforeSnapshot;
+        Grant = log.Plan(id, new()
+        {
+            SnapshotBytes = own,
+            GrowthBytes = Math.Max(0, own - _writtenBytes),
+            UnwrittenBytes = use.UnwrittenBytes,
+            SharedBytes = policy.SharedBytes,
+            GarbageBytes = use.GarbageBytes + use.IndexGarbageBytes,
+            CopiedBytes = copied,
+            FreedBytes = copied > 0 || SpacePlan.IsWorthASnapshot(freed, own, log.IsCramped) ? freed : 0,
+        });
+        state.LimitCompaction(Grant.CopyBytes, Grant.GarbageBytesMax);
     }
 
     /// <summary>Records that the state was just replaced by that of a snapshot.</summary>
@@ -60,8 +79,9 @@ internal sealed class SnapshotSizes(GroupId id, IReplicatedState state, ILogWrit
     {
         SnapshotBytes = snapshotBytes;
         _writtenBytes = OwnBytes;
-        Measure();
-        policy.StoredStateBytes = StateBytes;
+        _storedUse = state.DiskUse;
+        policy.StoredStateBytes = state.Bytes;
+        PlanAfterSnapshot();
     }
 
     /// <summary>Records that a captured state was stored.</summary>
@@ -70,7 +90,14 @@ internal sealed class SnapshotSizes(GroupId id, IReplicatedState state, ILogWrit
         SnapshotBytes = SnapshotReference.TryDecode(stored.Data.Span, out var reference) ? reference.Bytes : 0;
         _writtenBytes = captured.OwnBytes;
         policy.StoredStateBytes = captured.Bytes;
+        _storedUse = captured.DiskUse;
+        PlanAfterSnapshot();
     }
 
-    private long Garbage(long storedBytes) => storedBytes + LogBytes - state.Bytes - FreedBytesMin;
+    /// <summary>No further snapshot is due until the next tick, which lets compaction go first.</summary>
+    private void PlanAfterSnapshot()
+    {
+        Plan(hasEntries: false, writing: null);
+        Grant = Grant with { WantsSnapshot = false };
+    }
 }

@@ -28,6 +28,9 @@ internal interface IReplicatedState
     /// <summary>The part of <see cref="Bytes"/> that snapshots refer to, and do not write again.</summary>
     long SharedBytes => 0;
 
+    /// <inheritdoc cref="Queue.DiskUse"/>
+    Queue.DiskUse DiskUse => default;
+
     /// <summary>
     /// The approximate memory that the state holds, in bytes. After the state has shrunk, this can be more than it needs; reloading the
     /// state from a snapshot frees the excess.
@@ -87,6 +90,9 @@ internal interface IReplicatedState
     /// <summary>Frees some memory and disk, without changing the state. Takes a few milliseconds at most.</summary>
     /// <returns>Whether another call can free more.</returns>
     bool Compact() => false;
+
+    /// <inheritdoc cref="Queue.QueueMachine.LimitCompaction"/>
+    void LimitCompaction(long copyBytes, long garbageBytesMax) { }
 
     /// <summary>
     /// Captures the whole state. This takes nearly constant time, because the state is written later on another thread. There can be one

@@ -6,6 +6,9 @@ internal enum SpaceEffect
     /// <summary>It adds data.</summary>
     Fills,
 
+    /// <summary>It adds data in order to remove a message that is larger, as a transaction with an ack and a result does.</summary>
+    Consumes,
+
     /// <summary>It is a step towards the removal of a little data, such as a lease or an ack.</summary>
     Drains,
 

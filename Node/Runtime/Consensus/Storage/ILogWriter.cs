@@ -1,3 +1,4 @@
+using Wetware.Raft.Log;
 using System.Buffers;
 using Wetware.Core;
 using Wetware.Host.Consensus.Alarms;
@@ -77,19 +78,12 @@ internal interface ILogWriter : IDiskState
     /// <exception cref="Exception">The flush failed. The node stops, because the state of the disk is unknown.</exception>
     void Flushed();
 
-    /// <summary>
-    /// On a full disk, temporarily releases reserved space for a snapshot that frees more than it uses. <see cref="ReturnRoom"/> must
-    /// follow.
-    /// </summary>
-    /// <param name="group">The group.</param>
-    /// <param name="writtenBytes">About how many bytes the snapshot writes.</param>
-    /// <param name="grownBytes">By how many bytes it is larger than the one that it replaces.</param>
-    bool TryBorrowRoom(GroupId group, long writtenBytes, long grownBytes) => false;
+    /// <summary>Reports what a group needs from the disk, and returns its share of the space.</summary>
+    SpaceGrant Plan(GroupId group, in SpaceDemand demand) => SpaceGrant.Unlimited;
 
-    void ReturnRoom(bool hasHelped) { }
+    /// <summary>Whether a snapshot of this size may begin now, or should wait for those of other groups.</summary>
+    bool HasRoomForSnapshot(long bytes) => true;
 
-    /// <summary>
-    /// Reports roughly how much the next snapshot of a group will write, so that the log keeps room for it as the disk fills.
-    /// </summary>
-    void ExpectSnapshot(GroupId group, long writtenBytes, long grownBytes) { }
+    /// <summary>If a durable snapshot is still the one in use, deletes older ones, and the log before it except for <c>keep</c>.</summary>
+    void Trim(GroupId group, Snapshot stored, LogRetention keep) { }
 }

@@ -18,6 +18,8 @@ internal readonly record struct LogRetention(ulong Entries, long Bytes, LogIndex
     /// <summary>The maximum number of bytes that remain because of <see cref="Needed"/>.</summary>
     public long NeededBytes { get; init; }
 
+    public LogRetention AtMost(long bytes) => this with { Bytes = Math.Min(Bytes, bytes), NeededBytes = Math.Min(NeededBytes, bytes) };
+
     /// <summary>The first entry of a group's log that remains.</summary>
     public LogIndex From(LogIndex snapshot, GroupLog log)
     {

@@ -22,36 +22,20 @@ namespace Wetware.Host.Consensus.Storage;
 /// </remarks>
 internal sealed class LogWriter : ILogWriter
 {
-    /// <summary>
-    /// The pause in ticks after a reclaim (deletion of unneeded log segments) that found no disk space, or after lending reserved disk
-    /// space to a snapshot did not help.
-    /// </summary>
+    /// <summary>The pause in ticks after a reclaim (deletion of unneeded log segments) that found no disk space.</summary>
     private const int PauseTicks = 200;
 
     /// <summary>The interval at which the disk space and the presence of the files are checked, in ticks.</summary>
     private const int LookTicks = 20;
 
-    /// <summary>
-    /// Below this free space, the disk counts as full, however much the current segment can still take. It is not zero, because a full file
-    /// system still reports a few free blocks.
-    /// </summary>
-    private const long FreeBytesMin = 1 << 20;
-
-    /// <summary>With this much free space, an alarm ends at once. It is three segments, and the alarm begins below one.</summary>
-    private const long AmpleBytes = 192 << 20;
-
-    /// <summary>An alarm confines acks to the current segment, so it is prolonged only while that has this much room for them.</summary>
-    private const int AckBytesMin = 8 << 20;
-
     private readonly WriteAheadLog _log;
     private readonly ILogScheduler _work;
     private readonly ILogger _logger;
     private readonly DiskMonitor _disk;
-    private readonly SegmentCompactor _compactor;
     private readonly SnapshotSaver _saver;
     private readonly Action _runFlush;
     private readonly Action _runReclaim;
-    private readonly Dictionary<GroupId, (long Written, long Grown)> _snapshotBytes = [];
+    private readonly Dictionary<GroupId, SpaceDemand> _demands = [];
 
     // The batch that the Raft loop is filling, and the one that the disk thread is writing. They swap when a flush begins.
     // Invariant: the closed batch is empty unless a flush is running.
@@ -68,7 +52,6 @@ internal sealed class LogWriter : ILogWriter
     private uint _flushedAt;
     private uint? _compactedAt;
     private int _ticksUntilReclaim;
-    private int _ticksUntilLoan;
     private bool _isFileCheckDue;
 
     // The appended bytes that were flushed in the current interval of LookTicks, and in the previous one.
@@ -80,7 +63,6 @@ internal sealed class LogWriter : ILogWriter
         _work = work;
         _logger = logger;
         _disk = new DiskMonitor(logger);
-        _compactor = new(log);
         _saver = new(log.Snapshots, work, logger);
         _runFlush = RunFlush;
         _runReclaim = RunReclaim;
@@ -110,18 +92,19 @@ internal sealed class LogWriter : ILogWriter
 
     public bool IsCramped => _log.Room.IsCramped;
 
-    public bool IsMakingRoom => _log.Room.ExpectsSnapshot || _ticks - _compactedAt < 2 * LookTicks;
+    public bool IsTight { get; private set; }
 
-    public void ExpectSnapshot(GroupId group, long writtenBytes, long grownBytes) => _snapshotBytes[group] = (writtenBytes, grownBytes);
+    public long LackingBytes { get; private set; }
 
-    public bool TryBorrowRoom(GroupId group, long writtenBytes, long grownBytes) =>
-        _ticksUntilLoan == 0 && _log.Room.CanAfford(_log.Group(group), grownBytes) && _log.Room.TryLend(writtenBytes);
+    public bool IsMakingRoom => _saver.Count > 0 || _ticks - _compactedAt < 2 * LookTicks;
 
-    public void ReturnRoom(bool hasHelped)
+    public SpaceGrant Plan(GroupId group, in SpaceDemand demand)
     {
-        _log.Room.EndLoan();
-        _ticksUntilLoan = hasHelped ? 0 : PauseTicks;
+        _demands[group] = demand;
+        return _log.Room.Plan.GrantTo(demand, Snapshots.Parts.IsCompacting);
     }
+
+    public bool HasRoomForSnapshot(long bytes) => _log.Room.Plan.HasRoomBeside(_saver.Count, bytes);
 
     public void Append(AppendJob job)
     {
@@ -148,6 +131,10 @@ internal sealed class LogWriter : ILogWriter
 
         _open.Jobs.Add(job);
         _open.MustSync |= ready.MustSync || ready.Snapshot is not null;
+        if (IsTight && _log.Room.IsLookDue)
+        {
+            Look();
+        }
     }
 
     public void StoreSnapshot(GroupId group, in SnapshotMetadata metadata, Action<IBufferWriter<byte>> write, Action<Snapshot?> then) =>
@@ -156,23 +143,35 @@ internal sealed class LogWriter : ILogWriter
     public bool Offer(GroupId group, Snapshot stored, LogRetention keep)
     {
         var log = _log.Group(group);
-        if (log.LatestSnapshot is { } newer && newer.Metadata.Index >= stored.Metadata.Index)
+        if (log.LatestSnapshot is { } newer && newer.Metadata.Index > stored.Metadata.Index)
         {
             // A leader's newer snapshot is already in use.
             return false;
         }
 
         log.Offer(stored);
+        Trim(group, stored, keep);
+        _open.IsFlushDue = true;
+        return true;
+    }
+
+    public void Trim(GroupId group, Snapshot stored, LogRetention keep)
+    {
+        var log = _log.Group(group);
+        if (log.LatestSnapshot?.Metadata.Index != stored.Metadata.Index)
+        {
+            return;
+        }
+
         var keepFrom = keep.From(stored.Metadata.Index, log);
         if (keepFrom > log.FirstIndex && keepFrom <= log.LastIndex)
         {
             log.Compact(keepFrom.Previous);
             _compactedAt = _ticks;
+            _open.IsFlushDue = true;
         }
 
         _log.Snapshots.Prune(log);
-        _open.IsFlushDue = true;
-        return true;
     }
 
     /// <summary>
@@ -182,7 +181,7 @@ internal sealed class LogWriter : ILogWriter
     {
         group.Install(stored);
         _open.Replaced.Add(group);
-        _snapshotBytes.Remove(group.Id);
+        _demands.Remove(group.Id);
         _open.IsFlushDue = true;
     }
 
@@ -225,21 +224,21 @@ internal sealed class LogWriter : ILogWriter
     public void Tick()
     {
         _ticksUntilReclaim = Math.Max(0, _ticksUntilReclaim - 1);
-        _ticksUntilLoan = Math.Max(0, _ticksUntilLoan - 1);
         _saver.Tick();
         _disk.Tick(isWriting: _running != DiskTask.None);
-        if (_log.Room.AwaitsSegment)
+        var isDue = ++_ticks % LookTicks == 0;
+        if (isDue || IsTight)
         {
             Look();
+            Snapshots.Parts.Reclaim(_log.Room.Plan);
         }
 
-        if (++_ticks % LookTicks != 0)
+        if (!isDue)
         {
             return;
         }
 
-        Look();
-        _compactor.Look(isShort: Space != LogSpace.Enough);
+        Snapshots.Parts.Compact();
         _isFileCheckDue = true;
         _recentBytes = (0, _recentBytes.Current);
 
@@ -283,7 +282,7 @@ internal sealed class LogWriter : ILogWriter
 
         // On a full disk, flush at most once per tick. Each flush takes at least two sectors, so frequent small flushes would use up the
         // last segment.
-        if (_flushedAt == _ticks && (IsCramped || _log.Room.AwaitsSegment))
+        if (_flushedAt == _ticks && IsTight && IsCramped)
         {
             return false;
         }
@@ -348,7 +347,7 @@ internal sealed class LogWriter : ILogWriter
         var appendedBytes = _log.PendingBytes;
 
         // Recycle and TryMoveOldest copy old entries into the batch. Their segment is only freed once the copies are durable.
-        var isMaintenanceDue = _log.Room.Recycle(Limits.LogMoveBytesMax) || _open.IsFlushDue || TryMoveOldest();
+        var isMaintenanceDue = IsTight ? _log.Room.Recycle(Limits.LogMoveBytesMax) || _open.IsFlushDue : _open.IsFlushDue || TryMoveOldest();
         var bytes = _log.PendingBytes;
         if (!(isMaintenanceDue || _open.MustSync) || !_log.BeginFlush())
         {
@@ -411,25 +410,21 @@ internal sealed class LogWriter : ILogWriter
             && _log.Room.MoveOldest(Math.Clamp(_log.PendingBytes, Limits.LogMoveBytesMin, Limits.LogMoveBytesMax));
     }
 
-    /// <summary>Checks the free disk space, and tells the log how much of it the next snapshots need.</summary>
+    /// <summary>Plans the disk's space for what the groups have last reported.</summary>
     private void Look()
     {
-        var largest = 0L;
-        var growth = 0L;
-        foreach (var (_, bytes) in _snapshotBytes)
+        var room = _log.Room;
+        var all = new SpaceDemand { WrittenBytes = _saver.WrittenBytes };
+        foreach (var (_, demand) in _demands)
         {
-            largest = Math.Max(largest, bytes.Written);
-            growth += Math.Max(0, bytes.Grown);
+            all = all.Plus(demand);
         }
 
-        _log.Room.SnapshotBytes = largest;
-        _log.Room.SnapshotGrowthBytes = growth;
-        _log.Room.Look();
-
-        // A quiet node could keep writing to its current segment for hours. The disk still counts as full, because it has no room for a
-        // snapshot or a restart.
-        var space = _log.Room is { Space: LogSpace.Enough, FreeBytes: < FreeBytesMin } ? LogSpace.Short : _log.Room.Space;
-        _disk.Look(space, isMarginal: _log.Room is { FreeBytes: < AmpleBytes, ReserveBytes: > AckBytesMin });
+        room.Demand = all;
+        room.Look();
+        IsTight = room.Plan.IsTight || room.Space != LogSpace.Enough;
+        LackingBytes = room.Plan.LackingBytes;
+        _disk.Look(room.Space, isMarginal: room.Plan.SurplusBytes < room.Plan.SegmentBytes);
     }
 
     private void Start(DiskTask task)

@@ -15,7 +15,14 @@ internal sealed class SnapshotSaver(SnapshotStore snapshots, ILogScheduler work,
     /// <summary>The minimum time between two logged failures, in ticks. On a full disk, each group fails twice a second.</summary>
     private const int ReportIntervalTicks = 200;
 
+    private readonly List<SnapshotWriter> _writers = [];
     private int _ticksUntilReport;
+
+    /// <summary>The number of snapshots in progress.</summary>
+    public int Count => _writers.Count;
+
+    /// <inheritdoc cref="SpaceDemand.WrittenBytes"/>
+    public long WrittenBytes => Count == 0 ? 0 : _writers.Sum(static writer => writer.WrittenBytes);
 
     /// <inheritdoc cref="ILogWriter.StoreSnapshot"/>
     public void Save(GroupId group, in SnapshotMetadata metadata, Action<IBufferWriter<byte>> write, Action<Snapshot?> then)
@@ -32,7 +39,14 @@ internal sealed class SnapshotSaver(SnapshotStore snapshots, ILogScheduler work,
                 writer = snapshots.Begin(group, metadata);
             }
 
-            work.Store(group, () => Write(writer, write, then));
+            _writers.Add(writer);
+            work.Store(group, () => Write(writer, write, End));
+
+            void End(Snapshot? stored)
+            {
+                _writers.Remove(writer);
+                then(stored);
+            }
         }
         catch (Exception failure) when (failure is IOException or LogException)
         {

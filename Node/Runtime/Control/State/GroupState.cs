@@ -65,6 +65,8 @@ internal sealed class GroupState(PayloadOptions payloads, StateMemory? memory = 
 
     public long SharedBytes => Queues.SharedBytes + (Application.State?.SharedBytes ?? 0);
 
+    public DiskUse DiskUse => Queues.DiskUse;
+
     public long BytesHeld => Queues.BytesHeld;
 
     public MemoryAlarms Alarms => Queues.Alarms;
@@ -118,6 +120,8 @@ internal sealed class GroupState(PayloadOptions payloads, StateMemory? memory = 
 
         return Queues.Compact();
     }
+
+    public void LimitCompaction(long copyBytes, long garbageBytesMax) => Queues.LimitCompaction(copyBytes, garbageBytesMax);
 
     public IStateCapture Capture() => Application.Capture(Queues.Capture(), isEarly: false);
 

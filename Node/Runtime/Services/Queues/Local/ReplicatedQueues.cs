@@ -57,6 +57,8 @@ internal sealed class ReplicatedQueues(PayloadOptions payloads, StateMemory? mem
 
     public long SharedBytes => _machine.SharedBytes;
 
+    public DiskUse DiskUse => _machine.DiskUse;
+
     public long BytesHeld => _machine.BytesHeld;
 
     public MemoryAlarms Alarms => memory?.Alarms ?? MemoryAlarms.None;
@@ -110,6 +112,8 @@ internal sealed class ReplicatedQueues(PayloadOptions payloads, StateMemory? mem
         ReportGarbage();
         return hasMore;
     }
+
+    public void LimitCompaction(long copyBytes, long garbageBytesMax) => _machine.LimitCompaction(copyBytes, garbageBytesMax);
 
     public IStateCapture Capture() => new QueueStateCapture(_machine.Capture());
 
