@@ -351,6 +351,19 @@ public sealed class QueueMachine : IDisposable
     /// <inheritdoc cref="QueueState.IsQueued"/>
     internal bool? IsQueued(ReadOnlySpan<byte> prefix, ulong token, int ahead) => _state.IsQueued(prefix, token, ahead);
 
+    /// <summary>The bytes of a message's payload and headers; 0 if it does not exist, or its index cannot be read.</summary>
+    internal int BytesOf(QueueId queue, ulong offset)
+    {
+        try
+        {
+            return _state.Queues.Find(queue)?.Index.Find(offset) is { } slot and not 0 ? _state.Messages.Read(slot).Payload.Length : 0;
+        }
+        catch (IOException)
+        {
+            return 0;
+        }
+    }
+
     /// <summary>The counts of a queue, or null if the queue does not exist.</summary>
     public QueueStats? Stats(QueueId queue) => _state.Queues.Find(queue)?.Stats;
 

@@ -23,6 +23,9 @@ internal sealed class MachineBatcher(MachineLink link) : CommandBatcher<MachineC
     /// <summary>The maximum total bytes of the commands in a batch. A single command may exceed it.</summary>
     private const int BytesMax = 256 << 10;
 
+    /// <summary>Whether a <see cref="HandlerAllowance"/> covers each of its commands.</summary>
+    public bool IsConsuming { get; init; }
+
     protected override int SizeOf(MachineCall request) => MachineRequest.ItemBytes + request.Body.Length;
 
     protected override bool Fits(List<MachineCall> batch, MachineCall next, long bytes) =>
@@ -40,7 +43,7 @@ internal sealed class MachineBatcher(MachineLink link) : CommandBatcher<MachineC
         {
             while (answered < batch.Count)
             {
-                var joined = MachineCall.Of(new(batch[0].BatchKind));
+                var joined = MachineCall.Of(IsConsuming ? MachineRequests.Consuming(batch[0].BatchKind) : new(batch[0].BatchKind));
                 for (var i = answered; i < batch.Count; i++)
                 {
                     joined.Add(batch[i]);

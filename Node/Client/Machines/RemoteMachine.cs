@@ -17,6 +17,7 @@ public sealed class RemoteMachine : IRemoteMachine
     private readonly MachineLink _staleLink;
     private readonly MachineBatcher _batcher;
     private readonly MachineBatcher _taggedBatcher;
+    private readonly (MachineBatcher Plain, MachineBatcher Tagged) _consuming;
     private readonly MachineFailures _failures;
     private readonly string _spanName;
 
@@ -25,6 +26,8 @@ public sealed class RemoteMachine : IRemoteMachine
         (_link, _staleLink) = (new(source, name, isStale: false), new(source, name, isStale: true));
         (Name, _batcher, _failures, _spanName) = (name, new(_link), new(name), $"execute {name}");
         _taggedBatcher = new(new(source, name, isStale: false));
+        var consuming = new MachineLink(source, name, isStale: false);
+        _consuming = (new(consuming) { IsConsuming = true }, new(consuming) { IsConsuming = true });
     }
 
     /// <summary>The name of the machine.</summary>
@@ -217,7 +220,11 @@ public sealed class RemoteMachine : IRemoteMachine
         call.Return();
     }
 
-    private MachineBatcher BatcherOf(MachineCall call) => call.Tag.HasFields ? _taggedBatcher : _batcher;
+    private MachineBatcher BatcherOf(MachineCall call) 
+    {
+        var (plain, tagged) = HandlerAllowance.Current?.TrySpend(call.Body.Length) == true ? _consuming : (_batcher, _taggedBatcher);
+        return call.Tag.HasFields ? tagged : plain;
+    }
 
     private ValueTask<MachineStatus> SubmitAsync(MachineCall call, CancellationToken cancellationToken) =>
         WetwareTelemetry.Activities.HasListeners()

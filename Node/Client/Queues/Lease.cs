@@ -28,6 +28,9 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     private volatile bool _isLost;
     private NackFate _fate;
 
+    // Whether the cluster itself has refused the last command that should have ended the lease.
+    private bool _wasRefused;
+
     internal Lease(QueueBinding binding, LeaseRenewer renewer, in LeasedMessage message) => Begin(binding, renewer, message);
 
     /// <summary>A lease without a cluster. Ending it only changes its <see cref="State"/>.</summary>
@@ -190,10 +193,10 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     }
 
     /// <summary>
-    /// Returns the message to its queue, unless it was acked or nacked. The attempt counts. If no quorum answers for five seconds, the
-    /// lease expires by itself.
+    /// Returns the message to its queue, unless it was acked or nacked. The attempt counts, unless a full or absent cluster has
+    /// refused its ack or transaction. If no quorum answers for five seconds, the lease expires by itself.
     /// </summary>
-    public ValueTask DisposeAsync() => IsSettled ? default : GiveBackAsync(isTry: true);
+    public ValueTask DisposeAsync() => IsSettled ? default : GiveBackAsync(isTry: !_wasRefused);
 
     /// <summary>Returns the message to its queue without counting the attempt. Use it when a consumer shuts down.</summary>
     /// <inheritdoc cref="DisposeAsync"/>
@@ -220,6 +223,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
         (Attempts, Priority, IsAlone) = (message.Attempts, message.Priority, message.IsAlone);
         State = LeaseState.Held;
         _isLost = false;
+_wasRefused = false;
         _lost = _lost?.TryReset() == true ? _lost : null;
         renewer.Add(_token, this, _lost);
     }
@@ -263,9 +267,10 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     }
 
     /// <summary>Resumes renewing the lease, because the command that should end it had no effect.</summary>
-    internal void UndoSettling()
-    {
-        Invariant.Check(IsSettled);
+    internal void UndoSettling(WetwareException? failure = null)
+{
+Invariant.Check(IsSettled);
+_wasRefused = ClusterRefusals.CauseOf(failure) is not null;
         _renewer?.Add(_token, this, _lost);
         State = LeaseState.Held;
     }
@@ -324,8 +329,8 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
         catch (WetwareException failure) when (failure.Reason is not (FailureReason.OutcomeUnknown or FailureReason.Conflict))
         {
             // The command had no effect, so the caller still holds the lease and may try again.
-            UndoSettling();
-            throw;
+            UndoSettling(failure);
+throw;
         }
     }
 }

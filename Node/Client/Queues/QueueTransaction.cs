@@ -537,7 +537,7 @@ public sealed class QueueTransaction : IQueueTransaction
             }
             catch (WetwareException failure) when (failure.Reason is not FailureReason.OutcomeUnknown)
             {
-                _leases.ForEach(static one => one.Lease.UndoSettling());
+                _leases.ForEach(one => one.Lease.UndoSettling(failure));
                 throw;
             }
         }

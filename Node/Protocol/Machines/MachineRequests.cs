@@ -17,6 +17,12 @@ internal static class MachineRequests
     /// <summary>Whether a request is from <see cref="Expiry"/>.</summary>
     public static bool IsExpiry(this in MachineRequest request) => request is { Kind: MachineRequestKind.Tick, Number: 1 };
 
+    /// <summary>Commands that handlers send in order to finish larger messages, so that a node accepts them under an alarm.</summary>
+    public static MachineRequest Consuming(MachineRequestKind kind) => new(kind, Account: 1);
+
+    /// <summary>Whether a request is from <see cref="Consuming"/>.</summary>
+    public static bool IsConsuming(this in MachineRequest request) => request is { HasCommands: true, Account: 1 };
+
     /// <summary>Opens a command session. The node that passes the request on names the account.</summary>
     public static MachineRequest OpenSession(ulong secret, uint account = 0) =>
         new(MachineRequestKind.OpenSession, Number: secret, Account: account);

@@ -27,6 +27,18 @@ public static class QueueCodec
         return message.ToArray();
     }
 
+    /// <summary>Copies an encoded command, and marks it as one that a handler needs in order to finish its message.</summary>
+    internal static byte[] AsConsuming(ReadOnlyMemory<byte> command)
+    {
+        using var reader = new ScratchReader(command);
+        using var message = new MessageBuilder();
+        var wire = message.InitRoot<Generated.Command.Builder>();
+        wire.Raw.CopyFrom(reader.GetRoot<Generated.Command.Reader>().Raw);
+        var inner = wire.Which == Generated.Command.Which.Idempotent ? wire.Idempotent.Command : wire;
+        inner.IsConsuming = true;
+        return message.ToArray();
+    }
+
     /// <summary>
     /// Copies an encoded command into <c>copy</c>, which is cleared first, and sets the account on whose behalf it is executed. A batch
     /// also gets the account that owns its idempotency records.

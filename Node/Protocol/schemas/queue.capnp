@@ -120,6 +120,9 @@ struct Command {
   account @18 :UInt32;
   # The number of the account that gave the command; 0 for the cluster itself. The node of a client sets it. What an account creates counts
   # for it.
+
+  isConsuming @37 :Bool;
+  # A handler sends the transaction in order to finish a larger message, so a node accepts it under an alarm. Replicas ignore this.
 }
 
 struct Batch {

@@ -1,3 +1,4 @@
+using Wetware.Host.Consensus.StateMachines;
 using Wetware.Core.Threading;
 using Wetware.Host.Consensus.Alarms;
 using Wetware.Host.Platform.Budget;
@@ -22,6 +23,10 @@ internal sealed class CommandBudget(MemoryBudget budget, StateMemory memory, Fun
     /// Whether any member of a group has raised a memory alarm. If none has, commands for the group need no further check.
     /// </summary>
     public bool HasAlarm(Core.GroupId group) => alarms(group) != MemoryAlarms.None;
+
+    /// <summary>The alarms that stop a command with this effect.</summary>
+    public MemoryAlarms AlarmsFor(SpaceEffect effect) =>
+        effect == SpaceEffect.Fills || (effect == SpaceEffect.Consumes && !memory.HasRoomForConsumers) ? MemoryAlarms.Data : MemoryAlarms.None;
 
     /// <exception cref="Core.WetwareException">A member has raised an alarm for a kind of memory that the command needs.</exception>
     public void Require(Core.GroupId group, MemoryAlarms needed) => memory.RequireNone(alarms(group) & needed);

@@ -93,6 +93,9 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
         }
     }
 
+    /// <summary>Whether a <see cref="HandlerAllowance"/> covers the command. It then joins no batch.</summary>
+    public bool IsConsuming { get; set; }
+
     /// <summary>Starts a transaction. The caller adds its operations, which must be for one group.</summary>
     /// <param name="operations">Their number.</param>
     /// <param name="isStable">
@@ -247,7 +250,7 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
             _runs = Runs.Sent;
         }
         PeerText.Require("a command", _encoded.Written.Length, ExceededLimit.Of(QueueLimits.CommandBytesMax));
-        return _encoded.Written;
+        return IsConsuming ? QueueCodec.AsConsuming(_encoded.Written) : _encoded.Written;
     }
 
     /// <summary>Switches to the plain encoding if the group has refused the compact one as malformed.</summary>
@@ -323,6 +326,7 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
         _encoded = null;
         _place = null;
         Key = null;
+IsConsuming = false;
         Reply = default;
         Messages = 0;
         Reset();

@@ -69,7 +69,8 @@ internal sealed class QueueSender : CommandSender<QueueStatus>, IQueueCommands
             command.AddTrace(trace);
         }
 
-        return !cancellationToken.IsCancellationRequested && ChooseBatcher(command) is { } batcher
+        command.IsConsuming = HandlerAllowance.Current?.TrySpend(command.Bytes) == true;
+        return !command.IsConsuming && !cancellationToken.IsCancellationRequested && ChooseBatcher(command) is { } batcher
             ? batcher.JoinAsync(command, cancellationToken)
             : SendAsync(command, cancellationToken);
     }

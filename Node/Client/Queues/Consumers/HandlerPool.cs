@@ -99,6 +99,8 @@ internal sealed class HandlerPool : IDisposable
 
     public HandlerOptions Options { get; }
 
+    public ClusterRefusals Refusals { get; } = new();
+
     /// <summary>Catches exceptions from callbacks. Such an exception stops the consumer, which then throws it.</summary>
     public Guard Guard { get; }
 

@@ -138,7 +138,8 @@ internal sealed class HandlerSlot
 
                 try
                 {
-                    await _pool.Handler(new(this, _version), lease.Lost).ConfigureAwait(false);
+                    using var allowance = _pool.Refusals.Allow(lease);
+await _pool.Handler(new(this, _version), lease.Lost).ConfigureAwait(false);
                 }
                 catch (Exception thrown)
                 {
@@ -154,9 +155,14 @@ internal sealed class HandlerSlot
                 }
 
                 _version++;
-            }
+}
 
-            _pool.OnHandled(this);
+if (ClusterRefusals.CauseOf(failure) is { } refusal)
+{
+await _pool.Refusals.PauseAsync(refusal, _pool.Stopping).ConfigureAwait(false);
+}
+
+_pool.OnHandled(this);
             try
             {
                 if (isHandled)
@@ -171,10 +177,14 @@ internal sealed class HandlerSlot
             catch (Exception unsettled)
             {
                 _pool.Report(ConsumerErrors.Unsettled(lease, unsettled));
-            }
+if (isHandled && failure is null && ClusterRefusals.CauseOf(unsettled) is not null)
+{
+await ClusterRefusals.SettleAsync(lease, lease.Ack(), _pool.Stopping).ConfigureAwait(false);
+}
+}
 
-            lease.Abandon();
-        } while (_pool.Free(this));
+lease.Abandon();
+} while (_pool.Free(this));
     }
 
     private ValueTask SettleAsync(Lease lease, Phase phase, Exception? failure)
@@ -190,6 +200,14 @@ internal sealed class HandlerSlot
         }
 
         _pool.Signal();
+        if (ClusterRefusals.CauseOf(failure) is { } refusal && !lease.IsLost)
+        {
+            _pool.Report(new MessageException(lease, refusal.Reason, $"it waits, and spends no attempt: {refusal.Message}", failure));
+
+            // It goes to the end of the queue, because it may need more room than it frees.
+            return ClusterRefusals.SettleAsync(lease, lease.Return() with { KeepsPlace = false }, _pool.Stopping);
+        }
+
         return phase == Phase.Overdue ? TimeOutAsync(lease, failure) : FailAsync(lease, failure);
     }
 

@@ -55,6 +55,12 @@ internal sealed class StateMemory(MemoryBudget budget)
     /// <summary>Whether memory is so short that even internal commands, such as those of crawls, may not add data.</summary>
     public bool IsFull => Volatile.Read(ref _bytes) > _bytesMax || BytesWithCrawls > _crawlBytesMax;
 
+    /// <summary>Whether consumers may still add data under an alarm. They get half of what is kept from other clients.</summary>
+    public bool HasRoomForConsumers =>
+        ((_bytesMax - _clientsBytesMax) / 2) is var margin
+        && Volatile.Read(ref _bytes) <= _clientsBytesMax + margin
+        && Volatile.Read(ref _heldBytes) <= _heldBytesMax + margin;
+
     /// <summary>Why data is refused, and what to do.</summary>
     public string Refusal =>
         Alarms == MemoryAlarms.Replies

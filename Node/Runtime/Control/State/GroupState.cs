@@ -102,7 +102,13 @@ internal sealed class GroupState(PayloadOptions payloads, StateMemory? memory = 
             return Queues.EffectOf(command);
         }
 
-        return MachineRequest.Read(command.Span).IsExpiry() ? SpaceEffect.Clears : SpaceEffect.Fills;
+        return MachineRequest.Read(command.Span) switch
+        {
+            var request when request.IsExpiry() => SpaceEffect.Clears,
+            var request when request.IsConsuming() => SpaceEffect.Consumes,
+            { Kind: MachineRequestKind.OpenSession or MachineRequestKind.Published } => SpaceEffect.Drains,
+            _ => SpaceEffect.Fills,
+        };
     }
 
     /// <summary>

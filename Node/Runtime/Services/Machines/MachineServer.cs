@@ -1,3 +1,4 @@
+using Wetware.Host.Consensus.StateMachines;
 using System.Buffers;
 using System.Runtime.CompilerServices;
 using System.Text;
@@ -173,7 +174,8 @@ internal sealed class MachineServer(
                 return Outcome.Dropped("its group is being founded; see 'ww machine ls'");
             }
 
-            commandBudget.Require(group, header.HasCommands ? MemoryAlarms.Data : MemoryAlarms.None);
+            var effect = header.IsConsuming() ? SpaceEffect.Consumes : SpaceEffect.Fills;
+commandBudget.Require(group, header.HasCommands ? commandBudget.AlarmsFor(effect) : MemoryAlarms.None);
             var room = isQuery ? default : await _limiter.EnterAsync(bytes.Length, stop).ConfigureAwait(false);
             try
             {

@@ -1,3 +1,5 @@
+using Wetware.Queue;
+using Wetware.Queue.Machine;
 using Wetware.Capnp;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Protocol.Crawls;
@@ -9,7 +11,12 @@ namespace Wetware.Host.Services.Queues;
 /// <summary>Classifies a command by its effect on disk space: whether it adds data or removes some.</summary>
 internal static class CommandEffects
 {
-    public static SpaceEffect Of(ReadOnlyMemory<byte> command)
+    /// <summary>What a message or a key takes besides its bytes: about its record header and its entry in the index.</summary>
+    private const int ItemBytes = 48;
+
+    /// <param name="command">The command.</param>
+    /// <param name="state">Knows what an ack frees. Without it, each transaction with an ack counts as consuming.</param>
+    public static SpaceEffect Of(ReadOnlyMemory<byte> command, QueueMachine? state = null)
     {
         try
         {
@@ -23,9 +30,12 @@ internal static class CommandEffects
                 Wire.Command.Which.SetDate or Wire.Command.Which.RaiseLevel or Wire.Command.Which.UpdateQueue => SpaceEffect.Clears,
                 // CreateQueue counts as draining, because a consumer opens an existing queue with it.
                 Wire.Command.Which.Lease or Wire.Command.Which.Tick or Wire.Command.Which.CreateQueue => SpaceEffect.Drains,
-                Wire.Command.Which.Transact => OfTransaction(wire.Transact),
+                Wire.Command.Which.Transact when OfTransaction(wire.Transact) is not SpaceEffect.Fills and var effect => effect,
+                Wire.Command.Which.Transact when wire.IsConsuming || Frees(wire.Transact, .., state) => SpaceEffect.Consumes,
+                Wire.Command.Which.Across when Frees(wire.Across.Operations, .., state) => SpaceEffect.Consumes,
                 Wire.Command.Which.Batch when OfTransaction(wire.Batch.Operations) != SpaceEffect.Fills => SpaceEffect.Drains,
-                Wire.Command.Which.Transfer
+                Wire.Command.Which.Batch when wire.IsConsuming || EachFrees(new(wire.Batch), state) => SpaceEffect.Consumes,
+Wire.Command.Which.Transfer
                     when (TransferStep)wire.Transfer.Step is TransferStep.Close or TransferStep.Release or TransferStep.Discard =>
                     SpaceEffect.Clears,
                 _ => SpaceEffect.Fills,
@@ -36,6 +46,56 @@ internal static class CommandEffects
             return SpaceEffect.Fills;
         }
     }
+
+    /// <summary>Whether a batch has only transactions that free room. One command's ack must not pay for another one's publish.</summary>
+    private static bool EachFrees(BatchReader batch, QueueMachine? state)
+    {
+        var end = 0;
+        foreach (var transaction in batch.Transactions)
+        {
+            if (transaction.First != end || !Frees(batch.Operations, end..(end + transaction.Count), state))
+            {
+                return false;
+            }
+
+            end += transaction.Count;
+        }
+
+        return end == batch.Operations.Count;
+    }
+
+    /// <summary>Whether the acks among some operations free at least what the others add.</summary>
+    private static bool Frees(StructListReader<Wire.Operation.Reader> operations, Range range, QueueMachine? state)
+    {
+        var (start, length) = range.GetOffsetAndLength(operations.Count);
+        var (acks, balance) = (0, 0L);
+        for (var i = start; i < start + length; i++)
+        {
+            var operation = operations[i];
+            balance -= AddedBy(operation);
+            var (offset, count) = operation.Which switch
+            {
+                Wire.Operation.Which.Ack => (operation.Ack.Offset, 1),
+                Wire.Operation.Which.AckRange => (operation.AckRange.Offset, operation.AckRange.Count),
+                _ => (0UL, 0),
+            };
+            for (var next = 0U; next < count && acks < QueueLimits.OperationsMax; next++, acks++)
+            {
+                balance += ItemBytes + (state?.BytesOf(new(operation.Queue), offset + next) ?? QueueLimits.CommandBytesMax);
+            }
+        }
+
+        return balance >= 0;
+    }
+
+    private static long AddedBy(Wire.Operation.Reader operation) =>
+        operation.Which switch
+        {
+            Wire.Operation.Which.Enqueue => ItemBytes + operation.Enqueue.Payload.Length + operation.Enqueue.Headers.Length,
+            Wire.Operation.Which.Run => (ItemBytes * operation.Run.Count) + operation.Run.Bytes.Length,
+            Wire.Operation.Which.Put => ItemBytes + operation.Put.Key.Length + operation.Put.Value.Length,
+            _ => 0,
+        };
 
     /// <summary>
     /// Classifies a transaction. Changing a crawl's small status adds no data. Ending a crawl and removing its keys count as

@@ -5,7 +5,6 @@ using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Host.Consensus.Alarms;
-using Wetware.Host.Consensus.StateMachines;
 using Wetware.Host.Replication;
 using Wetware.Host.Sessions;
 using Wetware.Protocol;
@@ -192,7 +191,7 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
     {
         if (commandBudget.HasAlarm(group))
         {
-            var adds = CommandEffects.Of(command) == SpaceEffect.Fills ? MemoryAlarms.Data : MemoryAlarms.None;
+            var adds = commandBudget.AlarmsFor(CommandEffects.Of(command));
             commandBudget.Require(group, adds | (read.IsLease ? MemoryAlarms.Replies : MemoryAlarms.None));
         }
     }

@@ -81,7 +81,7 @@ internal sealed class ReplicatedQueues(PayloadOptions payloads, StateMemory? mem
 
     public ColdRead[] Prefetch(in CommittedCommand command) => _machine.Prefetch(command);
 
-    public SpaceEffect EffectOf(ReadOnlyMemory<byte> command) => CommandEffects.Of(command);
+    public SpaceEffect EffectOf(ReadOnlyMemory<byte> command) => CommandEffects.Of(command, _machine);
 
     public void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) => _machine.Query(query, answer);
 
