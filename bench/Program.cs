@@ -8,6 +8,7 @@ Area[] areas =
     new(Wetware.Bench.Raft.RaftBench.Command(), "--smoke"),
     new(Wetware.Bench.StateMachines.MachineBench.Command(), "--smoke"),
     new(Wetware.Bench.StateMachines.RecordBench.Command(), "--keys 60000"),
+    new(Wetware.Bench.Queue.CatchUpBench.Command(), "--mebibytes 100"),
     new(Wetware.Bench.Membership.MembershipBench.Command(), "--smoke"),
     new(Wetware.Bench.Start.StartBench.Command(), "--smoke"),
     new(Wetware.Bench.Footprint.FootprintBench.Command(), "--smoke"),

@@ -16,6 +16,8 @@ internal static class FileNames
     /// <summary>An empty marker file. If it exists when the log is opened, the snapshots may be damaged and should be verified.</summary>
     public const string Suspect = "suspect";
 
+    private const string ReceivedSuffix = ".received" + Temporary;
+    private const string OutdatedSuffix = ".outdated";
     private const string PartSuffix = ".part";
     private const string SegmentSuffix = ".log";
     private const string MapSuffix = ".map";
@@ -53,6 +55,16 @@ internal static class FileNames
     public static string Retained(ulong number) => string.Create(CultureInfo.InvariantCulture, $"{number:x16}{RetainedSuffix}");
 
     public static bool TryRetained(string name, out ulong number) => TryNumbered(name, RetainedSuffix, out number);
+
+    /// <summary>The list of the parts that a group has received. Releases without such lists delete it, and those parts.</summary>
+    public static string Received(GroupId group) => string.Create(CultureInfo.InvariantCulture, $"{group.Value:x16}{ReceivedSuffix}");
+
+    public static bool IsReceived(string name) => TryNumbered(name, ReceivedSuffix, out _);
+
+    /// <summary>An empty marker: the group's snapshot must make room for that of another member before the group starts.</summary>
+    public static string Outdated(GroupId group) => string.Create(CultureInfo.InvariantCulture, $"{group.Value:x16}{OutdatedSuffix}");
+
+    public static bool TryOutdated(string name, out ulong group) => TryNumbered(name, OutdatedSuffix, out group);
 
     public static string Snapshot(GroupId group, LogIndex index, Term term) =>
         string.Create(CultureInfo.InvariantCulture, $"{group.Value:x16}-{index.Value:x16}-{term.Value:x16}{SnapshotSuffix}");

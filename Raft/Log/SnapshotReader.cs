@@ -35,6 +35,8 @@ public sealed class SnapshotReader : IDisposable
     /// <summary>The data folder that contains the snapshot; null for a file elsewhere, such as a backup.</summary>
     internal IFileSystem? Folder { get; init; }
 
+    internal PartTable Table => _table;
+
     /// <summary>The group whose state it is.</summary>
     public GroupId Group => _header.Group;
 
@@ -187,7 +189,8 @@ public sealed class SnapshotReader : IDisposable
         return _chunk.AsSpan((int)skip..(SnapshotChunk.HeaderBytes + bytes));
     }
 
-    private ReadOnlySpan<byte> ReadPart(PartReference part)
+    /// <summary>Reads and verifies a part of the <see cref="Table"/>. Valid until the next call.</summary>
+    internal ReadOnlySpan<byte> ReadPart(PartReference part)
     {
         ObjectDisposedException.ThrowIf(_store is null, this);
         if (_partNumber != part.Number)

@@ -17,10 +17,16 @@ public sealed class SnapshotStore
     {
         _files = files;
         Parts = new(files);
+        Received = new(files, Parts);
     }
 
     /// <summary>The immutable data files (parts) that snapshots refer to and share. Safe for concurrent use.</summary>
     public PartStore Parts { get; }
+
+    internal ReceivedParts Received { get; }
+
+    /// <summary>The groups that had the mark of <see cref="MarkOutdated"/> when the log was opened.</summary>
+    internal HashSet<GroupId> Outdated { get; } = [];
 
     internal bool IsWriting => _stored.Exists(static one => one.Writer is { IsOpen: true });
 
@@ -182,6 +188,21 @@ public sealed class SnapshotStore
         }
     }
 
+    /// <summary>Sets or removes the mark with which a group fetches another member's snapshot at the next start.</summary>
+    internal void MarkOutdated(GroupId group, bool isOutdated)
+    {
+        if (isOutdated)
+        {
+            _files.Create(FileNames.Outdated(group), 0).Dispose();
+        }
+        else
+        {
+            _files.Delete(FileNames.Outdated(group));
+        }
+
+        _files.SyncFolder();
+    }
+
     /// <summary>Registers a complete snapshot that its group has begun to use.</summary>
     internal void Completed(GroupId group, Snapshot snapshot)
     {
@@ -204,8 +225,21 @@ public sealed class SnapshotStore
     internal void Load(IReadOnlyList<string> names, List<string> garbage)
     {
         var parts = new Dictionary<string, IReadOnlyList<PartReference>?>(StringComparer.Ordinal);
+        foreach (var name in names.Where(FileNames.IsReceived))
+        {
+            var (listed, present) = (Received.Load(name), PartFiles.NumbersIn(names));
+            listed.ForEach(part => Parts.Skip(part.Number));
+            parts[name] = listed.FindAll(part => present.Contains(part.Number));
+            garbage.Remove(name);
+        }
+
         foreach (var name in names)
         {
+            if (FileNames.TryOutdated(name, out var outdated))
+            {
+                Outdated.Add(new(outdated));
+            }
+
             if (!FileNames.TrySnapshot(name, out var group, out var index, out var term, out var isPartial))
             {
                 continue;

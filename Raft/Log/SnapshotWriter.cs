@@ -178,6 +178,36 @@ public sealed class SnapshotWriter : IDisposable
         }
     }
 
+    /// <summary>Inserts parts between the bytes that were written, as if each had been referred to at its position.</summary>
+    internal void Interleave(PartTable table)
+    {
+        Invariant.Check(!_isDone && _table.Parts.Count == 0);
+        var (end, checksum) = (Bytes + table.Bytes, 0u);
+        var stored = new byte[SnapshotChunk.Stride];
+        for (var at = 0L; at < end; )
+        {
+            var (part, position, bytes) = table.Locate(at);
+            if (part is null)
+            {
+                var (chunk, skip) = Math.DivRem(position, LogLimits.SnapshotChunkBytes);
+                var isBuffered = chunk == _chunks;
+                _ = isBuffered ? 0 : _file.ReadAt(stored, SnapshotChunk.OffsetOf(chunk));
+                bytes = Math.Min(Math.Min(bytes, end - at), LogLimits.SnapshotChunkBytes - skip);
+                checksum = Crc32C.Append(checksum, (isBuffered ? _buffer : stored).AsSpan(SnapshotChunk.HeaderBytes + (int)skip, (int)bytes));
+            }
+            else
+            {
+                _store.Hold([part.Value]);
+                _table.Add(at, part.Value);
+                checksum = Crc32C.Combine(checksum, part.Value.Checksum, bytes);
+            }
+
+            at += bytes;
+        }
+
+        Checksum = checksum;
+    }
+
     private void WriteChunk()
     {
         SnapshotChunk.Seal(_buffer, _chunks, _filled);

@@ -34,7 +34,7 @@ internal static class ClusterFuzz
             Arity = ArgumentArity.ZeroOrMore,
             AllowMultipleArgumentsPerToken = true,
         };
-        drills.AcceptOnlyFromAmong(DefaultMix.DrillNames);
+        drills.AcceptOnlyFromAmong(DefaultMix.AllDrillNames);
         var trials = new Option<string[]>("--trials")
         {
             Description = "Only these trials, or without names all, in turn. An unknown name lists them.",
@@ -82,7 +82,8 @@ internal static class ClusterFuzz
                 {
                     Seed = seed.Of(parsed),
                     Runs = seeds > 0 ? seeds : parsed.GetValue(runs),
-                    ShrinksMax = parsed.GetValue(shrinks),
+                    StepsMax = ClusterScenario.Options.StepsMax * ((drilled ?? []).Except(DefaultMix.DrillNames).Any() ? 10 : 1),
+ShrinksMax = parsed.GetValue(shrinks),
                     Replay = parsed.GetValue(replay) ?? Environment.GetEnvironmentVariable("WW_REPLAY"),
                     LogLevel = parsed.GetValue(level),
                     Argument = chosen.Length > 0 ? string.Join(',', chosen) : string.Join(',', parsed.GetValue(faults) ?? []),

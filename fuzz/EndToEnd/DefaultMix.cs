@@ -175,9 +175,17 @@ internal static class DefaultMix
         ConsumerDrills.ServiceCostAsync,
         ConsumerDrills.CrashingConsumerAsync,
         ConsumerDrills.BatchUpgradeAsync,
+        SpaceDrills.MissingPartsAsync,
+        BacklogDrills.ConsumersOnFullDisksAsync,
+        BacklogDrills.ConsumersWithFullMemoryAsync,
     ];
 
-    public static string[] DrillNames => Array.ConvertAll(s_drills, static drill => drill.Method.Name[..^"Async".Length]);
+    /// <summary>Adds the drills that write hundreds of megabytes, and so run only when they are named.</summary>
+    private static readonly Func<Drill, Task>[] s_allDrills = [.. s_drills, SpaceDrills.RemovedFifthAsync, SpaceDrills.FullFollowerAsync];
+
+    public static string[] AllDrillNames => Array.ConvertAll(s_allDrills, static drill => drill.Method.Name[..^"Async".Length]);
+
+    public static string[] DrillNames => AllDrillNames[..s_drills.Length];
 
     /// <summary>This many consecutive seeds run each drill at least once, because any three of them run two drills.</summary>
     public static int SeedsForAllDrills => (s_drills.Length + 1) / 2 * 3;
@@ -204,7 +212,7 @@ internal static class DefaultMix
             name = InTurn(DrillNames, turn);
         }
 
-        var index = Array.IndexOf(DrillNames, name);
+        var index = Array.IndexOf(AllDrillNames, name);
         if (index < 0)
         {
             await new ClusterScenario(cluster, Setup.Draw(cluster.Seed, only)).RunAsync();
@@ -213,7 +221,7 @@ internal static class DefaultMix
 
         cluster.Log($"drill: {name}");
         var drill = new Drill(cluster);
-        await s_drills[index](drill);
+        await s_allDrills[index](drill);
         await FinalCheck.RunAsync(drill);
         await RemedyCheck.RunAsync(drill, name);
     }

@@ -101,6 +101,7 @@ internal static class Ways
         "BootContext",
         "ProgramQueues",
         "Consensus.Sink",
+        "Consensus.Parts",
     ];
 
     /// <summary>The way to an interface; null if no session leads there.</summary>

@@ -48,6 +48,7 @@ public class StaticStateTests
         ["diagnostics of the process"] = ["Gauges", "Guard", "LeakDetector"],
         ["what has no owner, because no node or client uses it"] = ["GuestStacks", "ReceiveThreads"],
         ["a limit that the system sets for the process"] = ["MappingBudget"],
+        ["what flows with one call of a handler"] = ["HandlerAllowance"],
     };
 
     [Fact]

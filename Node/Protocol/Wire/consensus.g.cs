@@ -2,6 +2,7 @@
 #nullable enable
 
 [assembly: global::Wetware.Rpc.RpcInterface(0xe605df84b5186d97UL, "Consensus", "step", "snapshot", "propose", "join", "status", "members", "order", "attach", "reach", "fetch", "relay", "steer", "copy", "places", "admission", "markLevel", "digests", "payload", "storedEntry", "storedTerms", "cut", "founding", "ping", "health", "consumers", Streaming = new ushort[] { 0 })]
+[assembly: global::Wetware.Rpc.RpcInterface(0xd082eb6afd40dc4aUL, "Consensus.Parts", "table", "hash", "read")]
 [assembly: global::Wetware.Rpc.RpcInterface(0xc4661d27f76309cbUL, "Consensus.Sink", "write", "done", Streaming = new ushort[] { 0 })]
 [assembly: global::Wetware.Rpc.RpcInterface(0x9e510bff512efe08UL, "Consensus.Cut", "ready", "pause", "capture", "open")]
 
@@ -38,7 +39,10 @@ public static class Consensus
         /// </summary>
         public global::Wetware.Rpc.StreamRequest<global::Wetware.Protocol.Wire.Consensus.StepParams.Builder> StepRequest() => new(Capability.NewRequest(TypeId, 0));
 
-        /// <summary>Announces a snapshot message. Its data follows in chunks, starting at offset `from`: the part before it arrived in an earlier transfer.</summary>
+        /// <summary>
+        /// Announces a snapshot message. Its data follows in chunks, starting at offset `from`: the part before it arrived in an earlier transfer.
+        /// If the snapshot has parts, the receiver may read what it lacks from `parts` before it answers. Then `from` is the size.
+        /// </summary>
         public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.Consensus.SnapshotParams.Builder, global::Wetware.Protocol.Wire.Consensus.SnapshotResults.Reader, global::Wetware.Protocol.Wire.Consensus.SnapshotResults.Pipeline> SnapshotRequest() => new(Capability.NewRequest(TypeId, 1));
 
         /// <summary>Asks the leader to replicate commands, each with its own outcome. They enter the log together, in this order.</summary>
@@ -342,7 +346,10 @@ public static class Consensus
         /// </summary>
         global::System.Threading.Tasks.ValueTask StepAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.Consensus.StepParams.Reader, global::Wetware.Rpc.StreamResult.Builder> call) => call.UnimplementedAsync();
 
-        /// <summary>Announces a snapshot message. Its data follows in chunks, starting at offset `from`: the part before it arrived in an earlier transfer.</summary>
+        /// <summary>
+        /// Announces a snapshot message. Its data follows in chunks, starting at offset `from`: the part before it arrived in an earlier transfer.
+        /// If the snapshot has parts, the receiver may read what it lacks from `parts` before it answers. Then `from` is the size.
+        /// </summary>
         global::System.Threading.Tasks.ValueTask SnapshotAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.Consensus.SnapshotParams.Reader, global::Wetware.Protocol.Wire.Consensus.SnapshotResults.Builder> call) => call.UnimplementedAsync();
 
         /// <summary>Asks the leader to replicate commands, each with its own outcome. They enter the log together, in this order.</summary>
@@ -489,6 +496,480 @@ public static class Consensus
             24 => server.ConsumersAsync(new(call)),
             _ => call.UnimplementedAsync(),
         };
+    }
+
+    /// <summary>A snapshot of which some ranges are files of their own. Positions are those in its whole data.</summary>
+    public static class Parts
+    {
+        /// <summary>The id of the interface.</summary>
+        public const ulong TypeId = 0xd082eb6afd40dc4aUL;
+
+        /// <summary>Calls Parts. Owns its reference, unless that is borrowed. Dispose it when done.</summary>
+        public readonly struct Client : global::Wetware.Rpc.ICapabilityClient<Client>, global::Wetware.Capnp.IPointerReader<Client>, global::Wetware.Capnp.IPointerBuilder<Client>
+        {
+            /// <summary>Views a reference as this interface.</summary>
+            public Client(global::Wetware.Rpc.Capability capability) => Capability = capability;
+
+            /// <summary>The id of the interface.</summary>
+            public static ulong InterfaceId => TypeId;
+
+            /// <summary>The reference that the calls use.</summary>
+            public global::Wetware.Rpc.Capability Capability { get; }
+
+            /// <summary>Views a reference as this interface.</summary>
+            public static Client From(global::Wetware.Rpc.Capability capability) => new(capability);
+
+            /// <summary>Creates a client of a local object. The object is disposed with its last reference.</summary>
+            public static Client Serve(IServer server) => new(global::Wetware.Rpc.Capability.Serve(server));
+
+            /// <summary>The next bytes of its table of parts, as in its file; none at the end.</summary>
+            public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.Consensus.Parts.TableParams.Builder, global::Wetware.Protocol.Wire.Consensus.Parts.TableResults.Reader, global::Wetware.Rpc.NoPipeline> TableRequest() => new(Capability.NewRequest(TypeId, 0));
+
+            /// <summary>The next bytes of its table of parts, as in its file; none at the end.</summary>
+            public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.Consensus.Parts.TableResults.Reader, global::Wetware.Rpc.NoPipeline> Table(uint from, global::System.Threading.CancellationToken cancellationToken = default)
+            {
+                var request = TableRequest();
+                request.Params.From = from;
+                return request.Send(cancellationToken);
+            }
+
+            /// <summary>The hash of the part that begins at a position.</summary>
+            public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.Consensus.Parts.HashParams.Builder, global::Wetware.Protocol.Wire.Consensus.Parts.HashResults.Reader, global::Wetware.Rpc.NoPipeline> HashRequest() => new(Capability.NewRequest(TypeId, 1));
+
+            /// <summary>The hash of the part that begins at a position.</summary>
+            public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.Consensus.Parts.HashResults.Reader, global::Wetware.Rpc.NoPipeline> Hash(ulong position, global::System.Threading.CancellationToken cancellationToken = default)
+            {
+                var request = HashRequest();
+                request.Params.Position = position;
+                return request.Send(cancellationToken);
+            }
+
+            /// <summary>Starts a request of read. Fill it in and send it.</summary>
+            public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.Consensus.Parts.ReadParams.Builder, global::Wetware.Protocol.Wire.Consensus.Parts.ReadResults.Reader, global::Wetware.Rpc.NoPipeline> ReadRequest() => new(Capability.NewRequest(TypeId, 2));
+
+            /// <summary>Calls read.</summary>
+            public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.Consensus.Parts.ReadResults.Reader, global::Wetware.Rpc.NoPipeline> Read(ulong position, uint count, global::System.Threading.CancellationToken cancellationToken = default)
+            {
+                var request = ReadRequest();
+                request.Params.Position = position;
+                request.Params.Count = count;
+                return request.Send(cancellationToken);
+            }
+
+            /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>
+            public Client AddRef() => new(Capability.AddRef());
+
+            /// <summary>Releases the reference.</summary>
+            public void Dispose() => Capability.Dispose();
+
+            static Client global::Wetware.Capnp.IPointerReader<Client>.Read(global::Wetware.Capnp.PointerReader pointer) => new(global::Wetware.Rpc.Capability.Read(pointer));
+
+            static Client global::Wetware.Capnp.IPointerBuilder<Client>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(global::Wetware.Rpc.Capability.Read(pointer.AsReader()));
+        }
+
+        /// <summary>Implement this to serve Parts. Calls of methods that are not implemented fail as unimplemented.</summary>
+        public interface IServer : global::Wetware.Rpc.ICapabilityServer
+        {
+            /// <summary>The next bytes of its table of parts, as in its file; none at the end.</summary>
+            global::System.Threading.Tasks.ValueTask TableAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.Consensus.Parts.TableParams.Reader, global::Wetware.Protocol.Wire.Consensus.Parts.TableResults.Builder> call) => call.UnimplementedAsync();
+
+            /// <summary>The hash of the part that begins at a position.</summary>
+            global::System.Threading.Tasks.ValueTask HashAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.Consensus.Parts.HashParams.Reader, global::Wetware.Protocol.Wire.Consensus.Parts.HashResults.Builder> call) => call.UnimplementedAsync();
+
+            /// <summary>Answers read.</summary>
+            global::System.Threading.Tasks.ValueTask ReadAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.Consensus.Parts.ReadParams.Reader, global::Wetware.Protocol.Wire.Consensus.Parts.ReadResults.Builder> call) => call.UnimplementedAsync();
+
+            global::System.Threading.Tasks.ValueTask global::Wetware.Rpc.ICapabilityServer.DispatchAsync(ulong interfaceId, ushort methodId, global::Wetware.Rpc.CallContext call) => interfaceId switch
+            {
+                TypeId => DispatchAsync(this, methodId, call),
+                _ => call.UnimplementedAsync(),
+            };
+
+            /// <summary>Passes a call of one of this interface's own methods to the server.</summary>
+            static global::System.Threading.Tasks.ValueTask DispatchAsync(IServer server, ushort methodId, global::Wetware.Rpc.CallContext call) => methodId switch
+            {
+                0 => server.TableAsync(new(call)),
+                1 => server.HashAsync(new(call)),
+                2 => server.ReadAsync(new(call)),
+                _ => call.UnimplementedAsync(),
+            };
+        }
+
+        /// <summary>The struct table$Params.</summary>
+        public static class TableParams
+        {
+            /// <summary>The id of the type.</summary>
+            public const ulong TypeId = 0xc6af4d5abab03e9eUL;
+
+            /// <summary>Reads TableParams. Valid while its message is open.</summary>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            {
+                private readonly global::Wetware.Capnp.StructReader _raw;
+
+                /// <summary>Views a struct as this type.</summary>
+                public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+                /// <summary>The struct without its type.</summary>
+                public global::Wetware.Capnp.StructReader Raw => _raw;
+
+                /// <summary>The field from.</summary>
+                public uint From => _raw.GetUInt32(0);
+
+                static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+                static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+            }
+
+            /// <summary>Writes TableParams. Valid until its message is reset or disposed.</summary>
+            public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+            {
+                private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+                /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+                public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+                /// <summary>The struct without its type.</summary>
+                public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+                /// <summary>The field from.</summary>
+                public uint From
+                {
+                    get => _raw.GetUInt32(0);
+                    set => _raw.SetUInt32(0, value);
+                }
+
+                /// <summary>A reader of the current content.</summary>
+                public global::Wetware.Protocol.Wire.Consensus.Parts.TableParams.Reader AsReader() => new(_raw.AsReader());
+
+                static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
+
+                static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+                static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 0)));
+            }
+        }
+
+        /// <summary>The struct table$Results.</summary>
+        public static class TableResults
+        {
+            /// <summary>The id of the type.</summary>
+            public const ulong TypeId = 0x9cb2423870dcc018UL;
+
+            /// <summary>Reads TableResults. Valid while its message is open.</summary>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            {
+                private readonly global::Wetware.Capnp.StructReader _raw;
+
+                /// <summary>Views a struct as this type.</summary>
+                public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+                /// <summary>The struct without its type.</summary>
+                public global::Wetware.Capnp.StructReader Raw => _raw;
+
+                /// <summary>Whether rows is set.</summary>
+                public bool HasRows => _raw.HasPointer(0);
+
+                /// <summary>The field rows.</summary>
+                public global::Wetware.Capnp.DataReader Rows => _raw.GetPointer(0).GetData();
+
+                static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+                static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+            }
+
+            /// <summary>Writes TableResults. Valid until its message is reset or disposed.</summary>
+            public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+            {
+                private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+                /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+                public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+                /// <summary>The struct without its type.</summary>
+                public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+                /// <summary>Whether rows is set.</summary>
+                public bool HasRows => _raw.HasPointer(0);
+
+                /// <summary>The field rows.</summary>
+                public global::Wetware.Capnp.DataBuilder Rows => _raw.GetPointer(0).Get<global::Wetware.Capnp.DataBuilder>();
+
+                /// <summary>Copies bytes into the field.</summary>
+                public void SetRows(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetData(value);
+
+                /// <summary>Creates new data of zeros.</summary>
+                public global::Wetware.Capnp.DataBuilder InitRows(int count) => _raw.GetPointer(0).Init<global::Wetware.Capnp.DataBuilder>(count);
+
+                /// <summary>Attaches an orphan of this message, without a copy.</summary>
+                public void AdoptRows(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+                /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+                public global::Wetware.Capnp.Orphan DisownRows() => _raw.GetPointer(0).Disown();
+
+                /// <summary>A reader of the current content.</summary>
+                public global::Wetware.Protocol.Wire.Consensus.Parts.TableResults.Reader AsReader() => new(_raw.AsReader());
+
+                static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
+
+                static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+                static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 1)));
+            }
+        }
+
+        /// <summary>The struct hash$Params.</summary>
+        public static class HashParams
+        {
+            /// <summary>The id of the type.</summary>
+            public const ulong TypeId = 0xa62343789e552926UL;
+
+            /// <summary>Reads HashParams. Valid while its message is open.</summary>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            {
+                private readonly global::Wetware.Capnp.StructReader _raw;
+
+                /// <summary>Views a struct as this type.</summary>
+                public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+                /// <summary>The struct without its type.</summary>
+                public global::Wetware.Capnp.StructReader Raw => _raw;
+
+                /// <summary>The field position.</summary>
+                public ulong Position => _raw.GetUInt64(0);
+
+                static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+                static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+            }
+
+            /// <summary>Writes HashParams. Valid until its message is reset or disposed.</summary>
+            public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+            {
+                private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+                /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+                public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+                /// <summary>The struct without its type.</summary>
+                public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+                /// <summary>The field position.</summary>
+                public ulong Position
+                {
+                    get => _raw.GetUInt64(0);
+                    set => _raw.SetUInt64(0, value);
+                }
+
+                /// <summary>A reader of the current content.</summary>
+                public global::Wetware.Protocol.Wire.Consensus.Parts.HashParams.Reader AsReader() => new(_raw.AsReader());
+
+                static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
+
+                static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+                static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 0)));
+            }
+        }
+
+        /// <summary>The struct hash$Results.</summary>
+        public static class HashResults
+        {
+            /// <summary>The id of the type.</summary>
+            public const ulong TypeId = 0xfdbb37a6c5095386UL;
+
+            /// <summary>Reads HashResults. Valid while its message is open.</summary>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            {
+                private readonly global::Wetware.Capnp.StructReader _raw;
+
+                /// <summary>Views a struct as this type.</summary>
+                public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+                /// <summary>The struct without its type.</summary>
+                public global::Wetware.Capnp.StructReader Raw => _raw;
+
+                /// <summary>Whether sha256 is set.</summary>
+                public bool HasSha256 => _raw.HasPointer(0);
+
+                /// <summary>The field sha256.</summary>
+                public global::Wetware.Capnp.DataReader Sha256 => _raw.GetPointer(0).GetData();
+
+                static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+                static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+            }
+
+            /// <summary>Writes HashResults. Valid until its message is reset or disposed.</summary>
+            public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+            {
+                private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+                /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+                public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+                /// <summary>The struct without its type.</summary>
+                public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+                /// <summary>Whether sha256 is set.</summary>
+                public bool HasSha256 => _raw.HasPointer(0);
+
+                /// <summary>The field sha256.</summary>
+                public global::Wetware.Capnp.DataBuilder Sha256 => _raw.GetPointer(0).Get<global::Wetware.Capnp.DataBuilder>();
+
+                /// <summary>Copies bytes into the field.</summary>
+                public void SetSha256(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetData(value);
+
+                /// <summary>Creates new data of zeros.</summary>
+                public global::Wetware.Capnp.DataBuilder InitSha256(int count) => _raw.GetPointer(0).Init<global::Wetware.Capnp.DataBuilder>(count);
+
+                /// <summary>Attaches an orphan of this message, without a copy.</summary>
+                public void AdoptSha256(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+                /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+                public global::Wetware.Capnp.Orphan DisownSha256() => _raw.GetPointer(0).Disown();
+
+                /// <summary>A reader of the current content.</summary>
+                public global::Wetware.Protocol.Wire.Consensus.Parts.HashResults.Reader AsReader() => new(_raw.AsReader());
+
+                static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
+
+                static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+                static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 1)));
+            }
+        }
+
+        /// <summary>The struct read$Params.</summary>
+        public static class ReadParams
+        {
+            /// <summary>The id of the type.</summary>
+            public const ulong TypeId = 0xd10dc60b1c861ab5UL;
+
+            /// <summary>Reads ReadParams. Valid while its message is open.</summary>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            {
+                private readonly global::Wetware.Capnp.StructReader _raw;
+
+                /// <summary>Views a struct as this type.</summary>
+                public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+                /// <summary>The struct without its type.</summary>
+                public global::Wetware.Capnp.StructReader Raw => _raw;
+
+                /// <summary>The field position.</summary>
+                public ulong Position => _raw.GetUInt64(0);
+
+                /// <summary>The field count.</summary>
+                public uint Count => _raw.GetUInt32(2);
+
+                static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+                static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+            }
+
+            /// <summary>Writes ReadParams. Valid until its message is reset or disposed.</summary>
+            public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+            {
+                private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+                /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+                public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+                /// <summary>The struct without its type.</summary>
+                public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+                /// <summary>The field position.</summary>
+                public ulong Position
+                {
+                    get => _raw.GetUInt64(0);
+                    set => _raw.SetUInt64(0, value);
+                }
+
+                /// <summary>The field count.</summary>
+                public uint Count
+                {
+                    get => _raw.GetUInt32(2);
+                    set => _raw.SetUInt32(2, value);
+                }
+
+                /// <summary>A reader of the current content.</summary>
+                public global::Wetware.Protocol.Wire.Consensus.Parts.ReadParams.Reader AsReader() => new(_raw.AsReader());
+
+                static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 0);
+
+                static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+                static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(2, 0)));
+            }
+        }
+
+        /// <summary>The struct read$Results.</summary>
+        public static class ReadResults
+        {
+            /// <summary>The id of the type.</summary>
+            public const ulong TypeId = 0xf3e662751b8dc574UL;
+
+            /// <summary>Reads ReadResults. Valid while its message is open.</summary>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            {
+                private readonly global::Wetware.Capnp.StructReader _raw;
+
+                /// <summary>Views a struct as this type.</summary>
+                public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+                /// <summary>The struct without its type.</summary>
+                public global::Wetware.Capnp.StructReader Raw => _raw;
+
+                /// <summary>Whether bytes is set.</summary>
+                public bool HasBytes => _raw.HasPointer(0);
+
+                /// <summary>The field bytes.</summary>
+                public global::Wetware.Capnp.DataReader Bytes => _raw.GetPointer(0).GetData();
+
+                static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+                static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+            }
+
+            /// <summary>Writes ReadResults. Valid until its message is reset or disposed.</summary>
+            public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+            {
+                private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+                /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+                public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+                /// <summary>The struct without its type.</summary>
+                public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+                /// <summary>Whether bytes is set.</summary>
+                public bool HasBytes => _raw.HasPointer(0);
+
+                /// <summary>The field bytes.</summary>
+                public global::Wetware.Capnp.DataBuilder Bytes => _raw.GetPointer(0).Get<global::Wetware.Capnp.DataBuilder>();
+
+                /// <summary>Copies bytes into the field.</summary>
+                public void SetBytes(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetData(value);
+
+                /// <summary>Creates new data of zeros.</summary>
+                public global::Wetware.Capnp.DataBuilder InitBytes(int count) => _raw.GetPointer(0).Init<global::Wetware.Capnp.DataBuilder>(count);
+
+                /// <summary>Attaches an orphan of this message, without a copy.</summary>
+                public void AdoptBytes(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+                /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+                public global::Wetware.Capnp.Orphan DisownBytes() => _raw.GetPointer(0).Disown();
+
+                /// <summary>A reader of the current content.</summary>
+                public global::Wetware.Protocol.Wire.Consensus.Parts.ReadResults.Reader AsReader() => new(_raw.AsReader());
+
+                static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
+
+                static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+                static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 1)));
+            }
+        }
     }
 
     /// <summary>The interface Sink.</summary>
@@ -1410,6 +1891,12 @@ public static class Consensus
             /// <summary>The field size.</summary>
             public ulong Size => _raw.GetUInt64(0);
 
+            /// <summary>Whether parts is set.</summary>
+            public bool HasParts => _raw.HasPointer(1);
+
+            /// <summary>The field parts.</summary>
+            public global::Wetware.Protocol.Wire.Consensus.Parts.Client Parts => _raw.GetPointer(1).Get<global::Wetware.Protocol.Wire.Consensus.Parts.Client>();
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -1451,14 +1938,42 @@ public static class Consensus
                 set => _raw.SetUInt64(0, value);
             }
 
+            /// <summary>Whether parts is set.</summary>
+            public bool HasParts => _raw.HasPointer(1);
+
+            /// <summary>The field parts.</summary>
+            public global::Wetware.Protocol.Wire.Consensus.Parts.Client Parts => _raw.GetPointer(1).Get<global::Wetware.Protocol.Wire.Consensus.Parts.Client>();
+
+            /// <summary>Sets the capability. The message adds a reference.</summary>
+            public void SetParts(global::Wetware.Protocol.Wire.Consensus.Parts.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(1), value.Capability);
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Consensus.SnapshotParams.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 1)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 2)));
+        }
+
+        /// <summary>The capabilities in a SnapshotParams that has not arrived yet.</summary>
+        public readonly struct Pipeline : global::Wetware.Rpc.IPipeline<Pipeline>
+        {
+            private readonly global::Wetware.Rpc.Answer _answer;
+            private readonly global::Wetware.Rpc.PipelinePath _path;
+
+            /// <summary>The struct at a path of an answer's results.</summary>
+            public Pipeline(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path)
+            {
+                _answer = answer;
+                _path = path;
+            }
+
+            /// <summary>The field parts.</summary>
+            public global::Wetware.Protocol.Wire.Consensus.Parts.Client Parts => new(_answer.GetCapability(_path.Field(1)));
+
+            static Pipeline global::Wetware.Rpc.IPipeline<Pipeline>.Of(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path) => new(answer, path);
         }
     }
 
@@ -2693,6 +3208,12 @@ public static class Consensus
             /// <summary>The field data.</summary>
             public global::Wetware.Protocol.Wire.Backup.Client Data => _raw.GetPointer(1).Get<global::Wetware.Protocol.Wire.Backup.Client>();
 
+            /// <summary>Whether parts is set.</summary>
+            public bool HasParts => _raw.HasPointer(2);
+
+            /// <summary>The field parts.</summary>
+            public global::Wetware.Protocol.Wire.Consensus.Parts.Client Parts => _raw.GetPointer(2).Get<global::Wetware.Protocol.Wire.Consensus.Parts.Client>();
+
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
             static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -2750,14 +3271,23 @@ public static class Consensus
             /// <summary>Sets the capability. The message adds a reference.</summary>
             public void SetData(global::Wetware.Protocol.Wire.Backup.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(1), value.Capability);
 
+            /// <summary>Whether parts is set.</summary>
+            public bool HasParts => _raw.HasPointer(2);
+
+            /// <summary>The field parts.</summary>
+            public global::Wetware.Protocol.Wire.Consensus.Parts.Client Parts => _raw.GetPointer(2).Get<global::Wetware.Protocol.Wire.Consensus.Parts.Client>();
+
+            /// <summary>Sets the capability. The message adds a reference.</summary>
+            public void SetParts(global::Wetware.Protocol.Wire.Consensus.Parts.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(2), value.Capability);
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Consensus.FetchResults.Reader AsReader() => new(_raw.AsReader());
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 2);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(2, 2)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(2, 3)));
         }
 
         /// <summary>The capabilities in a FetchResults that has not arrived yet.</summary>
@@ -2775,6 +3305,9 @@ public static class Consensus
 
             /// <summary>The field data.</summary>
             public global::Wetware.Protocol.Wire.Backup.Client Data => new(_answer.GetCapability(_path.Field(1)));
+
+            /// <summary>The field parts.</summary>
+            public global::Wetware.Protocol.Wire.Consensus.Parts.Client Parts => new(_answer.GetCapability(_path.Field(2)));
 
             static Pipeline global::Wetware.Rpc.IPipeline<Pipeline>.Of(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path) => new(answer, path);
         }

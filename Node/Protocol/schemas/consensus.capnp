@@ -9,8 +9,9 @@ interface Consensus {
   # are the member number and the server id of the sender. The call fails if the same member runs in another process. Then the sender must
   # stop.
 
-  snapshot @1 (message :Message, size :UInt64) -> (sink :Sink, from :UInt64);
+  snapshot @1 (message :Message, size :UInt64, parts :Parts) -> (sink :Sink, from :UInt64);
   # Announces a snapshot message. Its data follows in chunks, starting at offset `from`: the part before it arrived in an earlier transfer.
+  # If the snapshot has parts, the receiver may read what it lacks from `parts` before it answers. Then `from` is the size.
 
   propose @2 (group :UInt64, commands :List(Data)) -> (outcomes :List(Outcome));
   # Asks the leader to replicate commands, each with its own outcome. They enter the log together, in this order.
@@ -36,7 +37,8 @@ interface Consensus {
   reach @8 (addrs :List(Data)) -> (reached :Bool, note :Text);
   # Tries to connect to the caller at these addresses. The note says why it failed; empty while this is uncertain.
 
-  fetch @9 (group :UInt64, node :UInt64, from :UInt64, term :UInt64) -> (message :Message, size :UInt64, crc :UInt32, data :Member.Backup);
+  fetch @9 (group :UInt64, node :UInt64, from :UInt64, term :UInt64)
+    -> (message :Message, size :UInt64, crc :UInt32, data :Member.Backup, parts :Parts);
   # Opens a snapshot at or after an index for a member whose own one is damaged. Any member with a state answers, also without a leader.
   # The caller knows that the entry with this index and term is committed.
   # The message describes the snapshot. `data` returns its bytes as `Sink` would get them.
@@ -51,6 +53,18 @@ interface Consensus {
 
   copy @12 (group :UInt64) -> (backup :Member.Backup, size :UInt64, warnings :List(Text));
   # Opens a copy of a placement group, for a member that makes a backup of all groups.
+
+  interface Parts {
+    # A snapshot of which some ranges are files of their own. Positions are those in its whole data.
+
+    table @0 (from :UInt32) -> (rows :Data);
+    # The next bytes of its table of parts, as in its file; none at the end.
+
+    hash @1 (position :UInt64) -> (sha256 :Data);
+    # The hash of the part that begins at a position.
+
+    read @2 (position :UInt64, count :UInt32) -> (bytes :Data);
+  }
 
   interface Sink {
     write @0 (chunk :Data) -> stream;

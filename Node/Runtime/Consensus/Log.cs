@@ -38,8 +38,8 @@ internal static partial class Log
     [LoggerMessage(15, LogLevel.Debug, "sending a snapshot of {Bytes} bytes at {Index} to member {Member}")]
     public static partial void SnapshotSending(ILogger logger, long bytes, ulong index, string member);
 
-    [LoggerMessage(16, LogLevel.Information, "sent a snapshot of {Bytes} bytes at {Index} to member {Member}")]
-    public static partial void SnapshotSent(ILogger logger, long bytes, ulong index, string member);
+    [LoggerMessage(16, LogLevel.Information, "sent a snapshot of {Bytes} bytes at {Index} to member {Member}, which lacked {SentBytes}")]
+    public static partial void SnapshotSent(ILogger logger, long bytes, ulong index, string member, long sentBytes);
 
     [LoggerMessage(70, LogLevel.Warning, "unneeded parts of the log could not be removed: {Reason}")]
     public static partial void NotReclaimed(ILogger logger, string reason);

@@ -91,7 +91,7 @@ internal sealed class Ballast(IFileSystem files, int pieceBytes) : IFileSystem
     }
 
     public IFile Open(string name) =>
-        FileNames.TrySnapshot(name, out _, out _, out _, out var isPartial) && isPartial ? new GrowingFile(this, files.Open(name)) : files.Open(name);
+        FileNames.IsReceived(name) || (FileNames.TrySnapshot(name, out _, out _, out _, out var isPartial) && isPartial) ? new GrowingFile(this, files.Open(name)) : files.Open(name);
 
     public IReadOnlyList<string> List() => files.List();
 

@@ -166,7 +166,7 @@ public sealed class PartStore
     {
         var present = PartFiles.NumbersIn(names);
         var unnamed = present.ToHashSet();
-        _last = present.Count == 0 ? 0 : present.Max();
+        _last = present.Append(_last).Max();
 
         IsSuspect = names.Contains(FileNames.Suspect);
         foreach (var (name, parts) in snapshots)
@@ -198,6 +198,37 @@ public sealed class PartStore
             {
                 _known[part.Number] = part;
             }
+        }
+    }
+
+    /// <summary>Keeps new parts from getting a number that a file still names. Called before <see cref="Load"/>.</summary>
+    internal void Skip(ulong number) => _last = Math.Max(_last, number);
+
+    /// <summary>For each part of another store, finds and holds one of the same length and checksum; the default if there is none.</summary>
+    internal PartReference[] HoldSimilar(IReadOnlyList<PartReference> others)
+    {
+        var own = new Dictionary<PartReference, PartReference>();
+        lock (_gate)
+        {
+            foreach (var part in _known.Values.Where(part => !IsDamaged(part)))
+            {
+                // The newest wins, because it may have been fetched in the place of a damaged one.
+                var content = part with { Number = 0 };
+                own[content] = own.GetValueOrDefault(content).Number > part.Number ? own[content] : part;
+            }
+
+            PartReference[] found = [.. others.Select(other => own.GetValueOrDefault(other with { Number = 0 }))];
+            Hold(Array.FindAll(found, static part => part != default));
+            return found;
+        }
+    }
+
+    /// <summary>The parts that a snapshot holds.</summary>
+    internal PartReference[] HeldFor(string snapshot)
+    {
+        lock (_gate)
+        {
+            return [.. _snapshots.GetValueOrDefault(snapshot) ?? []];
         }
     }
 

@@ -18,6 +18,9 @@ internal sealed class PartTable
 
     public IReadOnlyList<PartReference> Parts => _parts;
 
+    /// <summary>Where each of the <see cref="Parts"/> begins in the data.</summary>
+    public IReadOnlyList<long> Positions => _positions;
+
     /// <summary>The total size of all parts in bytes.</summary>
     public long Bytes { get; private set; }
 

@@ -39,6 +39,13 @@ internal sealed class SimulatedDisk : IFileSystem
     /// <summary>The maximum number of bytes in all files together.</summary>
     public long Capacity { get; set; } = long.MaxValue;
 
+    /// <summary>Whether <see cref="FreeBytes"/> shows a limited <see cref="Capacity"/>. A quota of a real file system may not show.</summary>
+    public bool ReportsCapacity { get; set; }
+
+    public long UsedBytes => _names.Values.Sum(static inode => (long)inode.Length);
+
+    public long FreeBytes => ReportsCapacity && Capacity < long.MaxValue ? Math.Max(0, Capacity - UsedBytes) : long.MaxValue;
+
     /// <summary>Whether the next write is misdirected, if possible: written to a wrong position of its file. Applies only once.</summary>
     public bool IsNextAstray { get; set; }
 
@@ -283,7 +290,7 @@ internal sealed class SimulatedDisk : IFileSystem
 
     private void EnsureRoom(long bytes)
     {
-        if (bytes > 0 && bytes + _names.Values.Sum(inode => inode.Length) > Capacity)
+        if (bytes > 0 && bytes + UsedBytes > Capacity)
         {
             throw new DiskFullException("the simulated disk is full");
         }

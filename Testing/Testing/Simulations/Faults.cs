@@ -271,7 +271,10 @@ internal sealed class Faults(Simulation world)
 
     private void FillUp(SimNode node)
     {
-        node.Disk.Capacity = 0;
+        // The disk fills in two steps, so that the log may have ballast when the last byte goes.
+        var disk = node.Disk;
+        disk.Capacity = disk.UsedBytes + (2L * node.LogOptions.SegmentBytes);
+        world.Agenda.After(1_000_000, () => disk.Capacity = disk.Capacity == long.MaxValue ? long.MaxValue : disk.UsedBytes);
         world.Agenda.After(5_000_000, () => node.Disk.Capacity = long.MaxValue);
     }
 

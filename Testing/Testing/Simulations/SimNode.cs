@@ -42,7 +42,7 @@ internal sealed class SimNode : IPeerLinks, IMessageTransport
     public SimNode(Simulation world, int index, SimMember[] members, double clockRate, ulong diskSeed)
     {
         (_world, Index, _members, ClockRate) = (world, index, members, clockRate);
-        Disk = new(diskSeed);
+        Disk = new(diskSeed) { ReportsCapacity = true };
     }
 
     public int Index { get; }
@@ -58,6 +58,7 @@ internal sealed class SimNode : IPeerLinks, IMessageTransport
             SegmentBytes = _world.Options.SegmentSectors * SectorBytes,
             SectorBytes = SectorBytes,
             CacheBytes = 4096,
+KeepsBallast = true,
         };
 
     /// <summary>The actual length of its ticks, relative to the correct one.</summary>

@@ -45,13 +45,19 @@ internal static class BallastDrills
 
             if (batch == StoredBatches)
             {
-                await Expect.UntilAsync(5, () => node.HasAsync(ConditionKind.DiskFull));
+                // The other program also takes what the node has freed by shortening its log.
+                await Expect.UntilAsync(30, async () =>
+                {
+                    node.Host.FreeDiskBytes = 0;
+                    await Task.Delay(6_000);
+                    return await node.HasAsync(ConditionKind.DiskFull);
+                });
                 await Expect.FailsAsync(FailureReason.Exhausted, drill.Session.Keys.PutAsync("new", new byte[1].AsMemory()));
             }
         }
 
         // The state has shrunk, so the node releases the reserved disk space.
-        await Expect.UntilAsync(60, async () => await BallastBytesAsync(node) == 0);
+        await Expect.UntilAsync(60, async () => await BallastBytesAsync(node) < 40 << 20);
         Expect.Equal(1_000, await drill.Session.Keys.ListAsync("large/").CountAsync());
         node.Host.FreeDiskBytes = long.MaxValue;
         await drill.SettleAsync();

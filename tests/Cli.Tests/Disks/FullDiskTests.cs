@@ -33,8 +33,10 @@ public sealed class FullDiskTests : IDisposable
         var crawl = await client.Session.Crawls.StartAsync(request, Limit);
         await (await client.Session.Queues.OpenPartitionedAsync("parts", 2, default, Limit)).PublishAsync(default, default, Limit);
 
+        await PublishAsync(commands, queue);
         await disk.FillAsync(Limit);
         var (acknowledged, refusal) = await PublishUntilRefusedAsync(commands, queue);
+        acknowledged++;
         Assert.Contains("no space", refusal, StringComparison.Ordinal);
         await client.Session.Crawls.CancelAsync(crawl, Limit);
         Assert.True(await client.Session.Crawls.StatusAsync(crawl, Limit) is { State: CrawlState.Cancelled, Waiting: 0 });
@@ -99,6 +101,63 @@ public sealed class FullDiskTests : IDisposable
 
         await Patience.Until(node.StatusAsync, static status => status is { Note: "" }, "room for new messages");
         await queue.PublishAsync(default, default, Limit);
+    }
+
+    [Fact]
+    public async Task Three_nodes_accept_writes_again_after_a_fifth_of_their_data_is_purged()
+    {
+        const int DiskMegabytes = 700;
+        var heap = new Dictionary<string, string>(StringComparer.Ordinal) { ["DOTNET_GCHeapHardLimit"] = "0xC000000" };
+        using SmallDisk a = new(_folder.File("a"), DiskMegabytes), b = new(_folder.File("b"), DiskMegabytes), c = new(_folder.File("c"), DiskMegabytes);
+        using var first = new WwNode("a", a.Path) { Environment = heap };
+        await first.StartAsync();
+        using WwNode second = new("b", b.Path, first.Address) { Environment = heap }, third = new("c", c.Path, first.Address) { Environment = heap };
+        await Task.WhenAll(second.StartAsync(), third.StartAsync());
+        await Patience.Until(first.StatusAsync, static status => status is { Voters.Length: 3 }, "three voters");
+        await using var client = await WetwareClient.ConnectAsync([first.Address], WetwareClientOptions.Default, Limit);
+        var queues = await Task.WhenAll(Enumerable.Range(0, 5).Select(async i => await client.Session.Queues.OpenAsync($"q{i}", default, Limit)));
+        var payload = System.Security.Cryptography.RandomNumberGenerator.GetBytes(50_000);
+        var rounds = 0;
+        while (await TryPublishAsync())
+        {
+            while (await TryPublishAsync()) { }
+
+            await Task.Delay(TimeSpan.FromSeconds(7), Limit);
+        }
+
+        Assert.InRange((5L * rounds * payload.Length) >> 20, DiskMegabytes * 2 / 3, DiskMegabytes);
+        await queues[0].PurgeAsync(Limit);
+        await Task.Delay(300, Limit);
+        second.Kill();
+        await second.StartAsync();
+
+        // Half of the purged bytes.
+        for (var left = rounds / 10; left > 0; left--)
+        {
+            await Patience.Until(TryPublishAsync, static isAccepted => isAccepted, "room for new messages");
+        }
+
+        foreach (var (node, queue) in new[] { first, second, third }.Zip(queues[1..]))
+        {
+            await Patience.Until(node.StatusAsync, static status => status is { Note: "" }, "room on each node");
+            await using var own = await WetwareClient.ConnectAsync([node.Address], WetwareClientOptions.Default, Limit);
+            var messages = (await own.Session.Queues.FindAsync(queue.Name, Limit)).ScanAsync(cancellationToken: Limit);
+            Assert.Equal(rounds, await messages.CountAsync(message => message.Payload.Span.SequenceEqual(payload), Limit));
+        }
+
+        async Task<bool> TryPublishAsync()
+        {
+            try
+            {
+                await queues.Aggregate(client.Session.Queues.Transaction(), (all, queue) => all.Publish(queue, payload)).CommitAsync(Limit);
+                rounds++;
+                return true;
+            }
+            catch (WetwareException refusal) when (refusal.Reason == FailureReason.Exhausted)
+            {
+                return false;
+            }
+        }
     }
 
     [Fact]
@@ -276,13 +335,15 @@ public sealed class FullDiskTests : IDisposable
         await second.StartAsync();
         await third.StartAsync();
         await Patience.Until(leader.StatusAsync, static status => status is { IsLeader: true, Voters.Length: 3 }, "three voters");
-        await disk.FillAsync(Limit);
-        await other.FillAsync(Limit);
+        
 
         await using var client = await WetwareClient.ConnectAsync([leader.Address], WetwareClientOptions.Default, Limit);
         var commands = client.Session.Queues.Commands;
         var queue = (await commands.ExecuteAsync(QueueCommand.CreateQueue("t", QueueOptions.Default), Limit)).Queue;
-        var (acknowledged, refusal) = await PublishUntilRefusedAsync(commands, queue);
+        await PublishAsync(commands, queue);
+        await disk.FillAsync(Limit);
+        await other.FillAsync(Limit);
+        var (_, refusal) = await PublishUntilRefusedAsync(commands, queue);
         Assert.Contains("no space is left on its disk", refusal, StringComparison.Ordinal);
         await RefusesAsync(leader, "no space is left on its disk");
         Assert.Contains(
@@ -301,7 +362,6 @@ public sealed class FullDiskTests : IDisposable
             "a majority that can store"
         );
         await PublishAsync(commands, queue);
-        Assert.True(acknowledged > 0);
         Assert.Equal(1UL, (await commands.QueryAsync(QueueQuery.Stats(queue), Limit)).Stats.Ready);
     }
 

@@ -171,6 +171,9 @@ internal static class Command
         /// </summary>
         public uint Account => _raw.GetUInt32(10);
 
+        /// <summary>A handler sends the transaction in order to finish a larger message, so a node accepts it under an alarm. Replicas ignore this.</summary>
+        public bool IsConsuming => _raw.GetBool(145);
+
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
         static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
@@ -544,6 +547,13 @@ internal static class Command
         {
             get => _raw.GetUInt32(10);
             set => _raw.SetUInt32(10, value);
+        }
+
+        /// <summary>A handler sends the transaction in order to finish a larger message, so a node accepts it under an alarm. Replicas ignore this.</summary>
+        public bool IsConsuming
+        {
+            get => _raw.GetBool(145);
+            set => _raw.SetBool(145, value);
         }
 
         /// <summary>A reader of the current content.</summary>

@@ -79,6 +79,14 @@ internal sealed class RaftLinks(
         }
     }
 
+    private Task ThrottleAsync(int bytes, CancellationToken stop)
+    {
+        lock (_rate)
+        {
+            return Task.Delay(_rate.Take(bytes, _loop.Time.GetElapsedTime(_started)), _loop.Time, stop);
+        }
+    }
+
     /// <summary>The connection to one member.</summary>
     private sealed class Link(RaftLinks links, NodeId node)
     {
@@ -202,13 +210,23 @@ internal sealed class RaftLinks(
 
         private async Task TransferAsync(RemoteNode remote, GroupId group, Message message)
         {
-            using var source = new SnapshotSource(links._snapshots.Open(group, message.Snapshot!), links._rate);
+            var reader = links._snapshots.Open(group, message.Snapshot!);
+            using var source = new SnapshotSource(reader, links._rate);
+
+            // The server has a reader of its own, because the member can keep it for longer than this transfer lasts.
+            using var server = reader.Table.Bytes > 0 ? new PartsServer(links._snapshots.Open(group, message.Snapshot!), links.ThrottleAsync) : null;
             var bytes = source.Bytes;
             var index = message.Snapshot!.Metadata.Index.Value;
             Log.SnapshotSending(links._logger, bytes, index, node.ToString());
             var request = remote.Consensus.SnapshotRequest();
             MessageCodec.Write(request.Params.InitMessage(), group, message);
             request.Params.Size = (ulong)bytes;
+            if (server is not null)
+            {
+                using var parts = Protocol.Wire.Consensus.Parts.Client.Serve(server);
+                request.Params.SetParts(parts);
+            }
+
             using var answer = request.Send();
             var results = await answer.ConfigureAwait(false);
             var sink = results.Sink;
@@ -222,7 +240,7 @@ internal sealed class RaftLinks(
             }
 
             await sink.Done(source.Checksum).WhenDoneAsync().ConfigureAwait(false);
-            Log.SnapshotSent(links._logger, bytes, index, node.ToString());
+            Log.SnapshotSent(links._logger, bytes, index, node.ToString(), bytes - (long)results.From + (server?.SentBytes ?? 0));
         }
 
         private async Task DialAsync(PeerId peer, IReadOnlyList<Multiaddr> addresses, MessageBatch batch)

@@ -24,6 +24,7 @@ internal sealed class SnapshotSink(RaftLoop loop, SnapshotStore store, GroupId g
             throw new RpcException(trouble);
         }
 
+        store.Received.Clear(group);
         var check = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
         await loop.CallAsync(group, () => Begin(stored!, check.SetResult)).ConfigureAwait(false);
         await Task.WhenAny(check.Task, loop.Ended).ConfigureAwait(false);

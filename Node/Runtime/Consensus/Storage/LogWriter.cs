@@ -239,6 +239,7 @@ internal sealed class LogWriter : ILogWriter
         }
 
         Snapshots.Parts.Compact();
+        Snapshots.Received.Expire();
         _isFileCheckDue = true;
         _recentBytes = (0, _recentBytes.Current);
 

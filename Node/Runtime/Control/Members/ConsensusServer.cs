@@ -111,6 +111,11 @@ internal sealed class ConsensusServer(PeerId peer, Route? route, ILocalMember co
         }
 
         var writer = await consensus.Loop.CallAsync(group, () => consensus.Snapshots.Begin(group, metadata)).ConfigureAwait(false);
+        if (call.Params.HasParts)
+        {
+            await PartsCatchUp.RunAsync(consensus.Loop, consensus.StoredLog, group, call.Params.Parts, (long)size, writer, call.Cancellation).ConfigureAwait(false);
+        }
+
         var intake = new SnapshotReceiver(writer, (long)size);
         using var client = Wire.Consensus.Sink.Client.Serve(new SnapshotSink(consensus.Loop, consensus.Snapshots, group, message, intake));
         call.Results.SetSink(client);
@@ -150,6 +155,9 @@ internal sealed class ConsensusServer(PeerId peer, Route? route, ILocalMember co
         call.Results.Size = (ulong)reader.Reference.Bytes;
         call.Results.Crc = reader.Reference.Checksum;
         call.Results.SetData(data);
+        var again = consensus.Snapshots.Open(group, new(reader.Metadata, reader.Reference.Encode()));
+        using var parts = Wire.Consensus.Parts.Client.Serve(new PartsServer(again, consensus.Backups.ThrottleAsync));
+        call.Results.SetParts(parts);
     }
 
     public ValueTask ProposeAsync(CallContext<Wire.Consensus.ProposeParams.Reader, Wire.Consensus.ProposeResults.Builder> call) =>

@@ -142,7 +142,8 @@ internal sealed class StateRepair(
     public void Watch(WriteAheadLog log)
     {
         Invariant.Check(_phase != Phase.Repairing && !_attempt.HasFoundDamage);
-        if ((log.Snapshots.Parts.IsSuspect || log.Groups.Any(static group => group.LacksSnapshot || HasDamagedEntry(group))) && !HasRun)
+        var isMarked = log.Snapshots.Parts.IsSuspect || log.Snapshots.Outdated.Count > 0;
+        if ((isMarked || log.Groups.Any(static group => group.LacksSnapshot || HasDamagedEntry(group))) && !HasRun)
         {
             _attempt.ReportDamage();
             throw new StorageException($"log {folder}: the stored state must be verified");
@@ -215,6 +216,17 @@ internal sealed class StateRepair(
     {
         var self = MemberInfo.NodeOf(peer, log.Identity.Incarnation);
         var snapshot = new SuspectSnapshot(log, group, self, work => _work = work, logger, pool.Time);
+        if (snapshot.IsOutdated)
+        {
+            snapshot.IsShed = log.Snapshots.Parts.IsSuspect;
+            var whyNot = await ReplaceAsync(snapshot, s_placedPatience, cancellationToken).ConfigureAwait(false);
+            log.Snapshots.MarkOutdated(group.Id, isOutdated: false);
+            if (whyNot is null)
+            {
+                return;
+            }
+        }
+
         if (!snapshot.IsUsable(cancellationToken))
         {
             var patience = group.Id == GroupInfo.First ? s_patience : s_placedPatience;
@@ -293,7 +305,7 @@ internal sealed class StateRepair(
         var directory = new MemberDirectory();
         var members = snapshot.FindOthers(directory);
         var reasons = new Dictionary<NodeId, string>();
-        for (var retry = new Retry(Consensus.Limits.SnapshotRetryFirst, pool.Time); members.Count > 0 && retry.Elapsed < patience; )
+        for (var retry = new Retry(Consensus.Limits.SnapshotRetryFirst, pool.Time); members.Count > 0 && (retry.Elapsed < patience || snapshot.IsShed); )
         {
             foreach (var member in members)
             {

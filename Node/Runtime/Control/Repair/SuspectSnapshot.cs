@@ -1,3 +1,4 @@
+using Wetware.Host.Consensus.Links;
 using Microsoft.Extensions.Logging;
 using Wetware.Client.Net;
 using Wetware.Core;
@@ -55,6 +56,12 @@ internal sealed class SuspectSnapshot(
 
     /// <summary>The lowest index that a replacement may have; zero if it only needs to be as new as this node's own snapshot.</summary>
     public LogIndex IndexMin { get; set; }
+
+    /// <summary>Whether the group has restarted because another member's snapshot fits only in the place of its own.</summary>
+    public bool IsOutdated => log.Snapshots.Outdated.Contains(group.Id);
+
+    /// <summary>Whether parts of an outdated snapshot were deleted, in this start or an earlier one, so that it must be replaced.</summary>
+    public bool IsShed { get; set; }
 
     /// <summary>Reads the snapshot with all its parts, and returns whether the group can run with it.</summary>
     public bool IsUsable(CancellationToken cancellationToken)
@@ -168,7 +175,17 @@ internal sealed class SuspectSnapshot(
 
         RequireSameHistory(metadata.Index, new TermHistory([]).With(metadata.Index, metadata.Term));
         Require(CanPlace(metadata.Index, metadata.Term) ? null : "its snapshot ends at an entry whose term this node has lost");
-        using var intake = new SnapshotReceiver(log.Snapshots.Begin(group.Id, metadata), size);
+        using var writer = log.Snapshots.Begin(group.Id, metadata);
+        if (results.HasParts)
+        {
+            limit.CancelAfter(Timeout.InfiniteTimeSpan);
+            using var download = new PartsDownload(results.Parts, size, log, group.Id, time) { Progress = at => Tell("fetching", at, size) };
+            await download.BeginAsync(cancellationToken).ConfigureAwait(false);
+            await MakeRoomAsync(download, writer, metadata, cancellationToken).ConfigureAwait(false);
+            await download.RunAsync(writer, cancellationToken).ConfigureAwait(false);
+        }
+
+        using var intake = new SnapshotReceiver(writer, size);
         for (var at = intake.From; at < size; at += PieceBytes)
         {
             limit.CancelAfter(s_patience);
@@ -178,6 +195,7 @@ internal sealed class SuspectSnapshot(
         }
 
         Require(intake.End(results.Crc, out var fetched));
+        log.Snapshots.Received.Clear(group.Id);
         Check(fetched!);
         var promised = group.HardState;
         Use(fetched!);
@@ -188,6 +206,41 @@ internal sealed class SuspectSnapshot(
         );
         _isReplaced = true;
         return metadata.Index;
+    }
+
+    /// <summary>If a download does not fit beside an outdated snapshot, deletes the parts that only that one has.</summary>
+    /// <remarks>
+    /// The log ends at 30, and the other snapshot is at 90. So entry 90 was committed without this node, on a majority that has everything
+    /// before it too, and this node could never be elected with its old state. It keeps its log and its vote.
+    /// </remarks>
+    private async Task MakeRoomAsync(PartsDownload download, SnapshotWriter writer, SnapshotMetadata other, CancellationToken stop)
+    {
+        log.Snapshots.DeletePartial();
+        var lack = await download.MeasureLackAsync(writer, stop).ConfigureAwait(false);
+        var isBehind = other.Index > group.StoredLast || group.ReadTerms().Contradicts(other.Index, other.Term);
+        if (lack > 0 && IsOutdated && isBehind && download.MeasureObsolete(_own.Metadata) >= lack)
+        {
+            // Another history must be refused before anything is deleted. The members, with their terms, are at the start of the data.
+            var directory = new MemberDirectory();
+            directory.Load(MemberDirectory.Cut(await download.ReadHeadAsync(stop).ConfigureAwait(false), out _));
+            RequireSameHistory(other.Index, directory.Terms);
+            IsShed = true;
+            download.Shed(_own.Metadata);
+            lack = await download.MeasureLackAsync(writer, stop).ConfigureAwait(false);
+        }
+
+        // The deleted parts may have shared their segments with parts that stay.
+        for (var before = long.MaxValue; lack > 0 && lack < before; )
+        {
+            before = lack;
+            log.Snapshots.Parts.Reclaim(new(log.Room.Plan.SegmentBytes, log.Room.TransferRoomBytes) { WasShort = true });
+            lack = await download.MeasureLackAsync(writer, stop).ConfigureAwait(false);
+        }
+
+        if (lack > 0)
+        {
+            throw PartsCatchUp.Refusal(lack);
+        }
     }
 
     /// <summary>Returns a stand-in for a missing snapshot, with the index and the term of the entry before the log.</summary>
