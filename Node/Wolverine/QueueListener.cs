@@ -86,6 +86,16 @@ internal sealed class QueueListener(QueueEndpoint endpoint, IReceiver receiver, 
 
     public Task MoveToErrorsAsync(Envelope envelope, Exception exception)
     {
+        if (
+            envelope is Delivery refused
+            && exception
+                is WetwareException { Reason: FailureReason.Exhausted or FailureReason.Unavailable or FailureReason.OutcomeUnknown }
+        )
+        {
+            // The cluster has refused a call that the handler has made on its own session.
+            refused.FailedSend ??= exception;
+        }
+
         if (envelope is Delivery { IsCompleted: false } delivery && FindRequeue(delivery) is { } requeue)
         {
             return delivery.SettleAsync(requeue);

@@ -1,5 +1,5 @@
-using Wetware.Raft.Log.Files;
 using Wetware.Core;
+using Wetware.Raft.Log.Files;
 using Wetware.Raft.Log.Format;
 
 namespace Wetware.Raft.Log;
@@ -188,7 +188,7 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
             ? _sizes.Full
             : 0;
         var free = files.FreeBytes;
-        
+
         var bytes = _sizes.AtOpen(_chain.Count > 0 ? _chain[0].Segment.Bytes : 0, Math.Max(free, spareBytes));
         var repeated = last.LastRecordBytes == 0 ? 0 : last.End - last.LastStart;
 

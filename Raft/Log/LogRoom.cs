@@ -48,7 +48,7 @@ public sealed class LogRoom
         SegmentSizes sizes,
         SegmentMaker maker,
         SnapshotStore snapshots
-)
+    )
     {
         _snapshots = snapshots;
         _parts = snapshots.Parts.Files;
@@ -80,7 +80,8 @@ public sealed class LogRoom
     public long FreeBytes => Math.Max(0, _tail.FreeBytes - Volatile.Read(ref _ballastBytes));
 
     /// <summary>The bytes that can still be written on a full disk, without taking the room of a snapshot or a restart.</summary>
-    public long UsableBytes => Math.Max(ReserveBytes, _plan.FreeBytes >= SmallestBytes ? _tail.NextBytes : 0) + SegmentsBeside(_plan.CommandBytes);
+    public long UsableBytes =>
+        Math.Max(ReserveBytes, _plan.BytesBesideSnapshot >= SmallestBytes ? _tail.NextBytes : 0) + SegmentsBeside(_plan.CommandBytes);
 
     /// <summary>Whether the disk is full, the current segment is nearly used up, and only a snapshot can free space.</summary>
     public bool IsCramped => Space != LogSpace.Enough && UsableBytes < _plan.UnitBytes && !_maker.IsWorking;
@@ -288,7 +289,7 @@ public sealed class LogRoom
             // The state file grows when a group is saved in it for the first time.
             _files.MakeRoom(_sizes.Smallest);
             _checkpoint.Write();
-            foreach (var segment in _leaving.Where(segment =>  !_parts.TryRetain(segment.Number)))
+            foreach (var segment in _leaving.Where(segment => !_parts.TryRetain(segment.Number)))
             {
                 _files.Delete(FileNames.Segment(segment.Number));
             }

@@ -6,7 +6,7 @@ namespace Wetware.Raft.Log;
 
 /// <summary>
 /// The end of the log: the current segment, the open batch, and the batch that is being written. Must be used on the log's thread, except
-/// that <see cref="RunFlush"/> can run on another thread. A batch is the records of one write and sync. 
+/// that <see cref="RunFlush"/> can run on another thread. A batch is the records of one write and sync.
 /// </summary>
 /// <remarks>
 /// Invariants: batches have consecutive numbers, and each lies within one segment. Those up to <see cref="Durable"/> are on disk, and
@@ -39,7 +39,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
 
     // The values of _nextSegment and _position at the last check of the free disk space.
     private (ulong Segment, long Position) _lookedAt;
-    
+
     // The largest segment to prepare in advance; 0 for none.
     private int _nextBytesMax;
     private FlushPhase _flushPhase;
@@ -218,7 +218,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
 
         SealOpenBatch();
         var (previous, end) = (_active!.Number, _position);
-        var isFresh =  _position + BatchLayout.Total(RecordHeader.Padded(payload), 1, options.SectorBytes) > Active.Bytes;
+        var isFresh = _position + BatchLayout.Total(RecordHeader.Padded(payload), 1, options.SectorBytes) > Active.Bytes;
         if (isFresh)
         {
             _beganShort = FreeBytes < options.SegmentBytes;
@@ -291,7 +291,7 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         maker.Throttle(hasTime: !IsScarce && _position < Active.Bytes / 4 * 3);
 
         // The next segment is normally prepared once an eighth of this one is used. If space is scarce, it is prepared at once, because on
-        // a full disk the log accepts too few entries to reach that mark. 
+        // a full disk the log accepts too few entries to reach that mark.
         if ((IsPastBeginning || IsScarce || maker.IsShort) && !maker.IsBusy && _nextBytesMax > 0)
         {
             var bytes = sizes.Within(sizes.After(Active.Bytes, FreeBytes), _nextBytesMax);
@@ -331,6 +331,5 @@ internal sealed class LogTail(LogOptions options, SegmentTable segments, Segment
         _active = made;
         (_position, _batches) = (options.SectorBytes, 0);
         _nextSegment++;
-        
     }
 }

@@ -1,12 +1,12 @@
-using Wetware.Raft.Log.Files;
 using Wetware.Core;
+using Wetware.Raft.Log.Files;
 using Wetware.Raft.Log.Format;
 
 namespace Wetware.Raft.Log;
 
 /// <summary>
 /// Prepares the next segment while the current one fills: it reserves the file, writes zeros and the header, syncs and renames it. A sync
-/// is several times faster if the file system has already allocated the blocks. 
+/// is several times faster if the file system has already allocated the blocks.
 /// </summary>
 internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, SegmentSizes sizes, int sectorBytes, Ballast? ballast = null)
 {

@@ -10,7 +10,7 @@ namespace Wetware.Raft.Log;
 public sealed class SnapshotStore
 {
     private readonly IFileSystem _files;
-    
+
     private readonly List<Stored> _stored = [];
 
     internal SnapshotStore(IFileSystem files)

@@ -193,7 +193,10 @@ public sealed class SnapshotWriter : IDisposable
                 var isBuffered = chunk == _chunks;
                 _ = isBuffered ? 0 : _file.ReadAt(stored, SnapshotChunk.OffsetOf(chunk));
                 bytes = Math.Min(Math.Min(bytes, end - at), LogLimits.SnapshotChunkBytes - skip);
-                checksum = Crc32C.Append(checksum, (isBuffered ? _buffer : stored).AsSpan(SnapshotChunk.HeaderBytes + (int)skip, (int)bytes));
+                checksum = Crc32C.Append(
+                    checksum,
+                    (isBuffered ? _buffer : stored).AsSpan(SnapshotChunk.HeaderBytes + (int)skip, (int)bytes)
+                );
             }
             else
             {

@@ -27,6 +27,9 @@ internal readonly record struct SpaceDemand
     /// <summary>What a snapshot would free; 0 if that is not worth its cost.</summary>
     public long FreedBytes { get; init; }
 
+    /// <summary>The space that the live data of all groups takes. Data outside parts is in a snapshot, the next one, and a log as long.</summary>
+    public long DataBytes { get; private init; }
+
     public int Groups { get; init; }
 
     public SpaceDemand Plus(in SpaceDemand group) =>
@@ -40,6 +43,7 @@ internal readonly record struct SpaceDemand
             GarbageBytes = GarbageBytes + group.GarbageBytes,
             CopiedBytes = CopiedBytes + group.CopiedBytes,
             FreedBytes = FreedBytes + group.FreedBytes,
+            DataBytes = DataBytes + group.SharedBytes + (3 * group.SnapshotBytes),
             Groups = Groups + 1,
         };
 }

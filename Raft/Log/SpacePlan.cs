@@ -74,10 +74,21 @@ internal readonly record struct SpacePlan(int SegmentBytes, long FreeBytes)
 
     /// <summary>The free space below which new data is refused. What work in progress has taken of it counts as free, as it returns.</summary>
     public long ReserveBytes =>
-        CommandBytes + Math.Max(0, CommandBytes - LogBytes) + SlackBytes + SnapshotBytes + Demand.GrowthBytes + StepBytes + DetachBytes - ReturningBytes;
+        CommandBytes
+        + Math.Max(0, CommandBytes - LogBytes)
+        + SlackBytes
+        + SnapshotBytes
+        + Demand.GrowthBytes
+        + StepBytes
+        + DetachBytes
+        - ReturningBytes;
 
     /// <summary>The room for new data; negative if a part of the reserve is missing.</summary>
     public long SurplusBytes => Math.Min(FreeBytes, long.MaxValue / 2) - ReserveBytes;
+
+    /// <summary>The most data that the disk admits; 0 while there is so little that only other programs can have filled the disk.</summary>
+    public long DataBytesMax =>
+        Demand.DataBytes < (TightSegments + 1L) * SegmentBytes ? 0 : Demand.DataBytes + Math.Max(0, SurplusBytes + Demand.GarbageBytes);
 
     /// <summary>The free space that would end an alarm.</summary>
     public long LackingBytes => Math.Max(0, SlackBytes - SurplusBytes);
@@ -87,7 +98,9 @@ internal readonly record struct SpacePlan(int SegmentBytes, long FreeBytes)
 
     /// <summary>Whether any more data would endanger the next snapshot, or leave less than half a step of compaction.</summary>
     public bool IsCritical =>
-        SnapshotBytes + DetachBytes + (StepBytes / 2) is var needed && needed > UnitBytes && FreeBytes < needed + SlackBytes - ReturningBytes;
+        SnapshotBytes + DetachBytes + (StepBytes / 2) is var needed
+        && needed > UnitBytes
+        && FreeBytes < needed + SlackBytes - ReturningBytes;
 
     /// <inheritdoc cref="TightSegments"/>
     public bool IsTight => SpareBytes < (long)TightSegments * SegmentBytes;
@@ -98,6 +111,9 @@ internal readonly record struct SpacePlan(int SegmentBytes, long FreeBytes)
     /// <summary>The free space for further segments. If no snapshot fits, the log gets its room, because removals may let one fit.</summary>
     public long SegmentRoomBytes =>
         Math.Max(0, Math.Min(FreeBytes, long.MaxValue / 2) - (SnapshotBytes <= FreeBytes || Demand.WrittenBytes > 0 ? SnapshotBytes : 0));
+
+    /// <summary>What a large snapshot leaves free, with a margin because its size is an estimate.</summary>
+    public long BytesBesideSnapshot => SnapshotBytes > UnitBytes ? SegmentRoomBytes - UnitBytes : FreeBytes;
 
     /// <summary>The largest next segment; 0 for none. Two must fit, so that no segment causes the shortage for which it is given up.</summary>
     public int NextSegmentBytes =>

@@ -1,6 +1,6 @@
-using Wetware.Raft.Log.Files;
 using System.Runtime.CompilerServices;
 using Wetware.Core;
+using Wetware.Raft.Log.Files;
 using Wetware.Raft.Log.Format;
 
 namespace Wetware.Raft.Log;

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Wetware.Bench.Measurements;
 using Wetware.Bench.Reports;
+using Wetware.Bench.Start;
 using Wetware.Host;
 using Wetware.Tooling;
 
@@ -60,7 +61,9 @@ internal static class CatchUpBench
             Console.WriteLine($"Three nodes in one process, and messages of {MessageBytes} bytes. There is one run.\n");
             Table.Print(
                 ["snapshot", "received", "share", "from the start until ready"],
-                [[$"{bytes >> 20} MiB", $"{received >> 20} MiB", $"{100 * received / bytes} %", seconds]]
+                [
+                    [$"{bytes >> 20} MiB", $"{received >> 20} MiB", $"{100 * received / bytes} %", seconds],
+                ]
             );
         }
         finally
@@ -73,7 +76,10 @@ internal static class CatchUpBench
     {
         var queue = await nodes[0].Session.Queues.OpenAsync("backlog", default, stop);
         var bytes = new byte[BatchMessages * MessageBytes];
-        var messages = Enumerable.Range(0, BatchMessages).Select(i => new ReadOnlyMemory<byte>(bytes, i * MessageBytes, MessageBytes)).ToArray();
+        var messages = Enumerable
+            .Range(0, BatchMessages)
+            .Select(i => new ReadOnlyMemory<byte>(bytes, i * MessageBytes, MessageBytes))
+            .ToArray();
         for (var batch = 0; batch < batches; batch++)
         {
             System.Security.Cryptography.RandomNumberGenerator.Fill(bytes);
@@ -101,7 +107,13 @@ internal static class CatchUpBench
 
         public Task<(long Bytes, long SentBytes)> NextAsync() => (_next = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
 
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+        public void Log<TState>(
+            LogLevel logLevel,
+            EventId eventId,
+            TState state,
+            Exception? exception,
+            Func<TState, Exception?, string> formatter
+        )
         {
             if (eventId.Name == "SnapshotSent" && state is IEnumerable<KeyValuePair<string, object>> fields)
             {

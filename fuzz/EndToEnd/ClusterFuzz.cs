@@ -83,7 +83,7 @@ internal static class ClusterFuzz
                     Seed = seed.Of(parsed),
                     Runs = seeds > 0 ? seeds : parsed.GetValue(runs),
                     StepsMax = ClusterScenario.Options.StepsMax * ((drilled ?? []).Except(DefaultMix.DrillNames).Any() ? 10 : 1),
-ShrinksMax = parsed.GetValue(shrinks),
+                    ShrinksMax = parsed.GetValue(shrinks),
                     Replay = parsed.GetValue(replay) ?? Environment.GetEnvironmentVariable("WW_REPLAY"),
                     LogLevel = parsed.GetValue(level),
                     Argument = chosen.Length > 0 ? string.Join(',', chosen) : string.Join(',', parsed.GetValue(faults) ?? []),

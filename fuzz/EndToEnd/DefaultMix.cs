@@ -176,6 +176,7 @@ internal static class DefaultMix
         ConsumerDrills.CrashingConsumerAsync,
         ConsumerDrills.BatchUpgradeAsync,
         SpaceDrills.MissingPartsAsync,
+        BacklogDrills.ConsumersInOutageAsync,
         BacklogDrills.ConsumersOnFullDisksAsync,
         BacklogDrills.ConsumersWithFullMemoryAsync,
     ];

@@ -60,6 +60,9 @@ internal sealed class StoreTrial(ulong seed)
         if (item.Stored is { } snapshot)
         {
             log.Snapshots.Completed(item.Group, snapshot);
+
+            // The last writer's file has replaced the earlier ones, so their parts go.
+            item.Parts = item is { IsBegun: true, Partial: null } ? 1 : item.Parts;
             (item.IsListed, item.IsBegun) = (true, item.Writer is not null);
         }
     }

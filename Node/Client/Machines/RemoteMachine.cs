@@ -220,7 +220,7 @@ public sealed class RemoteMachine : IRemoteMachine
         call.Return();
     }
 
-    private MachineBatcher BatcherOf(MachineCall call) 
+    private MachineBatcher BatcherOf(MachineCall call)
     {
         var (plain, tagged) = HandlerAllowance.Current?.TrySpend(call.Body.Length) == true ? _consuming : (_batcher, _taggedBatcher);
         return call.Tag.HasFields ? tagged : plain;

@@ -223,7 +223,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
         (Attempts, Priority, IsAlone) = (message.Attempts, message.Priority, message.IsAlone);
         State = LeaseState.Held;
         _isLost = false;
-_wasRefused = false;
+        _wasRefused = false;
         _lost = _lost?.TryReset() == true ? _lost : null;
         renewer.Add(_token, this, _lost);
     }
@@ -268,9 +268,9 @@ _wasRefused = false;
 
     /// <summary>Resumes renewing the lease, because the command that should end it had no effect.</summary>
     internal void UndoSettling(WetwareException? failure = null)
-{
-Invariant.Check(IsSettled);
-_wasRefused = ClusterRefusals.CauseOf(failure) is not null;
+    {
+        Invariant.Check(IsSettled);
+        _wasRefused = ClusterRefusals.CauseOf(failure) is not null;
         _renewer?.Add(_token, this, _lost);
         State = LeaseState.Held;
     }
@@ -330,7 +330,7 @@ _wasRefused = ClusterRefusals.CauseOf(failure) is not null;
         {
             // The command had no effect, so the caller still holds the lease and may try again.
             UndoSettling(failure);
-throw;
+            throw;
         }
     }
 }

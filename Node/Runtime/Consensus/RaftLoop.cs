@@ -88,8 +88,8 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     /// <summary>The free bytes on the log's disk. Safe for concurrent use.</summary>
     public long FreeBytes => _outputs.LogWriter.FreeBytes;
 
-    /// <inheritdoc cref="IDiskState.LackingBytes"/>
-    public long LackingBytes => _outputs.LogWriter.LackingBytes;
+    /// <summary>The log's disk. Only some of its members are safe for concurrent use.</summary>
+    public IDiskState Disk => _outputs.LogWriter;
 
     /// <summary>The status of group 1, and of the others in which this node votes. Safe for concurrent use.</summary>
     public IEnumerable<GroupStatus> Status =>

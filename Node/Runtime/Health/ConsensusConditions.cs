@@ -62,17 +62,23 @@ internal sealed class ConsensusConditions(
         ];
 
     private HealthCondition? ReadDisk() =>
-        loop.Failure is not null ? Own(ConditionKind.ConsensusStopped, loop.WhyEnded)
-        : loop.DiskFault is not DiskFault.None and var fault
-            ? OfDisk(fault)
-        : null;
+        loop.Failure is not null ? Own(ConditionKind.ConsensusStopped, loop.WhyEnded) : OfDisk(loop.DiskFault);
 
-    private HealthCondition OfDisk(DiskFault fault)
+    private HealthCondition? OfDisk(DiskFault fault)
     {
+        if (fault == DiskFault.None)
+        {
+            const string Remedy = "remove data, or enlarge the disk; see docs/operate/disks.md";
+            return loop.Disk.Use.Warn(default) is { } near ? near with { Replica = first.Topology.Node, Remedy = Remedy } : null;
+        }
+
         var kind = fault == DiskFault.Full ? ConditionKind.DiskFull : ConditionKind.DiskStalled;
         var condition = Own(kind, $"this node stores no commands: {DiskMonitor.Describe(fault)}");
-        return fault == DiskFault.Full && loop.LackingBytes is > 0 and var bytes
-            ? condition with { Remedy = $"{condition.Remedy} (it needs {(bytes >> 20) + 1} MiB more)" }
+        return fault == DiskFault.Full && loop.Disk.LackingBytes is > 0 and var bytes
+            ? condition with
+            {
+                Remedy = $"{condition.Remedy} (it needs {(bytes >> 20) + 1} MiB more)",
+            }
             : condition;
     }
 

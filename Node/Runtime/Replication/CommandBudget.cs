@@ -1,6 +1,6 @@
-using Wetware.Host.Consensus.StateMachines;
 using Wetware.Core.Threading;
 using Wetware.Host.Consensus.Alarms;
+using Wetware.Host.Consensus.StateMachines;
 using Wetware.Host.Platform.Budget;
 
 namespace Wetware.Host.Replication;
@@ -26,7 +26,9 @@ internal sealed class CommandBudget(MemoryBudget budget, StateMemory memory, Fun
 
     /// <summary>The alarms that stop a command with this effect.</summary>
     public MemoryAlarms AlarmsFor(SpaceEffect effect) =>
-        effect == SpaceEffect.Fills || (effect == SpaceEffect.Consumes && !memory.HasRoomForConsumers) ? MemoryAlarms.Data : MemoryAlarms.None;
+        effect == SpaceEffect.Fills || (effect == SpaceEffect.Consumes && !memory.HasRoomForConsumers)
+            ? MemoryAlarms.Data
+            : MemoryAlarms.None;
 
     /// <exception cref="Core.WetwareException">A member has raised an alarm for a kind of memory that the command needs.</exception>
     public void Require(Core.GroupId group, MemoryAlarms needed) => memory.RequireNone(alarms(group) & needed);

@@ -50,13 +50,10 @@ internal sealed class Ballast(IFileSystem files, int pieceBytes) : IFileSystem
     {
         lock (_gate)
         {
-            
             while (_pieces > 0 && files.FreeBytes is var free && free < bytes && free + Bytes >= bytes)
             {
                 _ = TryRelease(kept: 0);
             }
-
-            
         }
     }
 
@@ -91,7 +88,9 @@ internal sealed class Ballast(IFileSystem files, int pieceBytes) : IFileSystem
     }
 
     public IFile Open(string name) =>
-        FileNames.IsReceived(name) || (FileNames.TrySnapshot(name, out _, out _, out _, out var isPartial) && isPartial) ? new GrowingFile(this, files.Open(name)) : files.Open(name);
+        FileNames.IsReceived(name) || (FileNames.TrySnapshot(name, out _, out _, out _, out var isPartial) && isPartial)
+            ? new GrowingFile(this, files.Open(name))
+            : files.Open(name);
 
     public IReadOnlyList<string> List() => files.List();
 

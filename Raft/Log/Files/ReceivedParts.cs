@@ -26,10 +26,18 @@ internal sealed class ReceivedParts(IFileSystem files, PartStore store)
         using var file = files.Open(name);
         var parts = new List<PartReference>();
         Span<byte> row = stackalloc byte[RowBytes];
-        while (file.ReadAt(row, (long)parts.Count * RowBytes) == RowBytes
-            && BinaryPrimitives.ReadUInt32LittleEndian(row[ChecksumAt..]) == Crc32C.Of(row[..ChecksumAt]))
+        while (
+            file.ReadAt(row, (long)parts.Count * RowBytes) == RowBytes
+            && BinaryPrimitives.ReadUInt32LittleEndian(row[ChecksumAt..]) == Crc32C.Of(row[..ChecksumAt])
+        )
         {
-            parts.Add(new(BinaryPrimitives.ReadUInt64LittleEndian(row), BinaryPrimitives.ReadInt32LittleEndian(row[8..]), BinaryPrimitives.ReadUInt32LittleEndian(row[12..])));
+            parts.Add(
+                new(
+                    BinaryPrimitives.ReadUInt64LittleEndian(row),
+                    BinaryPrimitives.ReadInt32LittleEndian(row[8..]),
+                    BinaryPrimitives.ReadUInt32LittleEndian(row[12..])
+                )
+            );
         }
 
         _usedAt[name] = 0;

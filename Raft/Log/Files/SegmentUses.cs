@@ -138,7 +138,7 @@ internal sealed class SegmentUses
                 }
             }
 
-            if (due is null || (due.Looks < QuietLooks && sparse <= SparseMax ))
+            if (due is null || (due.Looks < QuietLooks && sparse <= SparseMax))
             {
                 return [];
             }

@@ -58,7 +58,7 @@ internal sealed class SimNode : IPeerLinks, IMessageTransport
             SegmentBytes = _world.Options.SegmentSectors * SectorBytes,
             SectorBytes = SectorBytes,
             CacheBytes = 4096,
-KeepsBallast = true,
+            KeepsBallast = true,
         };
 
     /// <summary>The actual length of its ticks, relative to the correct one.</summary>

@@ -13,8 +13,7 @@ internal static class BacklogDrills
     private const int Messages = 12;
     private const int MessageBytes = 2_000;
 
-    public static Task ConsumersOnFullDisksAsync(Drill drill) =>
-        RunAsync(drill, drill.Pick(1, 3), async () =>
+    public static Task ConsumersOnFullDisksAsync(Drill drill) => RunAsync(drill, drill.Pick(1, 3), async () =>
         {
             drill.Nodes.ForEach(static node => node.Host.FreeDiskBytes = 100 << 20);
             await Task.Delay(2_000);
@@ -30,9 +29,51 @@ internal static class BacklogDrills
             for (var batch = 0; !await drill.Leader.HasAsync(ConditionKind.MemoryFull); batch++)
             {
                 var keys = Enumerable.Range(0, 1_000).Select(i => $"{batch}/{i}".PadLeft(1_000));
-                await Expect.FailureOfAsync(keys.Aggregate(drill.Session.Queues.Transaction(), static (all, key) => all.Put(key, default)).CommitAsync().AsTask());
+                await Expect.FailureOfAsync(
+                    keys.Aggregate(drill.Session.Queues.Transaction(), static (all, key) => all.Put(key, default)).CommitAsync().AsTask()
+                );
             }
         });
+    }
+
+    /// <summary>Handlers call a cluster that is away, for longer than their client's patience, their timeout or their lease.</summary>
+    public static async Task ConsumersInOutageAsync(Drill drill)
+    {
+        await drill.StartAsync(1);
+        var node = drill.Nodes[0];
+        await using var client = await drill.ConnectAsync(node, outageSeconds: 3);
+        var results = await client.Session.Queues.OpenAsync("results");
+        var common = new HandlerOptions { Concurrency = drill.Pick(1, 4), OnError = failure => drill.Cluster.Log(failure.Message) };
+        HandlerOptions[] kinds =
+        [
+            common,
+            common with
+            {
+                Timeout = TimeSpan.FromSeconds(2),
+            },
+            common with
+            {
+                Visibility = TimeSpan.FromSeconds(4),
+            },
+        ];
+        var queues = await Task.WhenAll(kinds.Select((_, index) => OpenBacklogAsync(client.Session, $"backlog{index}")));
+        using var stopping = new CancellationTokenSource();
+        var consumers = Task.WhenAll(queues.Zip(kinds, (queue, options) => queue.ProcessAsync(HandleAsync, options, stopping.Token)));
+        await Task.Delay(drill.Random.Between(300, 800));
+        node.Host.Kill();
+        await Task.Delay(drill.Pick(10_000, 45_000));
+        node.Host.Start();
+        await drill.SettleAsync();
+        await Task.Delay(3_000);
+        await Task.WhenAll(queues.Select(AwaitAcksAsync));
+        await stopping.CancelAsync();
+        await consumers;
+
+        async ValueTask HandleAsync(QueueMessage message, CancellationToken stop)
+        {
+            await Task.Delay(300, stop);
+            await results.PublishAsync(new byte[100], default, stop);
+        }
     }
 
     private static async Task RunAsync(Drill drill, int nodes, Func<Task> fill)
@@ -46,10 +87,12 @@ internal static class BacklogDrills
         var machine = session.Machines.Get(Tally.Name);
         Func<QueueMessage, CancellationToken, ValueTask>[] handlers =
         [
-            async (message, stop) => await session.Queues.Transaction().Ack(message.Lease).Publish(results, new byte[100]).CommitAsync(stop),
+            async (message, stop) =>
+                await session.Queues.Transaction().Ack(message.Lease).Publish(results, new byte[100]).CommitAsync(stop),
             async (_, stop) => await results.PublishAsync(new byte[100], default, stop),
             async (message, stop) => await results.PublishAsync(new byte[100], new() { IdempotencyKey = $"{message.Offset}" }, stop),
-            async (message, stop) => await session.Keys.PutAsync($"done/{message.Offset}", new byte[100].AsMemory(), cancellationToken: stop),
+            async (message, stop) =>
+                await session.Keys.PutAsync($"done/{message.Offset}", new byte[100].AsMemory(), cancellationToken: stop),
             async (message, stop) => await machine.ExecuteAsync("done"u8, idempotencyKey: $"{message.Offset}", stop),
             async (_, stop) => await results.PublishAsync(new byte[2 * MessageBytes], default, stop),
         ];

@@ -20,7 +20,9 @@ internal sealed class DataSet(string name, MessageQueue? queue, int itemBytes)
         var numbers = Enumerable.Range(_next, bytes / itemBytes).ToList();
         _next += numbers.Count;
         var transaction = session.Queues.Transaction();
-        numbers.ForEach(number => _ = queue is null ? transaction.Put(KeyOf(number), ItemOf(number)) : transaction.Publish(queue, ItemOf(number)));
+        numbers.ForEach(number =>
+            _ = queue is null ? transaction.Put(KeyOf(number), ItemOf(number)) : transaction.Publish(queue, ItemOf(number))
+        );
         try
         {
             await transaction.CommitAsync();

@@ -11,7 +11,8 @@ internal static class SpaceDrills
     private const long MemoryBytes = 128 << 20;
     private const int WriteBytes = 192_000;
     private const int SmallDiskBytes = 400 << 20;
-    private const string Received = $"{Testing.Deterministic.Os.FileSystem.MountPoint}/{DrillNode.Folder}/log/0000000000000001.received.tmp";
+    private const string Received =
+        $"{Testing.Deterministic.Os.FileSystem.MountPoint}/{DrillNode.Folder}/log/0000000000000001.received.tmp";
 
     /// <summary>Five queues or ranges of keys fill the disks together. Once one is removed, writes resume, whenever the power fails.</summary>
     public static async Task RemovedFifthAsync(Drill drill)
@@ -161,7 +162,9 @@ internal static class SpaceDrills
     private static Task AwaitCatchUpAsync(Drill drill, DrillNode follower)
     {
         var commit = drill.Leader.Groups[0].Commit;
-        return Expect.UntilAsync(150, async () => await follower.IsReadyAsync() && follower.Groups is [var first, ..] && first.Applied >= commit);
+        return Expect.UntilAsync(150, async () =>
+            await follower.IsReadyAsync() && follower.Groups is [var first, ..] && first.Applied >= commit
+        );
     }
 
     private static long LastSentBytes(Drill drill) =>

@@ -108,14 +108,19 @@ public sealed class FullDiskTests : IDisposable
     {
         const int DiskMegabytes = 700;
         var heap = new Dictionary<string, string>(StringComparer.Ordinal) { ["DOTNET_GCHeapHardLimit"] = "0xC000000" };
-        using SmallDisk a = new(_folder.File("a"), DiskMegabytes), b = new(_folder.File("b"), DiskMegabytes), c = new(_folder.File("c"), DiskMegabytes);
+        using SmallDisk a = new(_folder.File("a"), DiskMegabytes),
+            b = new(_folder.File("b"), DiskMegabytes),
+            c = new(_folder.File("c"), DiskMegabytes);
         using var first = new WwNode("a", a.Path) { Environment = heap };
         await first.StartAsync();
-        using WwNode second = new("b", b.Path, first.Address) { Environment = heap }, third = new("c", c.Path, first.Address) { Environment = heap };
+        using WwNode second = new("b", b.Path, first.Address) { Environment = heap },
+            third = new("c", c.Path, first.Address) { Environment = heap };
         await Task.WhenAll(second.StartAsync(), third.StartAsync());
         await Patience.Until(first.StatusAsync, static status => status is { Voters.Length: 3 }, "three voters");
         await using var client = await WetwareClient.ConnectAsync([first.Address], WetwareClientOptions.Default, Limit);
-        var queues = await Task.WhenAll(Enumerable.Range(0, 5).Select(async i => await client.Session.Queues.OpenAsync($"q{i}", default, Limit)));
+        var queues = await Task.WhenAll(
+            Enumerable.Range(0, 5).Select(async i => await client.Session.Queues.OpenAsync($"q{i}", default, Limit))
+        );
         var payload = System.Security.Cryptography.RandomNumberGenerator.GetBytes(50_000);
         var rounds = 0;
         while (await TryPublishAsync())
@@ -139,7 +144,11 @@ public sealed class FullDiskTests : IDisposable
 
         foreach (var (node, queue) in new[] { first, second, third }.Zip(queues[1..]))
         {
-            await Patience.Until(node.StatusAsync, static status => status is { Note: "" }, "room on each node");
+            await Patience.Until(
+                node.StatusAsync,
+                static status => status?.Conditions.Any(static one => one.Kind == ConditionKind.LimitNear) == true,
+                "a mere warning on each node"
+            );
             await using var own = await WetwareClient.ConnectAsync([node.Address], WetwareClientOptions.Default, Limit);
             var messages = (await own.Session.Queues.FindAsync(queue.Name, Limit)).ScanAsync(cancellationToken: Limit);
             Assert.Equal(rounds, await messages.CountAsync(message => message.Payload.Span.SequenceEqual(payload), Limit));
@@ -335,7 +344,6 @@ public sealed class FullDiskTests : IDisposable
         await second.StartAsync();
         await third.StartAsync();
         await Patience.Until(leader.StatusAsync, static status => status is { IsLeader: true, Voters.Length: 3 }, "three voters");
-        
 
         await using var client = await WetwareClient.ConnectAsync([leader.Address], WetwareClientOptions.Default, Limit);
         var commands = client.Session.Queues.Commands;

@@ -14,9 +14,7 @@ public sealed class RecyclingTests
 
     [Theory]
     [InlineData(30)]
-    [InlineData(140)]
-    [InlineData(350)]
-    [InlineData(140, 1_000)]
+    [InlineData(30, 1_000)]
     public void Small_batches_outlast_the_segment(int percent, int segments = 20)
     {
         var disk = new SimulatedDisk(1) { IsPrompt = true };
@@ -31,11 +29,30 @@ public sealed class RecyclingTests
         Assert.Equal(kept, Logs.Dump(log.Group(new(1))));
     }
 
-    [Fact]
-    public void A_start_that_has_taken_the_spare_segment_gets_it_back()
+    [Theory]
+    [InlineData(140)]
+    [InlineData(350)]
+    public void A_log_that_is_too_dense_to_copy_leaves_room_for_its_snapshot(int percent)
     {
         var disk = new SimulatedDisk(1) { IsPrompt = true };
-        Fill(disk, 70).Dispose();
+        var bytes = Segment / 100 * percent;
+        using var log = Fill(disk, percent, snapshotBytes: bytes);
+        for (var batch = 0; batch < 1_500 && !log.Room.IsCramped; batch++)
+        {
+            Commit(log);
+        }
+
+        Assert.True(log.Room.IsCramped);
+        using var writer = log.Snapshots.Begin(new(1), new(new((ulong)percent), new(1), ConfState.Empty));
+        writer.Write(new byte[bytes]);
+        Assert.Equal((ulong)percent, writer.Complete().Metadata.Index.Value);
+    }
+
+    [Fact]
+    public void A_start_frees_the_sparse_segment_of_the_run_before()
+    {
+        var disk = new SimulatedDisk(1) { IsPrompt = true };
+        Fill(disk, 5).Dispose();
         using var log = WriteAheadLog.Open(new BoundedDisk(disk), s_options);
         for (var batch = 0; batch < 600; batch++)
         {
@@ -48,7 +65,7 @@ public sealed class RecyclingTests
     public void It_opens_after_a_crash_at_any_time_of_a_pass()
     {
         var disk = new SimulatedDisk(1) { IsPrompt = true };
-        using var log = Fill(disk, 160);
+        using var log = Fill(disk, 30);
         var kept = Logs.Dump(log.Group(new(1)));
         var copies = new List<(SimulatedDisk Disk, LogIndex Last)>();
         while (copies.Count == 0)
@@ -173,7 +190,7 @@ public sealed class RecyclingTests
         Assert.Equal(70UL, writer.Complete().Metadata.Index.Value);
     }
 
-    private static WriteAheadLog Fill(SimulatedDisk disk, int percent, int segments = 20)
+    private static WriteAheadLog Fill(SimulatedDisk disk, int percent, int segments = 20, int snapshotBytes = 0)
     {
         disk.Capacity = segments * Segment;
         var files = new BoundedDisk(disk);
@@ -188,7 +205,12 @@ public sealed class RecyclingTests
             }
         }
 
-        Commit(log);
+        log.Room.SnapshotBytes = snapshotBytes;
+        for (var look = 0; look <= 2 * snapshotBytes / Segment; look++)
+        {
+            Commit(log);
+        }
+
         disk.Capacity -= files.FreeBytes;
         log.Room.Look();
         return log;

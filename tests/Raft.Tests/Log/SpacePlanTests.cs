@@ -7,7 +7,12 @@ public sealed class SpacePlanTests
 {
     private const int MiB = 1 << 20;
 
-    private static readonly SpaceDemand s_backlog = new() { SharedBytes = 9_000L * MiB, SnapshotBytes = 16 * MiB, Groups = 1 };
+    private static readonly SpaceDemand s_backlog = new()
+    {
+        SharedBytes = 9_000L * MiB,
+        SnapshotBytes = 16 * MiB,
+        Groups = 1,
+    };
 
     [Fact]
     public void The_reserve_does_not_grow_with_the_payloads()

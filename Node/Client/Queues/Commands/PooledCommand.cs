@@ -326,7 +326,7 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
         _encoded = null;
         _place = null;
         Key = null;
-IsConsuming = false;
+        IsConsuming = false;
         Reply = default;
         Messages = 0;
         Reset();

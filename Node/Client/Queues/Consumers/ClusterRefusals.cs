@@ -61,6 +61,21 @@ internal sealed class ClusterRefusals
         }
     }
 
+    /// <summary>Whether a lease's queue gives no prompt answer, so that its handler may have been waiting for the cluster too.</summary>
+    public static async Task<bool> IsAwayAsync(Lease lease)
+    {
+        using var limit = new CancellationTokenSource(s_pause);
+        try
+        {
+            await lease.Binding.Commands.QueryAsync(QueueQuery.Stats(lease.Binding.Id), limit.Token).ConfigureAwait(false);
+            return false;
+        }
+        catch (Exception failure) when (failure is WetwareException or OperationCanceledException or ObjectDisposedException)
+        {
+            return limit.IsCancellationRequested || CauseOf(failure) is not null;
+        }
+    }
+
     /// <summary>Gives the handler that the caller runs next an allowance, if the cluster has lately lacked room.</summary>
     public HandlerAllowance? Allow(Lease lease) =>
         Volatile.Read(ref _refusedAt) is not 0 and var at && TimeProvider.System.GetElapsedTime(at) < s_allowanceLasts

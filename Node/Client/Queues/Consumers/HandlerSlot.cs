@@ -139,7 +139,7 @@ internal sealed class HandlerSlot
                 try
                 {
                     using var allowance = _pool.Refusals.Allow(lease);
-await _pool.Handler(new(this, _version), lease.Lost).ConfigureAwait(false);
+                    await _pool.Handler(new(this, _version), lease.Lost).ConfigureAwait(false);
                 }
                 catch (Exception thrown)
                 {
@@ -155,14 +155,14 @@ await _pool.Handler(new(this, _version), lease.Lost).ConfigureAwait(false);
                 }
 
                 _version++;
-}
+            }
 
-if (ClusterRefusals.CauseOf(failure) is { } refusal)
-{
-await _pool.Refusals.PauseAsync(refusal, _pool.Stopping).ConfigureAwait(false);
-}
+            if (ClusterRefusals.CauseOf(failure) is { } refusal)
+            {
+                await _pool.Refusals.PauseAsync(refusal, _pool.Stopping).ConfigureAwait(false);
+            }
 
-_pool.OnHandled(this);
+            _pool.OnHandled(this);
             try
             {
                 if (isHandled)
@@ -177,14 +177,14 @@ _pool.OnHandled(this);
             catch (Exception unsettled)
             {
                 _pool.Report(ConsumerErrors.Unsettled(lease, unsettled));
-if (isHandled && failure is null && ClusterRefusals.CauseOf(unsettled) is not null)
-{
-await ClusterRefusals.SettleAsync(lease, lease.Ack(), _pool.Stopping).ConfigureAwait(false);
-}
-}
+                if (isHandled && failure is null && ClusterRefusals.CauseOf(unsettled) is not null)
+                {
+                    await ClusterRefusals.SettleAsync(lease, lease.Ack(), _pool.Stopping).ConfigureAwait(false);
+                }
+            }
 
-lease.Abandon();
-} while (_pool.Free(this));
+            lease.Abandon();
+        } while (_pool.Free(this));
     }
 
     private ValueTask SettleAsync(Lease lease, Phase phase, Exception? failure)
@@ -202,17 +202,31 @@ lease.Abandon();
         _pool.Signal();
         if (ClusterRefusals.CauseOf(failure) is { } refusal && !lease.IsLost)
         {
-            _pool.Report(new MessageException(lease, refusal.Reason, $"it waits, and spends no attempt: {refusal.Message}", failure));
-
-            // It goes to the end of the queue, because it may need more room than it frees.
-            return ClusterRefusals.SettleAsync(lease, lease.Return() with { KeepsPlace = false }, _pool.Stopping);
+            return PostponeAsync(lease, refusal.Reason, refusal.Message, failure);
         }
 
         return phase == Phase.Overdue ? TimeOutAsync(lease, failure) : FailAsync(lease, failure);
     }
 
-    private ValueTask TimeOutAsync(Lease lease, Exception? failure) =>
-        NackAsync(lease, FailureReason.TimedOut, $"the handler has exceeded its timeout of {_pool.Options.Timeout}", failure);
+    private ValueTask PostponeAsync(Lease lease, FailureReason reason, string cause, Exception? failure)
+    {
+        _pool.Report(new MessageException(lease, reason, $"it waits, and spends no attempt: {cause}", failure));
+
+        // It goes to the end of the queue, because it may need more room than it frees.
+        return ClusterRefusals.SettleAsync(lease, lease.Return() with { KeepsPlace = false }, _pool.Stopping);
+    }
+
+    private async ValueTask TimeOutAsync(Lease lease, Exception? failure)
+    {
+        var error = $"the handler has exceeded its timeout of {_pool.Options.Timeout}";
+        if (await ClusterRefusals.IsAwayAsync(lease).ConfigureAwait(false))
+        {
+            await PostponeAsync(lease, FailureReason.TimedOut, $"{error} while the cluster is away", failure).ConfigureAwait(false);
+            return;
+        }
+
+        await NackAsync(lease, FailureReason.TimedOut, error, failure).ConfigureAwait(false);
+    }
 
     private ValueTask FailAsync(Lease lease, Exception failure)
     {

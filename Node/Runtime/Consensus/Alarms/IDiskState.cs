@@ -1,3 +1,4 @@
+using Wetware.Protocol.Health;
 using Wetware.Raft.Log;
 
 namespace Wetware.Host.Consensus.Alarms;
@@ -19,6 +20,9 @@ internal interface IDiskState
 
     /// <summary>The free space that would end the disk alarm. Safe for concurrent use.</summary>
     long LackingBytes => 0;
+
+    /// <summary>How much of the room for data is used. Another thread may see the figures of two consecutive looks.</summary>
+    LimitUse Use => default;
 
     /// <inheritdoc cref="LogRoom.IsCramped"/>
     bool IsCramped => false;

@@ -12,7 +12,15 @@ internal static class PartsCatchUp
 
     /// <summary>Gives a writer the data of a snapshot. After a failure, the writer is disposed of.</summary>
     /// <exception cref="WetwareException">The snapshot does not fit, is malformed, or its sender has gone.</exception>
-    public static async Task RunAsync(RaftLoop loop, WriteAheadLog log, GroupId group, Parts.Client source, long size, SnapshotWriter writer, CancellationToken stop)
+    public static async Task RunAsync(
+        RaftLoop loop,
+        WriteAheadLog log,
+        GroupId group,
+        Parts.Client source,
+        long size,
+        SnapshotWriter writer,
+        CancellationToken stop
+    )
     {
         var isDone = false;
         try
@@ -49,12 +57,19 @@ internal static class PartsCatchUp
     private static bool TryRestart(RaftLoop loop, WriteAheadLog log, GroupId group, PartsDownload download, long lack)
     {
         log.Snapshots.DeletePartial();
-        if (loop.Now < RunMillisecondsMin || log.Group(group).LatestSnapshot is not { } own || download.MeasureObsolete(own.Metadata) < lack)
+        if (
+            loop.Now < RunMillisecondsMin
+            || log.Group(group).LatestSnapshot is not { } own
+            || download.MeasureObsolete(own.Metadata) < lack
+        )
         {
             return false;
         }
 
         log.Snapshots.MarkOutdated(group, isOutdated: true);
-        throw new RestartException($"the snapshot of group {group} fits only in the place of its outdated state, which a start replaces", null);
+        throw new RestartException(
+            $"the snapshot of group {group} fits only in the place of its outdated state, which a start replaces",
+            null
+        );
     }
 }

@@ -61,7 +61,8 @@ internal sealed class PartsDownload(Parts.Client source, long size, WriteAheadLo
         }
 
         var isWhole = size >= 0 && rows.WrittenCount <= TableBytesMax && rows.WrittenCount % PartTable.RowBytes == 0;
-        _table = (isWhole ? PartTable.Decode(rows.WrittenSpan, size) : null) ?? throw new InvalidDataException("its table of parts is malformed");
+        _table = (isWhole ? PartTable.Decode(rows.WrittenSpan, size) : null)
+            ?? throw new InvalidDataException("its table of parts is malformed");
         await Task.Run(
                 () =>
                 {
@@ -89,7 +90,9 @@ internal sealed class PartsDownload(Parts.Client source, long size, WriteAheadLo
 
     /// <summary>Reads the beginning of the data.</summary>
     public async Task<IStoredBytes> ReadHeadAsync(CancellationToken stop) =>
-        new Queue.Applications.Records.MemoryChunk((await ReadAsync(0, (int)Math.Min(size, WindowBytes), stop).ConfigureAwait(false)).ToArray());
+        new Queue.Applications.Records.MemoryChunk(
+            (await ReadAsync(0, (int)Math.Min(size, WindowBytes), stop).ConfigureAwait(false)).ToArray()
+        );
 
     /// <summary>What <see cref="Shed"/> would free. Parts within segments that the log still uses free nothing.</summary>
     public long MeasureObsolete(in SnapshotMetadata own) =>

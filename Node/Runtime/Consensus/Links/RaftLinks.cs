@@ -214,7 +214,8 @@ internal sealed class RaftLinks(
             using var source = new SnapshotSource(reader, links._rate);
 
             // The server has a reader of its own, because the member can keep it for longer than this transfer lasts.
-            using var server = reader.Table.Bytes > 0 ? new PartsServer(links._snapshots.Open(group, message.Snapshot!), links.ThrottleAsync) : null;
+            using var server =
+                reader.Table.Bytes > 0 ? new PartsServer(links._snapshots.Open(group, message.Snapshot!), links.ThrottleAsync) : null;
             var bytes = source.Bytes;
             var index = message.Snapshot!.Metadata.Index.Value;
             Log.SnapshotSending(links._logger, bytes, index, node.ToString());

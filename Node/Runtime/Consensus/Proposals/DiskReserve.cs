@@ -23,7 +23,7 @@ internal sealed class DiskReserve(NodeId self, IReplicatedState state, IDiskStat
 
     /// <summary>
     /// On a follower: whether the leader's last heartbeat said that it refuses commands that add data. Only then may a follower with a full
-    /// disk write entries to its reserve.
+    /// disk write new data to its reserve.
     /// </summary>
     public bool IsNeeded { get; set; }
 
@@ -55,8 +55,10 @@ internal sealed class DiskReserve(NodeId self, IReplicatedState state, IDiskStat
             return $"member {self} refuses commands: {DiskMonitor.Describe(log.Trouble)}";
         }
 
-        if (members.Hindrance is { } hindrance
-            && (effect == SpaceEffect.Fills || !members.CanDrain || (effect != SpaceEffect.Clears && members.Quorum.IsSpent)))
+        if (
+            members.Hindrance is { } hindrance
+            && (effect == SpaceEffect.Fills || !members.CanDrain || (effect != SpaceEffect.Clears && members.Quorum.IsSpent))
+        )
         {
             return $"no majority can store commands: {hindrance.Message}";
         }
@@ -87,16 +89,17 @@ internal sealed class DiskReserve(NodeId self, IReplicatedState state, IDiskStat
         }
 
         var left = log.ReserveBytes;
-var isAllowed = true;
+        var isAllowed = true;
         foreach (ref readonly var entry in message.Entries.Span)
         {
             left -= entry.Data.Length;
-isAllowed = isAllowed && (log.Space != LogSpace.Full || !Fills(entry));
+            isAllowed = isAllowed && (log.Space != LogSpace.Full || !Fills(entry));
         }
 
         return left > VoteBytes && (isAllowed || (IsNeeded && message.Entries.Span[^1].Index > message.Commit));
     }
 
     private bool Fills(in Entry entry) =>
-        entry is { Type: EntryType.Normal, Data.Length: > EntryHeader.Bytes } && state.EffectOf(entry.Data[EntryHeader.Bytes..]) == SpaceEffect.Fills;
+        entry is { Type: EntryType.Normal, Data.Length: > EntryHeader.Bytes }
+        && state.EffectOf(entry.Data[EntryHeader.Bytes..]) == SpaceEffect.Fills;
 }

@@ -51,10 +51,10 @@ internal sealed class ProposalBatch(RawNode node, PendingProposals pending, Disk
         {
             RefuseWithoutRoom();
         }
-else
-{
-DropBeyond(reserve.BurstBytesMax);
-}
+        else
+        {
+            DropBeyond(reserve.BurstBytesMax);
+        }
 
         if (IsEmpty)
         {

@@ -1,6 +1,6 @@
+using Wetware.Core;
 using Wetware.Host.Consensus.Alarms;
 using Wetware.Host.Consensus.Membership;
-using Wetware.Core;
 using Wetware.Raft;
 
 namespace Wetware.Host.Consensus.Snapshots;

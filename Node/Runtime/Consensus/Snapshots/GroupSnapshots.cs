@@ -64,8 +64,8 @@ internal sealed class GroupSnapshots
         RawNode node,
         IReplicatedState state,
         MemberDirectory directory,
- QuorumMonitor quorum,
- ILogWriter log,
+        QuorumMonitor quorum,
+        ILogWriter log,
         GroupSettings settings,
         ILogger logger
     )
@@ -172,11 +172,11 @@ internal sealed class GroupSnapshots
         }
 
         if (!isMeasured)
-{
-return;
-}
+        {
+            return;
+        }
 
-Trim();
+        Trim();
         _policy.Sample(_sizes.StateBytes);
         _policy.Rank = Math.Max(0, _node.ConfState.Voters.IndexOf(_node.Id));
         if (_sizes.CatchUpBytes > 0 && !IsCovered(NeededNext(), _latest))
@@ -252,7 +252,7 @@ Trim();
             _latest = snapshot.Metadata.Index;
             _sizes.RecordLoaded(bytes);
             _stored = snapshot;
-_mayHaveOlder = true;
+            _mayHaveOlder = true;
             _members = _node.ConfState;
         };
     }
@@ -329,7 +329,7 @@ _mayHaveOlder = true;
         _log.StoreSnapshot(_id, captured.Metadata, captured.WriteTo, stored =>
         {
             _writing = null;
-_retry.Record(isStored: stored is not null);
+            _retry.Record(isStored: stored is not null);
             var isLatest = _latest == captured.Metadata.Index;
             Release(captured, Stage.Writing, isStored: stored is not null);
             if (stored is not null)
@@ -361,7 +361,7 @@ _retry.Record(isStored: stored is not null);
             Previous = _latest,
             Bytes = _state.Bytes,
             OwnBytes = _sizes.OwnBytes,
-DiskUse = _state.DiskUse,
+            DiskUse = _state.DiskUse,
         };
         _latest = applied;
         Move(Stage.Idle, Stage.Captured);

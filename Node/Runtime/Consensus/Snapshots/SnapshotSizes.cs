@@ -1,7 +1,7 @@
-using Wetware.Queue;
 using Wetware.Core;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Host.Consensus.Storage;
+using Wetware.Queue;
 using Wetware.Raft;
 using Wetware.Raft.Log;
 
@@ -44,7 +44,7 @@ internal sealed class SnapshotSizes(GroupId id, IReplicatedState state, ILogWrit
     {
         StateBytes = state.Bytes;
         policy.SharedBytes = state.SharedBytes;
-        }
+    }
 
     /// <summary>Reports what the group needs and could free, and limits its compaction to its share of the disk.</summary>
     /// <param name="hasEntries">Whether entries were applied since the last snapshot, so that another one would shorten the log.</param>
@@ -61,16 +61,19 @@ internal sealed class SnapshotSizes(GroupId id, IReplicatedState state, ILogWrit
         var released = copied + Math.Max(0, policy.StoredStateBytes + _storedUse.GarbageBytes - StateBytes - use.GarbageBytes);
         var freed = released + (hasEntries ? Math.Max(0, log.BytesOf(id) - Grant.RetainedBytes) : 0);
         HoldsCompacted = copied > 0 && released > own + Limits.LogBytesBeforeSnapshot;
-        Grant = log.Plan(id, new()
-        {
-            SnapshotBytes = own,
-            GrowthBytes = Math.Max(0, own - _writtenBytes),
-            UnwrittenBytes = use.UnwrittenBytes,
-            SharedBytes = policy.SharedBytes,
-            GarbageBytes = use.GarbageBytes + use.IndexGarbageBytes,
-            CopiedBytes = copied,
-            FreedBytes = copied > 0 || SpacePlan.IsWorthASnapshot(freed, own, log.IsCramped) ? freed : 0,
-        });
+        Grant = log.Plan(
+            id,
+            new()
+            {
+                SnapshotBytes = own,
+                GrowthBytes = Math.Max(0, own - _writtenBytes),
+                UnwrittenBytes = use.UnwrittenBytes,
+                SharedBytes = policy.SharedBytes,
+                GarbageBytes = use.GarbageBytes + use.IndexGarbageBytes,
+                CopiedBytes = copied,
+                FreedBytes = copied > 0 || SpacePlan.IsWorthASnapshot(freed, own, log.IsCramped) ? freed : 0,
+            }
+        );
         state.LimitCompaction(Grant.CopyBytes, Grant.GarbageBytesMax);
     }
 

@@ -1,8 +1,8 @@
-using Wetware.Raft.Log;
 using System.Buffers;
 using Wetware.Core;
 using Wetware.Host.Consensus.Alarms;
 using Wetware.Raft;
+using Wetware.Raft.Log;
 
 namespace Wetware.Host.Consensus.Storage;
 

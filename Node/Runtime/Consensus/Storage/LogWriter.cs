@@ -3,6 +3,7 @@ using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Host.Consensus.Alarms;
+using Wetware.Protocol.Health;
 using Wetware.Raft;
 using Wetware.Raft.Log;
 
@@ -95,6 +96,8 @@ internal sealed class LogWriter : ILogWriter
     public bool IsTight { get; private set; }
 
     public long LackingBytes { get; private set; }
+
+    public LimitUse Use { get; private set; }
 
     public bool IsMakingRoom => _saver.Count > 0 || _ticks - _compactedAt < 2 * LookTicks;
 
@@ -348,7 +351,9 @@ internal sealed class LogWriter : ILogWriter
         var appendedBytes = _log.PendingBytes;
 
         // Recycle and TryMoveOldest copy old entries into the batch. Their segment is only freed once the copies are durable.
-        var isMaintenanceDue = IsTight ? _log.Room.Recycle(Limits.LogMoveBytesMax) || _open.IsFlushDue : _open.IsFlushDue || TryMoveOldest();
+        var isMaintenanceDue = IsTight
+            ? _log.Room.Recycle(Limits.LogMoveBytesMax) || _open.IsFlushDue
+            : _open.IsFlushDue || TryMoveOldest();
         var bytes = _log.PendingBytes;
         if (!(isMaintenanceDue || _open.MustSync) || !_log.BeginFlush())
         {
@@ -425,6 +430,7 @@ internal sealed class LogWriter : ILogWriter
         room.Look();
         IsTight = room.Plan.IsTight || room.Space != LogSpace.Enough;
         LackingBytes = room.Plan.LackingBytes;
+        Use = new("MiB of disk space for data", all.DataBytes >> 20, room.Plan.DataBytesMax >> 20);
         _disk.Look(room.Space, isMarginal: room.Plan.SurplusBytes < room.Plan.SegmentBytes);
     }
 

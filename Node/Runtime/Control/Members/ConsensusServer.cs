@@ -113,7 +113,9 @@ internal sealed class ConsensusServer(PeerId peer, Route? route, ILocalMember co
         var writer = await consensus.Loop.CallAsync(group, () => consensus.Snapshots.Begin(group, metadata)).ConfigureAwait(false);
         if (call.Params.HasParts)
         {
-            await PartsCatchUp.RunAsync(consensus.Loop, consensus.StoredLog, group, call.Params.Parts, (long)size, writer, call.Cancellation).ConfigureAwait(false);
+            await PartsCatchUp
+                .RunAsync(consensus.Loop, consensus.StoredLog, group, call.Params.Parts, (long)size, writer, call.Cancellation)
+                .ConfigureAwait(false);
         }
 
         var intake = new SnapshotReceiver(writer, (long)size);

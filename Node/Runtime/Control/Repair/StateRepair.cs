@@ -305,7 +305,11 @@ internal sealed class StateRepair(
         var directory = new MemberDirectory();
         var members = snapshot.FindOthers(directory);
         var reasons = new Dictionary<NodeId, string>();
-        for (var retry = new Retry(Consensus.Limits.SnapshotRetryFirst, pool.Time); members.Count > 0 && (retry.Elapsed < patience || snapshot.IsShed); )
+        for (
+            var retry = new Retry(Consensus.Limits.SnapshotRetryFirst, pool.Time);
+            members.Count > 0 && (retry.Elapsed < patience || snapshot.IsShed);
+
+        )
         {
             foreach (var member in members)
             {

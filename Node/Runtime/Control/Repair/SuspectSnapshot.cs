@@ -1,9 +1,9 @@
-using Wetware.Host.Consensus.Links;
 using Microsoft.Extensions.Logging;
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Links;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Consensus.Snapshots;
 using Wetware.Host.Consensus.Storage;
@@ -179,7 +179,10 @@ internal sealed class SuspectSnapshot(
         if (results.HasParts)
         {
             limit.CancelAfter(Timeout.InfiniteTimeSpan);
-            using var download = new PartsDownload(results.Parts, size, log, group.Id, time) { Progress = at => Tell("fetching", at, size) };
+            using var download = new PartsDownload(results.Parts, size, log, group.Id, time)
+            {
+                Progress = at => Tell("fetching", at, size),
+            };
             await download.BeginAsync(cancellationToken).ConfigureAwait(false);
             await MakeRoomAsync(download, writer, metadata, cancellationToken).ConfigureAwait(false);
             await download.RunAsync(writer, cancellationToken).ConfigureAwait(false);

@@ -1,4 +1,3 @@
-using Wetware.Host.Consensus.StateMachines;
 using System.Buffers;
 using System.Runtime.CompilerServices;
 using System.Text;
@@ -7,6 +6,7 @@ using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Host.Consensus.Alarms;
 using Wetware.Host.Consensus.Proposals;
+using Wetware.Host.Consensus.StateMachines;
 using Wetware.Host.Replication;
 using Wetware.Host.Sessions;
 using Wetware.Protocol;
@@ -175,7 +175,7 @@ internal sealed class MachineServer(
             }
 
             var effect = header.IsConsuming() ? SpaceEffect.Consumes : SpaceEffect.Fills;
-commandBudget.Require(group, header.HasCommands ? commandBudget.AlarmsFor(effect) : MemoryAlarms.None);
+            commandBudget.Require(group, header.HasCommands ? commandBudget.AlarmsFor(effect) : MemoryAlarms.None);
             var room = isQuery ? default : await _limiter.EnterAsync(bytes.Length, stop).ConfigureAwait(false);
             try
             {

@@ -1,9 +1,9 @@
-using Wetware.Queue;
-using Wetware.Queue.Machine;
 using Wetware.Capnp;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Queues;
+using Wetware.Queue;
+using Wetware.Queue.Machine;
 using Wire = Wetware.Protocol.Queues.Generated;
 
 namespace Wetware.Host.Services.Queues;
@@ -35,7 +35,7 @@ internal static class CommandEffects
                 Wire.Command.Which.Across when Frees(wire.Across.Operations, .., state) => SpaceEffect.Consumes,
                 Wire.Command.Which.Batch when OfTransaction(wire.Batch.Operations) != SpaceEffect.Fills => SpaceEffect.Drains,
                 Wire.Command.Which.Batch when wire.IsConsuming || EachFrees(new(wire.Batch), state) => SpaceEffect.Consumes,
-Wire.Command.Which.Transfer
+                Wire.Command.Which.Transfer
                     when (TransferStep)wire.Transfer.Step is TransferStep.Close or TransferStep.Release or TransferStep.Discard =>
                     SpaceEffect.Clears,
                 _ => SpaceEffect.Fills,
