@@ -48,9 +48,9 @@ internal sealed class IdleWait(IServiceProvider services)
                 await Task.Delay(s_pause, limit.Token).ConfigureAwait(false);
             }
         }
-        catch (OperationCanceledException) when (limit.IsCancellationRequested && !stop.IsCancellationRequested)
+        catch (OperationCanceledException late) when (limit.IsCancellationRequested && !stop.IsCancellationRequested)
         {
-            throw new TimeoutException($"the handlers are not idle after {timeout}: {before.Work ?? "messages keep arriving"}");
+            throw new TimeoutException($"the handlers are not idle after {timeout}: {before.Work ?? "messages keep arriving"}", late);
         }
     }
 

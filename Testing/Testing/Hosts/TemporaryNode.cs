@@ -41,7 +41,11 @@ internal sealed class TemporaryNode : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await (_beside?.DisposeAsync() ?? ValueTask.CompletedTask).ConfigureAwait(false);
+        if (_beside is not null)
+        {
+            await _beside.DisposeAsync().ConfigureAwait(false);
+        }
+
         _folder.Delete(recursive: true);
     }
 }

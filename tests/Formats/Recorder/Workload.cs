@@ -242,11 +242,7 @@ internal sealed class Workload(WetwareSession session, string dataFolder, string
         var queue = await OpenAsync("paused", new(AttemptsMax: 1) { DeadLetters = letters.Name });
         await PublishAsync(queue, 3);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(limit);
-        var failing = queue.ProcessAsync(
-            static (_, _) => throw new IOException("declined"),
-            new() { OnError = static _ => { } },
-            stop.Token
-        );
+        var failing = queue.ProcessAsync(static (_, _) => throw new DeclinedException(), new() { OnError = static _ => { } }, stop.Token);
         await UntilAsync(async () => (await letters.StatsAsync(limit)).Ready == 3);
         await stop.CancelAsync();
         await failing;
@@ -464,5 +460,11 @@ internal sealed class Workload(WetwareSession session, string dataFolder, string
         {
             throw new InvalidOperationException($"a transaction has failed: {reply.Status}");
         }
+    }
+
+    /// <summary>Its stack trace is fixed, so that a fixture has no paths of the computer that has recorded it.</summary>
+    public sealed class DeclinedException() : IOException("declined")
+    {
+        public override string StackTrace => "at Shop.Pay()";
     }
 }

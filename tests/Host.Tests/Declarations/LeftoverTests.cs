@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
-using Wetware.Client;
 using Wetware.Protocol.Queues;
 using static Wetware.Host.Tests.Declarations.Copies;
 

@@ -43,10 +43,9 @@ internal static class ExceptionText
         while (found.Count < VisitedMax && open.TryPop(out var next))
         {
             found.Add(next);
-            IEnumerable<Exception?> causes = next is AggregateException all
-                ? all.InnerExceptions.Take(CausesMax).Reverse()
-                : [next.InnerException];
-            foreach (var cause in causes.OfType<Exception>())
+            var causes = (next as AggregateException)?.InnerExceptions.Take(CausesMax).Reverse()
+                ?? new[] { next.InnerException }.OfType<Exception>();
+            foreach (var cause in causes)
             {
                 open.Push(cause);
             }
