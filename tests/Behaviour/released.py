@@ -17,7 +17,7 @@ from functools import cached_property
 from pathlib import Path
 from xml.etree import ElementTree
 
-from sources import WORD, Test, code_files, commands_of, internal_types, members_of, namespaces_in, possible_types, tests_in
+from sources import WORD, Test, code_files, commands_of, internal_types, is_within, members_of, namespaces_in, possible_types, tests_in
 
 ROOT = Path(__file__).resolve().parents[2]
 COMMITS = {"0.6.3": "bb7d0cee", "0.7.0": "bebc1ca4"}
@@ -112,7 +112,8 @@ class Release:
             return sorted(one for one in samples if self.wants(one, self.is_unchanged(one)))
         if part == "pages":
             pages = [str(page.relative_to(self.tree)) for page in self.tree.glob("*/*/*.md") if commands_of(page)]
-            same = [page for page in pages if commands_of(self.tree / page) == commands_of(ROOT / page)]
+            current = [commands_of(page) for folder in ("docs", "samples") for page in (ROOT / folder).glob("*/*.md")]
+            same = [page for page in pages if any(is_within(commands_of(self.tree / page), commands) for commands in current)]
             return sorted(page for page in pages if self.wants(page, page in same and all(map(self.is_unchanged, self.samples_of(page)))))
         return [test.name for test in self.tests_of(part)]
 

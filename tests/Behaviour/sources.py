@@ -88,6 +88,12 @@ def namespaces_in(tree: Path) -> set[str]:
     return set(NAMESPACE.findall(code))
 
 
+def is_within(part: list[str], whole: list[str]) -> bool:
+    """Whether the whole has all items of the part in their order, as a page does that has moved or has gained commands."""
+    rest = iter(whole)
+    return all(item in rest for item in part)
+
+
 def commands_of(page: Path) -> list[str]:
     """All that .ci/page runs or compares; nothing for a page that it does not run."""
     text = page.read_text() if page.exists() else ""

@@ -8,6 +8,7 @@ using Wetware.Core.Multiformats;
 using Wetware.Membership.Gossip;
 using Wetware.Membership.Routing;
 using Wetware.Protocol.Queues;
+using Wetware.Protocol.Routing;
 
 namespace Wetware.Cli.Tests.Packages;
 
@@ -79,6 +80,17 @@ public static class GuideSnippets
         await foreach (var found in search.ReadAsync())
         {
             found.Dispose(); // after you have used RemoteChannel.From(found.Location.Capability!)
+        }
+    }
+
+    public static async Task ListNodesAsync(WetwareSession session)
+    {
+        if (QueryParser.TryParse("WHERE cores>=8", out var query, out _))
+        {
+            await foreach (var node in session.QueryAsync(query))
+            {
+                Console.WriteLine($"{node.Peer} {string.Join(' ', node.Meta)}");
+            }
         }
     }
 
