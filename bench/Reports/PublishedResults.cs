@@ -8,9 +8,9 @@ namespace Wetware.Bench.Reports;
 
 /// <summary>
 /// The committed result file, with one run for each area (a subcommand of <c>bench</c>). A page quotes a run between <c>&lt;!-- bench AREA
-/// --&gt;</c> and <c>&lt;!-- /bench --&gt;</c>. The area <c>headline</c> is a selection from the others. A page can also quote an area in
-/// two parts, so that no figure stands twice: <c>AREA opening</c> is its first table with a plot, and <c>AREA rest</c> is all that follows
-/// that table. <c>AREA first</c> is that table alone, for the README.
+/// --&gt;</c> and <c>&lt;!-- /bench --&gt;</c>. A page can also quote an area in two parts, so that no figure stands twice: <c>AREA
+/// opening</c> is its first table with a plot, and <c>AREA rest</c> is all that follows that table. <c>AREA first</c> is that table alone,
+/// for the README.
 /// </summary>
 /// <param name="root">The root of the sources.</param>
 internal sealed partial class PublishedResults(string root)
@@ -24,18 +24,11 @@ internal sealed partial class PublishedResults(string root)
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
-    private static readonly string[] s_headlineLoads =
-    [
-        "publish, 1 in flight, 256 B",
-        "publish, 64 in flight, 256 B",
-        "publish, 8 x 128 in flight, 256 B",
-        "publish, 64 in flight, 10 KB",
-    ];
-
     private readonly List<AreaRun> _runs = JsonSerializer.Deserialize<List<AreaRun>>(File.ReadAllText(Path.Combine(root, FileName)), s_json)
         ?? [];
 
-    public IReadOnlyList<string> Pages => [Path.Combine(root, "docs", "reference", "results.md"), Path.Combine(root, "README.md")];
+    public IReadOnlyList<string> Pages =>
+        [Path.Combine(root, "docs", "reference", "results.md"), Path.Combine(root, "bench", "REPORT.md"), Path.Combine(root, "README.md")];
 
     public static string AreaOf(string command) => command.Split(' ')[0];
 
@@ -59,7 +52,6 @@ internal sealed partial class PublishedResults(string root)
                     " opening" => Opening(Run(area)),
                     " first" => First(Run(area)),
                     " rest" => Rest(Run(area)),
-                    _ when area == "headline" => Headline(),
                     _ => Whole(Run(area)),
                 };
                 return $"<!-- bench {area}{part} -->\n\n{text}\n\n<!-- /bench -->";
@@ -105,36 +97,11 @@ internal sealed partial class PublishedResults(string root)
     }
 
     private static string Source(AreaRun run) =>
-        string.Create(CultureInfo.InvariantCulture, $"`bench {run.Command}`, {run.Began:yyyy-MM-dd}. {Origin(run)}");
-
-    private static string Origin(AreaRun run) => $"{run.Versions}. {run.Machine}.";
-
-    /// <summary>Some rows of the first table of a run.</summary>
-    private static string Excerpt(AreaRun run, string heading, params string[] rows) =>
-        string.Join('\n', rows.Prepend("---").Prepend(heading).Select(start => Row(run, start)));
-
-    private static string Row(AreaRun run, string start) =>
-        run.Output.FirstOrDefault(line => line.StartsWith($"| {start}", StringComparison.Ordinal))
-        ?? throw new InvalidDataException($"the output of bench {run.Command} has no row '{start}'");
+        string.Create(CultureInfo.InvariantCulture, $"`bench {run.Command}`, {run.Began:yyyy-MM-dd}. {run.Versions}. {run.Machine}.");
 
     [GeneratedRegex(@"<!-- bench (?<area>\w+)(?<part> opening| first| rest)? -->.*?<!-- /bench -->", RegexOptions.Singleline, 10_000)]
     private static partial Regex Quotation();
 
     private AreaRun Run(string area) =>
         _runs.Find(run => AreaOf(run.Command) == area) ?? throw new InvalidDataException($"{FileName} has no results of bench {area}");
-
-    private string Headline()
-    {
-        var (broker, failover, rpc) = (Run("broker"), Run("failover"), Run("rpc"));
-        var origins = new[] { broker, failover, rpc }.Select(Origin).Distinct();
-        return string.Join(
-            "\n\n",
-            [
-                Excerpt(broker, "throughput", s_headlineLoads),
-                Excerpt(failover, "time without a write", "after SIGKILL"),
-                Excerpt(rpc, "throughput", "ping, one at a time, default options"),
-                .. origins,
-            ]
-        );
-    }
 }

@@ -1,4 +1,4 @@
-"""Lists the peers of an open cluster over Cap'n Proto, as docs/reference/protocol.md specifies: list_peers.py HOST PORT
+"""Lists the peers of an open cluster over Cap'n Proto, as docs/internals/protocol.md specifies: list_peers.py HOST PORT
 
 Needs pycapnp and cryptography. It accepts any node that proves a key, and prints that node's id.
 """

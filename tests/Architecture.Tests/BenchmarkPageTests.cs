@@ -23,8 +23,8 @@ public class BenchmarkPageTests
     [Fact]
     public void An_edited_figure_is_replaced_and_other_text_stays()
     {
-        var page = _results.Render("before\n<!-- bench headline -->\ninvented\n<!-- /bench -->\nafter");
-        Assert.StartsWith("before\n<!-- bench headline -->\n\n| throughput | Wetware |", page, StringComparison.Ordinal);
+        var page = _results.Render("before\n<!-- bench broker first -->\ninvented\n<!-- /bench -->\nafter");
+        Assert.StartsWith("before\n<!-- bench broker first -->\n\n| throughput | Wetware |", page, StringComparison.Ordinal);
         Assert.EndsWith("<!-- /bench -->\nafter", page, StringComparison.Ordinal);
         Assert.DoesNotContain("invented", page, StringComparison.Ordinal);
     }

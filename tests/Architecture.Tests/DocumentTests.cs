@@ -9,6 +9,7 @@ public partial class DocumentTests
     private static IEnumerable<string> Pages =>
         [
             .. Directory.EnumerateFiles(Sources.Root, "*.md"),
+            .. Directory.EnumerateFiles(Path.Combine(Sources.Root, "bench"), "*.md"),
             .. Directory.EnumerateFiles(Path.Combine(Sources.Root, "docs"), "*.md", SearchOption.AllDirectories),
             .. Directory.EnumerateFiles(Path.Combine(Sources.Root, "samples"), "README.md", SearchOption.AllDirectories),
         ];
