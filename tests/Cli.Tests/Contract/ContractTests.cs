@@ -52,10 +52,14 @@ public sealed class ContractTests(Entries entries) : IClassFixture<Entries>
             async (entry, name) =>
             {
                 await Task.WhenAll("abc".Select(text => entry.PublishAsync(name, $"{text}")));
-                Assert.Equal(3, (await entry.ReceiveAsync(name, s_short, max: 10)).Length);
-                await Eventually.ReturnsAsync(() => entries.StatsAsync(name), static stats => stats.Expired == 3);
-                Assert.Single(await entry.ReceiveAsync(name, s_short, max: 10));
-                var end = await Eventually.ReturnsAsync(() => entries.StatsAsync(name), static stats => stats.Expired == 4);
+                for (var crash = 1UL; crash <= 2; crash++)
+{
+Assert.Equal(3, (await entry.ReceiveAsync(name, s_short, max: 10)).Length);
+await Eventually.ReturnsAsync(() => entries.StatsAsync(name), stats => stats.Expired == 3 * crash);
+}
+
+Assert.Single(await entry.ReceiveAsync(name, s_short, max: 10));
+                var end = await Eventually.ReturnsAsync(() => entries.StatsAsync(name), static stats => stats.Expired == 7);
                 Assert.Equal((1UL, 2UL), (end.Dead, end.Ready));
             },
             new(AttemptsMax: 1)
