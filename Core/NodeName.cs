@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Wetware.Core;
@@ -7,6 +8,7 @@ namespace Wetware.Core;
 /// node's Raft id (its NodeId) starts with the same bytes. The name lasts as long as the node's key. It is for people, and proves no
 /// identity.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class NodeName
 {
     internal const int Bits = 40;

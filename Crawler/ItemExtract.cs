@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Wetware.Crawler;
 
 /// <summary>
@@ -5,6 +7,7 @@ namespace Wetware.Crawler;
 /// </summary>
 /// <param name="Item">The extracted data as text; empty for none.</param>
 /// <param name="Error">Why the processor failed; empty if it did not.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct ItemExtract(string Item, string Error)
 {
     /// <summary>The page yields no item.</summary>

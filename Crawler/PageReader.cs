@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Wetware.Core;
 using Wetware.Crawler.Encodings;
 using Wetware.Crawler.Pages;
@@ -7,6 +8,7 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Crawler;
 
 /// <summary>Finds the links of a response, and what it asks of crawlers: in its headers, and in HTML, sitemaps, feeds and CSS.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class PageReader
 {
     /// <summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Security.Cryptography;
 using Wetware.Core;
@@ -6,6 +7,7 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Crawler;
 
 /// <summary>Builds the result that a crawl stores for a URL.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class PageReport
 {
     /// <summary>The error in place of the items of a page that asks not to be indexed.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Wetware.Core;
 
 namespace Wetware.Crawler;
@@ -11,6 +12,7 @@ namespace Wetware.Crawler;
 /// <param name="PauseMillisecondsMax">
 /// The longest pause between two attempts, even if the server's Retry-After asks for a longer one.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RetryPolicy(uint AttemptsMax = 4, uint PauseMilliseconds = 500, uint PauseMillisecondsMax = 60_000)
 {
     /// <summary>Four attempts; the second follows up to half a second after the first.</summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Wetware.Crawler.Fetch;
 
 namespace Wetware.Crawler;
 
 /// <summary>The outcome of visiting a URL and following its redirects.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Visit
 {
     /// <summary>

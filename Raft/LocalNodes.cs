@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Wetware.Core;
 
 namespace Wetware.Raft;
@@ -6,6 +7,7 @@ namespace Wetware.Raft;
 /// Reserved node ids for the components of this process that store and apply entries. Members cannot have them, and messages from other
 /// processes cannot use them.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class LocalNodes
 {
     /// <summary>The component that persists the content of a <see cref="Ready"/>.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.IO.Compression;
 using System.Text;
 using Wetware.Protocol.Crawls;
@@ -5,6 +6,7 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>Reads a body back from the archive of a crawl.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ArchivedBody
 {
     /// <summary>The body of a response without its content codings; null if it was truncated, or cannot be decoded.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Wetware.Protocol.Crawls;
@@ -5,6 +6,7 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>Checks and interprets the fetch settings of a crawl.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class FetchRules
 {
     /// <summary>Returns why settings are invalid, in one line; null if they are valid.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>Extracts an item, the data that the user wants, from each page of a crawl. Safe for concurrent use.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IItemProcessor
 {
     /// <summary>Extracts the item of a page.</summary>

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>
 /// What a <see cref="PageHandler"/> has made of a page. It is stored together with the page's result, and only once, even if the handler
 /// runs again for the page.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PageOutput
 {
     /// <summary>No items and no further links.</summary>

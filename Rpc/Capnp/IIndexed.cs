@@ -1,7 +1,10 @@
+using System.ComponentModel;
+
 namespace Wetware.Capnp;
 
 /// <summary>A list that <see cref="ListEnumerator{TList, TElement}"/> can enumerate.</summary>
 /// <typeparam name="TElement">The type of an element.</typeparam>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IIndexed<out TElement>
 {
     /// <summary>The number of elements.</summary>

@@ -1,7 +1,10 @@
+using System.ComponentModel;
+
 namespace Wetware.Capnp;
 
 /// <summary>A builder of a list or of Data, which is created with a fixed number of elements.</summary>
 /// <typeparam name="TSelf">The implementing type.</typeparam>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IListBuilder<TSelf> : IPointerBuilder<TSelf>
     where TSelf : IListBuilder<TSelf>
 {

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Wetware.Rpc.Link;
 
 namespace Wetware.Rpc;
@@ -7,6 +8,7 @@ namespace Wetware.Rpc;
 /// not gathered, but sent at once. Use a batch in code that completes many received calls one after another. Must be disposed on the same
 /// thread.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly ref struct AnswerBatch
 {
     private readonly bool _isOuter;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Wetware.Core;
 
 namespace Wetware.Rpc;
@@ -10,6 +11,7 @@ namespace Wetware.Rpc;
 /// <param name="name">Its name in the schema, with its scopes.</param>
 /// <param name="methods">The names of its own methods in the schema, by ordinal.</param>
 [AttributeUsage(AttributeTargets.Assembly, AllowMultiple = true)]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RpcInterfaceAttribute(ulong id, string name, params string[] methods) : Attribute
 {
     /// <summary>The id of the interface.</summary>

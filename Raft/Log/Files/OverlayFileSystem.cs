@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Wetware.Core.Files;
 
 namespace Wetware.Raft.Log.Files;
@@ -6,6 +7,7 @@ namespace Wetware.Raft.Log.Files;
 /// A folder on a real disk that is never changed: writes stay in memory. So the normal recovery code can check a log without changing it.
 /// Not safe for concurrent use.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OverlayFileSystem : IFileSystem, IDisposable
 {
     private readonly string _folder;

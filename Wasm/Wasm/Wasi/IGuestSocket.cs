@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Wetware.Wasm.Wasi;
 
 /// <summary>
@@ -5,6 +7,7 @@ namespace Wetware.Wasm.Wasi;
 /// are called on the guest's thread and must not block. The host raises <see cref="Changed"/>, from any thread, when an operation that
 /// returned WouldBlock may succeed.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IGuestSocket
 {
     /// <summary>Raised when the socket may have become readable, writable or closed.</summary>
