@@ -18,6 +18,8 @@ internal sealed class DeadLetterLedger
 
     public StackTraces Stacks { get; } = new();
 
+    public UnloggedDeaths Unlogged { get; set; }
+
     /// <summary>The dead letters that were moved to another queue.</summary>
     public IEnumerable<(string Source, LetterGroup Group)> Moved =>
         from source in _bySource

@@ -381,6 +381,11 @@ internal sealed class MessageLifecycle(QueueState owner)
             Become(queue, slot, MessageState.Dead, sortKey: 0);
             Pass(queue, slot);
             owner.Letters.RemoveRetry(queue, _messages.OffsetOf(slot));
+            if (!failure.IsLogged && queue.IsOfClients)
+            {
+                owner.Letters.Unlogged = new(owner.Letters.Unlogged.Count + 1, queue.Name, _messages.OffsetOf(slot));
+            }
+
             Bury(queue, slot, failure);
             return NackFate.Dead;
         }

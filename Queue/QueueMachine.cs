@@ -146,6 +146,13 @@ public sealed class QueueMachine : IDisposable
     /// <inheritdoc cref="StateLimits.Fullest"/>
     internal Protocol.Health.LimitUse FullestLimit => StateLimits.Fullest(_state);
 
+    /// <inheritdoc cref="Messages.UnloggedDeaths"/>
+    internal Messages.UnloggedDeaths UnloggedDeaths
+    {
+        get => _state.Letters.Unlogged;
+        set => _state.Letters.Unlogged = value;
+    }
+
     /// <summary>The highest number that a queue has had. Later queues get higher ones.</summary>
     public QueueId LastQueue => new((uint)_state.Queues.LastNumber);
 

@@ -235,7 +235,10 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
     }
 
     private AttemptFailure ErrorOf(in OperationReader operation) =>
-        new(state.IsBounded ? operation.Error : default, state.Level >= FeatureLevel.FailureRecords ? operation.Stack : default);
+        new(state.IsBounded ? operation.Error : default, state.Level >= FeatureLevel.FailureRecords ? operation.Stack : default)
+        {
+            IsLogged = operation.ReportsFate,
+        };
 
     private QueueStatus CheckKey(in OperationReader operation)
     {

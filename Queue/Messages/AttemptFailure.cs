@@ -6,4 +6,7 @@ internal readonly ref struct AttemptFailure(ReadOnlySpan<byte> error, ReadOnlySp
     public ReadOnlySpan<byte> Error { get; } = error;
 
     public ReadOnlySpan<byte> Stack { get; } = stack;
+
+    /// <summary>Whether the consumer learns that this was the last attempt, and logs that itself.</summary>
+    public bool IsLogged { get; init; }
 }

@@ -55,6 +55,26 @@ public sealed class FailedWorkTests : IAsyncDisposable
         await UntilAsync(static queue => queue.DeadLetterCount == 0);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_node_logs_a_death_that_no_handler_sees(bool expires)
+    {
+        await StartAsync(attempts: 1);
+        var queue = await _copies.Queues.OpenAsync("plain", new(AttemptsMax: 1), Stop);
+        await queue.PublishAsync(new byte[1], default, Stop);
+        _errors.Lines.Clear();
+        var commands = _copies.Queues.Commands;
+        var leased = await commands.ExecuteAsync(QueueCommand.Lease(queue.Id, 1, expires ? 100u : 60_000), Stop);
+        if (!expires)
+        {
+            await commands.ExecuteAsync(QueueCommand.Transact(QueueOperation.Nack(queue.Id, leased.Messages[0].Token)), Stop);
+        }
+
+        await Eventually.TrueAsync(() => !_errors.Lines.IsEmpty);
+        Assert.Contains("message 0 of queue 'plain'", Assert.Single(_errors.Lines), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_paused_queue_rests_and_its_job_does_not_pile_up()
     {

@@ -23,6 +23,13 @@ internal static partial class Log
     [LoggerMessage(302, LogLevel.Warning, "{Warning}")]
     public static partial void DeadLettersCannotMove(ILogger logger, string warning);
 
+    [LoggerMessage(
+        303,
+        LogLevel.Error,
+        "message {Offset} of queue '{Queue}' and {Others} more have become dead letters; 'ww queue dead ls' shows why"
+    )]
+    public static partial void MessagesDied(ILogger logger, ulong offset, string queue, long others);
+
     [LoggerMessage(531, LogLevel.Warning, "group {Group}: a message of {Outbox} is dropped, because its queue can never take it: {Status}")]
     public static partial void MessageUndeliverable(ILogger logger, ulong group, string outbox, QueueStatus status);
 

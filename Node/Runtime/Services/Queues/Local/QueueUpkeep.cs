@@ -16,16 +16,18 @@ internal sealed class QueueUpkeep : IDisposable
     private readonly ReplicaQueues _queues;
     private readonly DueTimer _timer;
     private readonly OutboxRelay _relay;
+    private readonly DeathLog _deaths;
 
     /// <param name="queues">The queues.</param>
     /// <param name="others">The groups to which their outboxes deliver.</param>
-    /// <param name="logger">Logs failed deliveries.</param>
+    /// <param name="logger">Logs failed deliveries, and dead letters.</param>
     public QueueUpkeep(ReplicaQueues queues, IGroupRouter others, ILogger logger)
     {
         var replica = queues.Replica;
         _queues = queues;
         _timer = new DueTimer(replica.Loop, replica.Group);
         _relay = new OutboxRelay(replica.Group, others, replica.Loop.Jobs, logger, replica.Ended);
+        _deaths = new(replica.Group, logger, replica.Loop.Time);
         replica.Group.Waiters.IsCounted = true;
         queues.State.Observed += Observe;
         Observe(queues.State.Current);
@@ -41,6 +43,7 @@ internal sealed class QueueUpkeep : IDisposable
     {
         _queues.WakeWaiters(machine);
         _timer.Observe(machine);
+        _deaths.Observe(machine);
         _relay.Observe(machine, machine.Changed);
     }
 
