@@ -42,7 +42,7 @@ internal sealed class SimulatedDisk : IFileSystem
     /// <summary>Whether <see cref="FreeBytes"/> shows a limited <see cref="Capacity"/>. A quota of a real file system may not show.</summary>
     public bool ReportsCapacity { get; set; }
 
-    public long UsedBytes => _names.Values.Sum(static inode => (long)inode.Length);
+    public long UsedBytes => _names.Values.Sum(static inode => inode.Length);
 
     public long FreeBytes => ReportsCapacity && Capacity < long.MaxValue ? Math.Max(0, Capacity - UsedBytes) : long.MaxValue;
 

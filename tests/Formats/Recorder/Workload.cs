@@ -117,6 +117,11 @@ internal sealed class Workload(WetwareSession session, string dataFolder, string
 
             return StoredItems.OfFolder(copy.FullName).Exists(item => item.StartsWith($"key '{start}", StringComparison.Ordinal));
         }
+        catch (FileNotFoundException)
+        {
+            // The running node has deleted a file since it was listed, so this copy shows nothing.
+            return true;
+        }
         finally
         {
             copy.Delete(recursive: true);
