@@ -1,5 +1,6 @@
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Host.Control.Changes;
 using Wetware.Host.Modules;
 using Wetware.Host.Sessions;
@@ -14,6 +15,9 @@ namespace Wetware.Host.Services.Detached;
 /// </summary>
 internal sealed class ProgramDependents(ModuleContext node, FolderFinder folders)
 {
+    /// <summary>How long a silent node is asked before its removal takes it for dead. After a start, it is unknown for a few rounds of gossip.</summary>
+    private static readonly TimeSpan s_silenceMax = TimeSpan.FromSeconds(2);
+
     private readonly LeanNodes _lean = new(node.Hosts, node.Time);
 
     public async Task<IEnumerable<Effect>> AssessAsync(NodeLoss loss, CancellationToken stop)
@@ -26,7 +30,15 @@ internal sealed class ProgramDependents(ModuleContext node, FolderFinder folders
         }
 
         var survey = await store.SurveyAsync(node.RoutingTable).WaitAsync(stop).ConfigureAwait(false);
+        var mayLoseFiles =
+            loss.Kind == LossKind.Removal && programs.Exists(one => one.Spec.FolderBytes > 0 && RunsOn(loss.Peer, one, survey));
+        var retry = new Retry(s_silenceMax / 20, node.Time) { Timeout = s_silenceMax };
         var answer = await folders.AskAsync(loss.Peer, stop).ConfigureAwait(false);
+        while (answer is null && mayLoseFiles && await retry.TryAgainAsync(stop).ConfigureAwait(false))
+        {
+            answer = await folders.AskAsync(loss.Peer, stop).ConfigureAwait(false);
+        }
+
         var found = answer ?? folders.Guess(programs, survey, loss.Peer);
         var targets = loss.Kind == LossKind.Drain ? await FindTargetsAsync(loss.Peer, survey, stop).ConfigureAwait(false) : null;
         var effects = new List<Effect>();
