@@ -34,7 +34,8 @@ internal static class Commands
         'ww COMMAND --help' explains a command. Results go to standard output, and errors and logs to standard error. Options can also be
         set in the environment (WW_JOIN, WW_NAMESPACE, WW_TIMEOUT), in a file or in a context.
 
-        Exit codes: 0 done, 1 failed, 2 usage, 3 cannot connect, 4 not found, 5 no quorum, 130 interrupted.
+        Exit codes: 0 done, 1 failed, 2 usage, 3 cannot connect, 4 not found, 5 no quorum, 6 undecided, 7 incomplete,
+        130 interrupted, 141 output closed.
         """;
 
     private const string Nodes = "Run nodes";

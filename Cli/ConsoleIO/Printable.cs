@@ -10,8 +10,19 @@ internal static class Printable
 {
     /// <summary>The text, with escapes such as <c>\x0a</c> for its control characters.</summary>
     public static string Of(string text) =>
-        text.Any(char.IsControl) ? string.Concat(text.Select(static one => char.IsControl(one) ? $"\\x{(int)one:x2}" : $"{one}")) : text;
+        text.Any(static one => char.IsControl(one) || IsOverride(one)) ? string.Concat(text.Select(Escape)) : text;
 
     /// <summary>Decodes UTF-8 text, and escapes its control characters.</summary>
     public static string Of(ReadOnlySpan<byte> text) => Of(Encoding.UTF8.GetString(text));
+
+    /// <summary>Whether a character forces the direction of the text after it, and so can reverse the rest of a row.</summary>
+    private static bool IsOverride(char one) => one is '\u202d' or '\u202e';
+
+    private static string Escape(char one) =>
+        one switch
+        {
+            _ when char.IsControl(one) => $"\\x{(int)one:x2}",
+            _ when IsOverride(one) => $"\\u{(int)one:x4}",
+            _ => $"{one}",
+        };
 }

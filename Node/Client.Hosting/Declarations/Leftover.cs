@@ -47,7 +47,7 @@ internal sealed record Leftover(string Key, HealthCondition Condition, long Acke
         Of(
             QueueOwners.KeyOf(name),
             name,
-            $"queue '{name}' has {messages} messages",
+            $"queue '{name}' has {messages} {(messages == 1 ? "message" : "messages")}",
             $"declare it with a handler until it is empty, or delete it with 'ww queue rm {name}'",
             acked
         );

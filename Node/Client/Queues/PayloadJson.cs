@@ -158,7 +158,12 @@ internal sealed class PayloadJson
         {
             if (
                 property is { Get: { } get, Set: null, ObjectCreationHandling: null, CustomConverter: null }
-                && property.PropertyType is { Namespace: "System.Collections.Generic", IsClass: true }
+                && property.PropertyType
+                    is {
+                        Namespace: "System.Collections.Generic",
+                        IsClass: true,
+                        Name: not nameof(PriorityQueue<,>.UnorderedItemsCollection)
+                    }
                 && IsStored(get, sample ??= type.CreateObject!())
             )
             {

@@ -8,7 +8,7 @@ namespace Wetware.Protocol.Queues;
 /// <param name="AcceptedMax">
 /// The total number of messages that the queue accepts in its lifetime; 0 for no limit. Later messages are rejected.
 /// </param>
-/// <param name="AttemptsMax">The number of leases without an ack after which a message is dead; 0 for no limit.</param>
+/// <param name="AttemptsMax">The number of failed attempts after which a message is dead; 0 for no limit.</param>
 /// <param name="MessagesMax">
 /// The maximum number of messages in the queue at the same time; 0 for the cluster's own limit. At the limit, enqueueing fails, unless
 /// <see cref="DropsOldest"/> is set.

@@ -76,6 +76,14 @@ public sealed class FailedWorkTests : IAsyncDisposable
     }
 
     [Fact]
+    public void A_sibling_in_an_aggregate_is_not_shown_as_a_cause() =>
+        Assert.EndsWith(
+            "(a) (c) ---> IOException: a ---> FormatException: b",
+            ExceptionText.Summary(new AggregateException(new IOException("a", new FormatException("b")), new TimeoutException("c"))),
+            StringComparison.Ordinal
+        );
+
+    [Fact]
     public async Task A_paused_queue_rests_and_its_job_does_not_pile_up()
     {
         _isDown = false;

@@ -33,7 +33,7 @@ public sealed class LeftoverTests : IAsyncDisposable
         Assert.Null(await WatchAsync(node, seconds: 80));
 
         await _copies.StopAsync(old);
-        Assert.Equal("queue 'old' has 1 messages, but no running build declares it", await WatchAsync(node, seconds: 200));
+        Assert.Equal("queue 'old' has 1 message, but no running build declares it", await WatchAsync(node, seconds: 200));
         Assert.True(await queue.RemoveAsync(0, Stop));
         await UntilAsync(node, HealthStatus.Healthy);
     }

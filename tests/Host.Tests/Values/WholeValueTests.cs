@@ -17,6 +17,13 @@ public sealed class WholeValueTests
     private static readonly byte[] s_zero = "0"u8.ToArray();
 
     [Fact]
+    public void A_priority_queue_is_refused_by_the_name_of_its_member()
+    {
+        var value = new Box<PriorityQueue<string, int>> { Value = new([("a", 1)]) };
+        Assert.Contains("Box.Value", Assert.Throws<WetwareException>(() => Replica.Write(value)).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_command_from_before_the_level_replays_as_it_was_read_then()
     {
         var replica = Replica.Start(static () => new Echo<PrivateSet, decimal>(static one => one.Amount), ClusterLevel.Eighth);

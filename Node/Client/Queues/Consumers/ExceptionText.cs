@@ -39,16 +39,11 @@ internal static class ExceptionText
     {
         const int VisitedMax = 64;
         List<Exception> found = [];
-        var open = new Stack<Exception>([failure]);
-        while (found.Count < VisitedMax && open.TryPop(out var next))
+
+        // This follows the first exception of an AggregateException. The others are no causes of that one, and its message has theirs.
+        for (var next = failure; next is not null && found.Count < VisitedMax; next = next.InnerException)
         {
             found.Add(next);
-            var causes = (next as AggregateException)?.InnerExceptions.Take(CausesMax).Reverse()
-                ?? new[] { next.InnerException }.OfType<Exception>();
-            foreach (var cause in causes)
-            {
-                open.Push(cause);
-            }
         }
 
         return found.Count <= CausesMax ? found : [.. found[..(CausesMax - 1)], found[^1]];
