@@ -123,8 +123,12 @@ internal sealed class Layout(Shape shape)
             || (
                 member.Property!.AssociatedParameter is { IsMemberInitializer: false } parameter
                     ? parameter.HasDefaultValue
-                    : owner.HasInitialValue(member)
+                    : HasChosenDefault(owner, member)
             );
+
+        /// <summary>An initial <c>""</c> only satisfies the compiler.</summary>
+        private static bool HasChosenDefault(Shape owner, Member member) =>
+            owner.HasInitialValue(member) && owner.InitialValueOf(member) is not "";
 
         private static JsonTokenType TokenOf(Shape type) =>
             type.Kind switch

@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Wetware.Client;
 using Wetware.Client.Serialization;
+using Wetware.Core;
 using Wetware.Protocol;
 using Wetware.Protocol.Machines;
 using Wetware.Queue.Applications;
@@ -176,6 +177,15 @@ public sealed class WholeValueTests
     }
 
     [Fact]
+    public void A_rename_is_refused_if_the_member_starts_empty_and_a_parameter_keeps_its_name()
+    {
+        const string Error = "Retitled.Name is gone and Retitled.Title is new";
+        Says<FormatException>(Error, static () => Replica.Dequeue<Retitled>(Replica.Enqueue(new First("a", 2))));
+        Says<MachineStoppedException>(Error, static () => ReloadAs<Retitled>(Holding(new First("a", 2), ClusterLevel.Ninth)));
+        Assert.Equal("a", Replica.Dequeue<Retitled>(Replica.Enqueue(new Retitled("a", 2))).Title);
+    }
+
+    [Fact]
     public void A_rename_in_a_message_is_refused_with_both_names_and_its_remedies_work()
     {
         var message = Replica.Enqueue(new First("a", 2));
@@ -329,6 +339,13 @@ public sealed class WholeValueTests
     private sealed record OneIndex(Dictionary<string, Notice> ByName);
 
     private sealed record Renamed(string Name, int Total);
+
+    public sealed class Retitled(string name, int count)
+    {
+        public string Title { get; private set; } = name ?? "";
+
+        public int Count { get; private set; } = count;
+    }
 
     private sealed record Replaced(string Name, int Total)
     {

@@ -6,7 +6,7 @@ import { action, actions, badge, bytes, code, count, facts, grid, link, number, 
 const briefCharsMax = 90;
 const brief = (payload) => preview({ ...payload, text: payload.text.length > briefCharsMax ? `${payload.text.slice(0, briefCharsMax)}…` : payload.text });
 const block = (...content) => h("pre", {}, content);
-const causes = (error) => error.split(" ---> ");
+const causes = (error) => error.replace(/[\u202d\u202e]/g, "\ufffd").split(" ---> ");
 
 // The innermost exception comes first, because the outer one often only points to it.
 function cause({ error }) {
