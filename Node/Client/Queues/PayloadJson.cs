@@ -162,7 +162,7 @@ internal sealed class PayloadJson
                     is {
                         Namespace: "System.Collections.Generic",
                         IsClass: true,
-                        Name: not nameof(PriorityQueue<,>.UnorderedItemsCollection)
+                        Name: not nameof(PriorityQueue<,>.UnorderedItemsCollection),
                     }
                 && IsStored(get, sample ??= type.CreateObject!())
             )
