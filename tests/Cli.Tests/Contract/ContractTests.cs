@@ -53,12 +53,12 @@ public sealed class ContractTests(Entries entries) : IClassFixture<Entries>
             {
                 await Task.WhenAll("abc".Select(text => entry.PublishAsync(name, $"{text}")));
                 for (var crash = 1UL; crash <= 2; crash++)
-{
-Assert.Equal(3, (await entry.ReceiveAsync(name, s_short, max: 10)).Length);
-await Eventually.ReturnsAsync(() => entries.StatsAsync(name), stats => stats.Expired == 3 * crash);
-}
+                {
+                    Assert.Equal(3, (await entry.ReceiveAsync(name, s_short, max: 10)).Length);
+                    await Eventually.ReturnsAsync(() => entries.StatsAsync(name), stats => stats.Expired == 3 * crash);
+                }
 
-Assert.Single(await entry.ReceiveAsync(name, s_short, max: 10));
+                Assert.Single(await entry.ReceiveAsync(name, s_short, max: 10));
                 var end = await Eventually.ReturnsAsync(() => entries.StatsAsync(name), static stats => stats.Expired == 7);
                 Assert.Equal((1UL, 2UL), (end.Dead, end.Ready));
             },
