@@ -158,4 +158,7 @@ internal static class FeatureLevel
 
     /// <summary>A recurring publish can skip occurrences while its last message is unfinished.</summary>
     public const int SkippedOccurrences = ClusterLevel.Ninth;
+
+    /// <summary>All members transfer snapshots as parts, so a new replica needs no room for a second copy of its messages.</summary>
+    public const int PartTransfers = ClusterLevel.Ninth;
 }

@@ -38,6 +38,18 @@ public sealed class PlannerTests
         Assert.Equal(2, new Planner(sites, []).Add(new(2), 3)!.Wanted.Length);
     }
 
+    [Theory]
+    [InlineData(768, true, false, true)]
+    [InlineData(900, true, false, false)]
+    [InlineData(768, false, false, false)]
+    [InlineData(768, true, true, false)]
+    public void Messages_that_arrive_as_parts_can_take_three_quarters_of_a_disk(int mebibytes, bool hasParts, bool isMachine, bool fits)
+    {
+        var planner = new Planner([new(new(1), "") { FreeBytes = 1 << 30, ReceivesParts = hasParts }], []);
+        var hosts = isMachine ? new HashSet<NodeId> { new(1) } : null;
+        Assert.Equal(fits, planner.Add(new(2), replicas: 1, (long)mebibytes << 20, hosts) is not null);
+    }
+
     [Fact]
     public void The_group_of_a_machine_is_only_on_its_hosts_and_keeps_a_former_one_until_another_can_take_over()
     {

@@ -442,11 +442,15 @@ internal sealed class Planner
         public (int, ulong, ulong) Rank => (Replicas, site.Traffic, site.Node.Value * ((2 * (ulong)Replicas) + 1) * 0x9E3779B97F4A7C15);
 
         /// <summary>
-        /// Whether the node can take a replica. It needs room for twice the size, because a received state is on the disk twice for a
-        /// while.
+        /// Whether the node can take a replica. A machine's state is on the disk twice during each snapshot, and so is a state that is
+        /// received as one file. Messages that arrive as parts need only the reserve for their compaction.
         /// </summary>
-        public bool Suits(Needs needs) =>
-            site.FreeBytes >= needs.FreeBytes + (2 * (ComingBytes + needs.Bytes)) && needs.Hosts?.Contains(site.Node) != false;
+        public bool Suits(Needs needs)
+        {
+            var bytes = ComingBytes + needs.Bytes;
+            var beside = site.ReceivesParts && needs.Hosts is null ? Math.Min(bytes, LowWatermarkBytes) : bytes;
+            return site.FreeBytes >= needs.FreeBytes + bytes + beside && needs.Hosts?.Contains(site.Node) != false;
+        }
     }
 
     private sealed class Zone
