@@ -39,7 +39,19 @@ internal sealed class EndpointSender(WetwareEndpoint endpoint, bool isForDeadLet
             // Serialize the body before mapping the headers, because a serializer can be asynchronous and can add headers.
             await envelope.GetDataAsync().ConfigureAwait(false);
             var message = isForDeadLetters ? endpoint.Mapper.WriteDeadLetter(envelope, envelope.Failure) : endpoint.Mapper.Write(envelope);
-            await endpoint.PublishAsync(message).ConfigureAwait(false);
+            try
+            {
+                await endpoint.PublishAsync(message).ConfigureAwait(false);
+            }
+            catch (WetwareException refusal) when (refusal.Reason == FailureReason.Exhausted)
+            {
+                if (!endpoint.Transport.Deliveries.TrySendAsHandler(envelope, endpoint, message, out var again))
+                {
+                    throw;
+                }
+
+                await again.ConfigureAwait(false);
+            }
         }
         catch (Exception failure)
         {

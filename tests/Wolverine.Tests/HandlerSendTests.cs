@@ -1,4 +1,5 @@
 using Wetware.Client;
+using Wetware.Core;
 using Wetware.Protocol.Queues;
 using Wetware.Testing;
 
@@ -17,7 +18,7 @@ public sealed class HandlerSendTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _cluster = await TestCluster.StartAsync(nodes: 1);
+        _cluster = await TestCluster.StartAsync(nodes: 1, static (options, _) => options with { MemoryBudgetBytes = 128 << 20 });
         await Queues.OpenAsync(Dead);
     }
 
@@ -56,6 +57,32 @@ public sealed class HandlerSendTests : IAsyncLifetime
 
         await Eventually.TrueAsync(async () => (await Queues.DescribeAsync("causes")).Stats is { Leased: 0, Delayed: 0 });
         Assert.Equal((1UL, 0UL), ((await Queues.DescribeAsync("causes")).Stats.Ready, await AcceptedAsync(Dead)));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_backlog_is_worked_off_under_the_memory_alarm(bool isParallel)
+    {
+        await using var app = await StartAsync(isParallel);
+        await app.Bus.SendAsync(new Tick(0));
+        var causes = await Queues.FindAsync("causes");
+        await Queues.PauseAsync("causes");
+        await app.Bus.SendAsync(new Cause(1));
+        await app.Bus.SendAsync(new Cause(2));
+        var refusal = await Assert.ThrowsAsync<WetwareException>(async () =>
+        {
+            foreach (var keys in Enumerable.Range(0, 1_000_000).Select(static one => $"{one}".PadLeft(1_000)).Chunk(1_000))
+            {
+                await keys.Aggregate(Queues.Transaction(), static (all, key) => all.Put(key, default)).CommitAsync();
+            }
+        });
+        Assert.Equal(FailureReason.Exhausted, refusal.Reason);
+
+        await Queues.ResumeAsync("causes");
+        await Eventually.TrueAsync(async () => (await Queues.DescribeAsync("causes")).Stats.Acked == 2);
+        Assert.Equal((3UL, 0UL), (await AcceptedAsync("effects"), await AcceptedAsync(Dead)));
+        await Assert.ThrowsAsync<WetwareException>(async () => await causes.PublishAsync(new byte[100]));
     }
 
     private async Task<ulong> AcceptedAsync(string queue) => (await Queues.DescribeAsync(queue)).Stats.Accepted;
