@@ -123,16 +123,16 @@ public sealed class FullDiskTests : IDisposable
         );
         var payload = System.Security.Cryptography.RandomNumberGenerator.GetBytes(50_000);
         var rounds = 0;
-        while (await TryPublishAsync())
+        while ((5L * rounds * payload.Length) >> 20 < DiskMegabytes * 2 / 3)
         {
-            while (await TryPublishAsync()) { }
-
-            await Task.Delay(TimeSpan.FromSeconds(7), Limit);
+            await Patience.Until(TryPublishAsync, static isAccepted => isAccepted, "room for two thirds of the disk");
         }
 
-        Assert.InRange((5L * rounds * payload.Length) >> 20, DiskMegabytes * 2 / 3, DiskMegabytes);
+        while (await TryPublishAsync()) { }
+
         await queues[0].PurgeAsync(Limit);
-        await Task.Delay(300, Limit);
+        var purged = (await first.StatusAsync())!.Commit;
+        await Patience.Until(second.StatusAsync, status => status?.Applied >= purged, "the purge on the second node");
         second.Kill();
         await second.StartAsync();
 
