@@ -153,7 +153,7 @@ internal static class HealthCommand
             await using var client = await connector.ConnectAsync(stop);
             var groups = await RequestTimeout.WithinAsync(connector.Timeout, client.Session.StatusAsync, stop);
             var report = RemoteHealth.Of(groups);
-            warnings.AddRange(report.Notices.Select(one => ConditionText.Reason(one, [])));
+            warnings.AddRange(report.Notices.Select(static one => $"{ConditionText.Reason(one, [])}; {one.Remedy}"));
             return Verdict(report.State, report.Problem);
         }
         catch (ConnectException failure)

@@ -104,7 +104,11 @@ internal sealed class MachineChecks : IDisposable
         if (now.Divergence is { } divergence && before.Divergence is null)
         {
             Health.DigestMismatches.Count.Add(1);
-            Health.DigestMismatches.Log(_logger, Group.Id.Value, $"machine '{_slot.Name}': {divergence.Finding}; nothing is overwritten");
+            Health.DigestMismatches.Log(
+                _logger,
+                Group.Id.Value,
+                $"machine '{_slot.Name}': {divergence.Finding}; nothing is overwritten; {MachineConditions.DivergenceCauses}"
+            );
         }
     }
 

@@ -12,6 +12,9 @@ namespace Wetware.Host.Services.Machines;
 /// </summary>
 internal sealed class MachineConditions(RaftGroup group, MachineSlot slot)
 {
+    public const string DivergenceCauses =
+        "its code has changed, or is not deterministic (for an intended change, see 'ww machine accept')";
+
     /// <summary>The present conditions, causes before their effects; none if the group has no machine.</summary>
     public IEnumerable<HealthCondition> Read() =>
         slot.State switch
@@ -44,7 +47,7 @@ internal sealed class MachineConditions(RaftGroup group, MachineSlot slot)
             null => null,
             { IsOutvoted: true } outvoted => New(
                 ConditionKind.MachineDiverged,
-                $"{outvoted.Finding} (machine '{slot.Name}'); its code has changed, or is not deterministic"
+                $"{outvoted.Finding} (machine '{slot.Name}'); {DivergenceCauses}"
             ) with
             {
                 Remedy =
@@ -52,7 +55,7 @@ internal sealed class MachineConditions(RaftGroup group, MachineSlot slot)
                     + $"if all copies run this build and it is right, run 'ww machine accept {slot.Name}'",
             },
             // Only a warning: without a majority no build is known to be right, and the rollout of a fix must be able to proceed.
-            var disputed => Warn(ConditionKind.MachineDiverged, $"{disputed.Finding} (machine '{slot.Name}')"),
+            var disputed => Warn(ConditionKind.MachineDiverged, $"{disputed.Finding} (machine '{slot.Name}'); {DivergenceCauses}"),
         };
 
     private HealthCondition? OfSnapshots(MachineRunner runner) =>
