@@ -28,13 +28,15 @@ internal static class CommandValidation
     /// <param name="entry">Receives the entry.</param>
     /// <param name="older">Which commands the oldest build among the replicas can read; null if no replica has an older build.</param>
     /// <param name="level">A cluster level that the cluster is known to have reached. The entry uses no feature of a higher one.</param>
+    /// <param name="room">The <see cref="MachineCore.CommandRoom"/> of this replica.</param>
     public static void WriteEntry(
         ICommandValidator? validator,
         MachineRegistration build,
         ReadOnlySpan<byte> request,
         IBufferWriter<byte> entry,
         Verdicts? older = null,
-        int level = FeatureLevel.MachineChecksums
+        int level = FeatureLevel.MachineChecksums,
+        int room = MachineLimits.BatchCommandsMax
     )
     {
         var header = MachineRequest.Read(request);
@@ -50,8 +52,15 @@ internal static class CommandValidation
         var codec = (validator as IObjectMachine)?.Codec;
         var whole = level >= FeatureLevel.WholeValues && codec is not { HasOwnOptions: true, IsWhole: false } ? codec : null;
         validator = whole?.WholeValidator ?? validator;
+        room = whole is null ? MachineLimits.BatchCommandsMax : room;
+        if (room == 0)
+        {
+            entry.Write([(byte)MachineStatus.OutboxFull]);
+            return;
+        }
+
         var keySeconds = (uint)Math.Ceiling(build.IdempotencyKeyLifetime.TotalSeconds);
-        for (var i = 0; i < MachineLimits.BatchCommandsMax && CommandTag.TryRead(header.Kind, ref items, out var tag, out var command); i++)
+        for (var i = 0; i < room && CommandTag.TryRead(header.Kind, ref items, out var tag, out var command); i++)
         {
             command = codec is not null && whole is null ? codec.ToEarlierFormat(command) : command;
             var needed = FindNeeded(validator, build, command, tag.Version, out var failure);

@@ -62,6 +62,9 @@ public sealed class MachineCore
     private readonly ArrayBufferWriter<byte> _reply = new();
     private Divergence? _leaderMismatch;
 
+    // The mean size of recent results. It rises at once, and falls slowly. Not replicated.
+    private int _resultBytes;
+
     // Replicated state, because any entry can fire a timer, and all replicas must treat its refused effect alike.
     private RefusalPolicy _onRefusal;
 
@@ -123,6 +126,21 @@ public sealed class MachineCore
     internal long TableBytes => _keys.Bytes;
 
     internal int TimerCount => _effects.TimerCount;
+
+    /// <summary>
+    /// The most commands of a JSON machine that this replica puts into an entry; 0 while too many messages wait. Not replicated.
+    /// </summary>
+    /// <remarks>
+    /// Builds write the same value with different sizes. If each cut an entry at its own 512 KiB of results, a build with one more member
+    /// in its reply would stop after 60 commands where another has applied 64. So the proposer decides, and the log has its decision.
+    /// The limits that each replica applies are twice as far, and only bound its memory.
+    /// </remarks>
+    internal int CommandRoom =>
+        _effects.BytesWaiting >= MachineLimits.UnpublishedBytesMax
+            ? 0
+            : Math.Clamp(ResultsBytesEnough / 2 / (_resultBytes + 1), 1, MachineLimits.BatchCommandsMax);
+
+    private bool IsOutboxFull => _effects.BytesWaiting >= MachineLimits.UnpublishedBytesMax * (Codec is { IsWhole: true } ? 2 : 1);
 
     /// <summary>The published messages that no <see cref="MachineRequestKind.Published"/> has confirmed, the oldest first.</summary>
     public IReadOnlyCollection<PublishedMessage> Unpublished => _effects.Messages;
@@ -593,22 +611,27 @@ public sealed class MachineCore
         // The session also stores a refusal. Suppose request 7 is refused at entry 20 because too many published messages are waiting, and
         // the client reports that it had no effect. A delayed duplicate of request 7 arrives at entry 25, when there is room. Without the
         // stored refusal, it would be applied.
-        var status =
-            !CommandTag.IsWellFormed(request.Kind, commands) ? MachineStatus.Malformed
-            : Version == 0 ? MachineStatus.NotStarted
-            : _effects.BytesWaiting >= MachineLimits.UnpublishedBytesMax ? MachineStatus.OutboxFull
-            : MachineStatus.Ok;
+        var status = commands switch
+        {
+            [(byte)MachineStatus.OutboxFull] when request.Kind == MachineRequestKind.Admitted => MachineStatus.OutboxFull,
+            _ when !CommandTag.IsWellFormed(request.Kind, commands) => MachineStatus.Malformed,
+            _ when Version == 0 => MachineStatus.NotStarted,
+            _ => IsOutboxFull ? MachineStatus.OutboxFull : MachineStatus.Ok,
+        };
         _ = Reply(status);
+        var count = 0;
         while (
             status == MachineStatus.Ok
             && _reply.WrittenCount < ResultsBytesEnough
-            && _effects.BytesWaiting < MachineLimits.UnpublishedBytesMax
+            && !IsOutboxFull
             && CommandTag.TryRead(request.Kind, ref commands, out var tag, out var command)
         )
         {
             _executor.Execute(tag, command, _reply);
+            count++;
         }
 
+        _resultBytes = Math.Max(_reply.WrittenCount / Math.Max(1, count), _resultBytes - (_resultBytes / 8));
         _sessions.Keep(session, request.Number, _reply.WrittenSpan);
         return _reply.WrittenSpan;
     }

@@ -207,7 +207,8 @@ internal sealed class MachineWorkload<TInput, TOutput> : IWorkload, INarrator
                     _machine.Registration,
                     payload,
                     body,
-                    level: Level
+                    level: Level,
+                    room: Journal.Reference.CommandRoom
                 );
                 payload = body.WrittenSpan.ToArray();
             }

@@ -75,16 +75,26 @@ internal sealed class Replica
     /// <exception cref="InvalidOperationException">The command has failed.</exception>
     public byte[] Execute(byte[] command, uint key = 0)
     {
-        var body = new ArrayBufferWriter<byte>();
-        (CommandTag.Plain with { Key = key }).Write(body, command);
-        var request = new MachineRequest(MachineRequestKind.ExecuteTagged, _session, (ulong)_log.Count).Encode(body.WrittenSpan);
-        body.ResetWrittenCount();
-        CommandValidation.WriteEntry((ICommandValidator)Core.Machine, _build, request, body, level: Level);
-        ReadOnlySpan<byte> items = Apply(body.WrittenSpan.ToArray()).AsSpan(1);
+        ReadOnlySpan<byte> items = Propose(command, count: 1, key).AsSpan(1);
         Assert.True(MachineRequest.TryReadItem(ref items, out var reply, out var status));
         return status == MachineStatus.Ok
             ? reply.ToArray()
             : throw new InvalidOperationException($"{status}: {Encoding.UTF8.GetString(reply)}");
+    }
+
+    /// <summary>Proposes a request with copies of a command, and returns its reply.</summary>
+    public byte[] Propose(byte[] command, int count, uint key = 0)
+    {
+        var body = new ArrayBufferWriter<byte>();
+        for (var i = 0; i < count; i++)
+        {
+            (CommandTag.Plain with { Key = key }).Write(body, command);
+        }
+
+        var request = new MachineRequest(MachineRequestKind.ExecuteTagged, _session, (ulong)_log.Count).Encode(body.WrittenSpan);
+        body.ResetWrittenCount();
+        CommandValidation.WriteEntry((ICommandValidator)Core.Machine, _build, request, body, level: Level, room: Core.CommandRoom);
+        return Apply(body.WrittenSpan.ToArray());
     }
 
     /// <summary>Records this build's hashes in the log.</summary>

@@ -128,7 +128,15 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
         }
 
         var entry = PooledBuffer.Rent();
-        CommandValidation.WriteEntry(runner.Validator, runner.Registration, request.Bytes.Span, entry, older, Level);
+        CommandValidation.WriteEntry(
+            runner.Validator,
+            runner.Registration,
+            request.Bytes.Span,
+            entry,
+            older,
+            Level,
+            runner.Latest.CommandRoom
+        );
         var outcome = await ExecuteAsync(runner, header, request with { Bytes = entry.Written }, recipient, stop).ConfigureAwait(false);
         entry.Return();
         return outcome;

@@ -15,6 +15,7 @@ internal readonly record struct MachineProgress
         NextDue = core.NextDue;
         Unpublished = core.Unpublished.Count;
         BytesHeld = core.BytesHeld;
+        CommandRoom = core.CommandRoom;
         RecordBytes = core.Records.Bytes;
         RecordsExpire = core.Records.NextExpiry;
         TableBytes = core.TableBytes;
@@ -41,6 +42,9 @@ internal readonly record struct MachineProgress
     public int Unpublished { get; }
 
     public long BytesHeld { get; }
+
+    /// <inheritdoc cref="MachineCore.CommandRoom" path="/summary"/>
+    public int CommandRoom { get; }
 
     /// <summary>The size of the idempotency records.</summary>
     public long RecordBytes { get; }
