@@ -78,7 +78,8 @@ public sealed class WetwareBuilder(IServiceCollection services)
 
         return new(Services, name, SerializerOf);
 
-        IPayloadSerializer<T> SerializerOf(IServiceProvider provider) => serializer ?? JsonOf(provider).SerializerOf<T>();
+        IPayloadSerializer<T> SerializerOf(IServiceProvider provider) =>
+            serializer ?? JsonOf(provider).SerializerOf<T>(onRename: new RenameReport(name, provider).Add);
     }
 
     /// <summary>

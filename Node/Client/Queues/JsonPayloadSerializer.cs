@@ -26,6 +26,9 @@ public sealed class JsonPayloadSerializer<T>(JsonTypeInfo<T> type) : IPayloadSer
     /// <summary>Null if the application has made this serializer, or its options.</summary>
     internal MessageJson? Whole { get; init; }
 
+    /// <summary>Is told of a member of a queue's message that seems to be renamed. If it is null or throws, the message is refused.</summary>
+    internal Action<JsonException>? OnRename { get; init; }
+
     /// <inheritdoc/>
     public void Serialize(T value, IBufferWriter<byte> output)
     {
@@ -51,7 +54,7 @@ public sealed class JsonPayloadSerializer<T>(JsonTypeInfo<T> type) : IPayloadSer
             {
                 null => JsonSerializer.Deserialize(payload, type),
                 _ when IsCall => Whole.Read<T>(Whole.Enums.TranslateCall(payload)),
-                _ => Whole.Read<T>(Whole.Enums.TranslateMessage(payload, headers)),
+                _ => Whole.Read<T>(Whole.Enums.TranslateMessage(payload, headers), OnRename),
             };
             return AllowsNull ? value! : value ?? throw new FormatException("the payload is the JSON value null");
         }

@@ -60,7 +60,7 @@ internal sealed class PayloadJson
         );
 
     /// <inheritdoc cref="TypeOf" path="/exception"/>
-    public JsonPayloadSerializer<T> SerializerOf<T>(bool isCall = false, bool allowsNull = false)
+    public JsonPayloadSerializer<T> SerializerOf<T>(bool isCall = false, bool allowsNull = false, Action<JsonException>? onRename = null)
     {
         var earlier = TypeOf<T>();
         var whole = MessagesOf(typeof(T));
@@ -69,6 +69,7 @@ internal sealed class PayloadJson
             AllowsNull = allowsNull,
             IsCall = isCall,
             Whole = whole,
+            OnRename = onRename,
         };
     }
 

@@ -92,8 +92,10 @@ internal sealed class MessageJson
     }
 
     /// <summary>Reads JSON whose enums have the numbers of this build.</summary>
+    /// <param name="json">The JSON.</param>
+    /// <param name="onRename">Is told of a member that seems to be renamed, and may throw. If it is null, the JSON is refused.</param>
     /// <exception cref="JsonException">It is invalid, or has a member under a former name.</exception>
-    public T? Read<T>(ReadOnlySpan<byte> json)
+    public T? Read<T>(ReadOnlySpan<byte> json, Action<JsonException>? onRename = null)
     {
         if (_lenientReadsLeft > 0)
         {
@@ -112,7 +114,7 @@ internal sealed class MessageJson
         }
 
         var value = JsonSerializer.Deserialize(json, (JsonTypeInfo<T>)Info);
-        RenameCheck.Run(json, _shape);
+        RenameCheck.Run(json, _shape, onRename ?? (static rename => throw rename));
         return value;
     }
 
@@ -126,6 +128,15 @@ internal sealed class MessageJson
         catch (LossException refused)
         {
             throw Refuse(refused.Loss);
+        }
+        catch (Exception failure) when (failure is not (JsonException or OutOfMemoryException))
+        {
+            if (UnwritableMembers.Find(_shape, value, isState: false) is { } loss)
+            {
+                throw Refuse(loss);
+            }
+
+            throw;
         }
 
         // System.Text.Json writes this character in the place of invalid text.

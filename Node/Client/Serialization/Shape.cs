@@ -127,6 +127,10 @@ internal sealed class Shape
             _ => [],
         };
 
+    /// <summary>Whether it is a dictionary whose keys can be neither the names of JSON properties, nor the first halves of pairs.</summary>
+    public bool HasUnwritableKeys(bool isState) =>
+        Key?.Kind is ShapeKind.Object or ShapeKind.Opaque && Items.SurrogateOf(this, isState) is null;
+
     /// <summary>The value of a member in a new object.</summary>
     public object? InitialValueOf(Member member) => Sample is { } sample ? Declarations.Try(() => member.GetStored(sample)) : null;
 

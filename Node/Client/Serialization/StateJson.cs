@@ -90,9 +90,14 @@ internal sealed class StateJson
         {
             found = refused.Loss;
         }
+        catch (Exception) when (saved.HasOverflowed)
+        {
+            found = null;
+        }
         catch (Exception failure)
         {
-            found = new($"does not come back from JSON ({failure.Message})", "use a type that JSON supports, or add a JsonConverter");
+            found = UnwritableMembers.Find(Shape, state, isState: true)
+                ?? new($"does not come back from JSON ({failure.Message})", "use a type that JSON supports, or add a JsonConverter");
         }
 
         loss = saved.HasOverflowed ? null : found?.In(Shape.Name).ToString();

@@ -83,6 +83,8 @@ internal static class TypeReview
         return (shape.HasItems ? shape.Item : shape) switch
         {
             _ when !isRestored && Declarations.IsTool(member.Type) => null,
+            _ when shape.HasUnwritableKeys(isState) =>
+                $"has keys of the type {shape.Key!.Name}, which JSON cannot write; use another type, or add a JsonConverter",
             { Kind: ShapeKind.Any } => "has the type object, so it comes back as a JsonElement; declare its real type, or JsonElement",
             { IsReadable: false } item => $"has the type {item.Name}, which JSON cannot read; use another type, or add a JsonConverter",
             _ => null,

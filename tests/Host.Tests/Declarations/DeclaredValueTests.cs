@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Logging;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Tests.Values;
@@ -43,6 +44,35 @@ public sealed class DeclaredValueTests
         using var strict = builder.Build();
         var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => strict.StartAsync(Stop));
         Assert.Contains("Cents._cents", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_message_that_looks_renamed_is_logged_and_only_a_strict_host_refuses_it(bool isStrict)
+    {
+        await using var copies = new Copies { IsStrict = isStrict };
+        using var log = new Warnings();
+        await copies.StartReadyAsync(wetware =>
+        {
+            wetware.Services.AddSingleton<ILoggerFactory>(log);
+            wetware.AddQueue<Bill>("q", new(AttemptsMax: 1)).AddHandler<BillHandler>();
+        });
+        var queue = await copies.Queues.FindAsync("q", Stop);
+        await queue.PublishAsync("""{"Id":"a","Amount":40}"""u8.ToArray(), default, Stop);
+        await Eventually.TrueAsync(async () => (await copies.Queues.DescribeAsync("q", Stop)).Stats.Open == 0);
+        Assert.Equal(isStrict ? 0UL : 1UL, (await copies.Queues.DescribeAsync("q", Stop)).Stats.Acked);
+        Assert.Equal(
+            isStrict ? 0 : 1,
+            log.Lines.Count(static line => line.Contains("may lose a value: Bill.Amount is gone", StringComparison.Ordinal))
+        );
+    }
+
+    private sealed record Bill(string Id, int Total);
+
+    private sealed class BillHandler : IMessageHandler<Bill>
+    {
+        public ValueTask HandleAsync(QueueMessage<Bill> message, CancellationToken cancellationToken) => default;
     }
 
     private sealed class Tally : JsonMachine<Box<System.Numerics.BigInteger>, PrivateSet, int, decimal>

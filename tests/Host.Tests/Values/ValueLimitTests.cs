@@ -1,0 +1,73 @@
+using System.Net;
+using System.Text.Json.Serialization;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Protocol;
+using Wetware.Protocol.Machines;
+
+namespace Wetware.Host.Tests.Values;
+
+/// <summary>Values that JSON cannot write, and builds whose values have different sizes.</summary>
+public sealed class ValueLimitTests
+{
+    private static readonly byte[] s_zero = "0"u8.ToArray();
+
+    [Fact]
+    public void A_value_that_cannot_be_written_is_refused_with_its_path_and_a_remedy()
+    {
+        Assert.Matches(@"^Box.Value\[\].Mean throws InvalidOperationException.*JsonIgnore", Refusal<Grades[]>([new([1]), new([])]));
+        Assert.Matches("^Box.Value has the type IPAddress.*JsonConverter", Refusal(IPAddress.Loopback));
+        Assert.Matches("^Box.Value has the type Type.*JsonConverter", Refusal(typeof(int)));
+        Assert.Matches("^Box.Value has keys of the type Cell.*JsonConverter", Refusal(new Dictionary<Cell, int> { [new(1, 2)] = 3 }));
+        Assert.Equal(2, Replica.Read<Grades>(Replica.Write(new Grades([1, 3]))).Mean);
+
+        static string Refusal<T>(T value) => Assert.Throws<WetwareException>(() => Replica.Write(new Box<T> { Value = value })).Message;
+    }
+
+    [Fact]
+    public void The_exception_of_a_callback_stays_as_it_is() =>
+        Assert.Throws<ArithmeticException>(static () => Replica.Write(new Validates()));
+
+    [Fact]
+    public void Only_keys_that_cannot_be_written_are_a_risk()
+    {
+        Assert.Matches("keys of the type Cell", Assert.Single(PayloadJson.Default.FindRisks(typeof(Box<Dictionary<Cell, int>>))));
+        Assert.Empty(PayloadJson.Default.FindRisks(typeof(Box<Dictionary<Guid, Cell>>)));
+    }
+
+    [Theory]
+    [InlineData(false, 8_000, 3, MachineStatus.Ok)]
+    [InlineData(true, 100_000, 340, MachineStatus.OutboxFull)]
+    public void A_build_with_larger_values_applies_the_same_commands_at_a_limit(bool publishes, int chars, int requests, MachineStatus last)
+    {
+        var text = new string('a', chars);
+        var replica = Replica.Start(() => new Echo<int, Before.Note>(_ => new(text), publishes));
+        replica.Execute(s_zero);
+        var statuses = Enumerable.Range(0, requests).Select(_ => (MachineStatus)replica.Propose(s_zero, count: 100)[0]).ToArray();
+        replica.Checkpoint();
+        var next = replica.Replay(() => new Echo<int, After.Note>(_ => new(text, text[..(chars / 2)]), publishes));
+        Assert.Equal((last, "", replica.Core.Commands), (statuses[^1], next.Core.Mismatch, next.Core.Commands));
+    }
+
+    private static class Before
+    {
+        public sealed record Note(string Text);
+    }
+
+    private static class After
+    {
+        public sealed record Note(string Text, string? Summary);
+    }
+
+    private sealed record Grades(int[] All)
+    {
+        public double Mean => All.Average();
+    }
+
+    private sealed record Cell(int Row, int Column);
+
+    private sealed class Validates : IJsonOnSerializing
+    {
+        public void OnSerializing() => throw new ArithmeticException();
+    }
+}
