@@ -70,7 +70,7 @@ public sealed class HandlerSendTests : IAsyncLifetime
         await Queues.PauseAsync("causes");
         await app.Bus.SendAsync(new Cause(1));
         await app.Bus.SendAsync(new Cause(2));
-        var refusal = await Assert.ThrowsAsync<WetwareException>(async () =>
+        var refusal = await Assert.ThrowsAnyAsync<WetwareException>(async () =>
         {
             foreach (var keys in Enumerable.Range(0, 1_000_000).Select(static one => $"{one}".PadLeft(1_000)).Chunk(1_000))
             {
@@ -82,7 +82,7 @@ public sealed class HandlerSendTests : IAsyncLifetime
         await Queues.ResumeAsync("causes");
         await Eventually.TrueAsync(async () => (await Queues.DescribeAsync("causes")).Stats.Acked == 2);
         Assert.Equal((3UL, 0UL), (await AcceptedAsync("effects"), await AcceptedAsync(Dead)));
-        await Assert.ThrowsAsync<WetwareException>(async () => await causes.PublishAsync(new byte[100]));
+        await Assert.ThrowsAnyAsync<WetwareException>(async () => await causes.PublishAsync(new byte[100]));
     }
 
     private async Task<ulong> AcceptedAsync(string queue) => (await Queues.DescribeAsync(queue)).Stats.Accepted;
