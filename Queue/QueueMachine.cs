@@ -29,7 +29,9 @@ public sealed class QueueMachine : IDisposable
     private readonly QueryHandler _queries = new();
     private readonly QueryReads _reads = new();
     private readonly PrefetchBuffer _prefetched = new();
-    private readonly MessageReader _incoming = new();
+
+    // Replicas of all releases must refuse the same commands.
+    private readonly MessageReader _incoming = new(new() { CountsRepeatedReads = true });
     private readonly byte[] _small = new byte[4096];
     private byte[]? _large;
     private readonly PayloadOptions _payloads;

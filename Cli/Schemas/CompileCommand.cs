@@ -21,10 +21,24 @@ internal static class CompileCommand
         };
         var name = new Option<string>("--namespace") { Description = "The namespace of files that set none. [default: the file's name]" };
         var hidden = new Option<bool>("--internal") { Description = "Make the types internal." };
+        var netNames = new Option<bool>("--capnp-net-names")
+        {
+            Description = "Honour $Cxx.namespace and the csharp.capnp of Capnp.Net.Runtime.",
+        };
         var check = new Option<bool>("--check") { Description = "Only report errors." };
         var prefixes = new Option<string[]>("--src-prefix") { Description = "Cut this off the names of the files.", HelpName = "folder" };
         var imports = CapnpCommand.ImportOption();
-        var command = new Command("compile", "Generate C# from schemas.") { files, output, name, hidden, check, prefixes, imports };
+        var command = new Command("compile", "Generate C# from schemas.")
+        {
+            files,
+            output,
+            name,
+            hidden,
+            netNames,
+            check,
+            prefixes,
+            imports,
+        };
         var result = ResultLine.ByFlag(command);
         return CapnpCommand.With(command, parsed =>
         {
@@ -33,6 +47,7 @@ internal static class CompileCommand
                 Output = parsed.GetValue(output)!,
                 Namespace = parsed.GetValue(name),
                 Access = parsed.GetValue(hidden) ? "internal" : "public",
+                HasCapnpNetNames = parsed.GetValue(netNames),
             };
             if (options.Namespace is { } given && !Identifiers.IsNamespace(given))
             {

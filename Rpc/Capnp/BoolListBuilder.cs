@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Runtime.CompilerServices;
 
 namespace Wetware.Capnp;
@@ -6,7 +7,7 @@ namespace Wetware.Capnp;
 /// A list of Bool under construction. Valid until its message is reset or disposed. The default value is the
 /// empty list.
 /// </summary>
-public readonly struct BoolListBuilder : IListBuilder<BoolListBuilder>, IIndexed<bool>
+public readonly struct BoolListBuilder : IListBuilder<BoolListBuilder>, IIndexed<bool>, IReadOnlyList<bool>
 {
     private readonly ListBuilder _raw;
 
@@ -41,6 +42,10 @@ public readonly struct BoolListBuilder : IListBuilder<BoolListBuilder>, IIndexed
 
     /// <summary>Enumerates the elements.</summary>
     public ListEnumerator<BoolListBuilder, bool> GetEnumerator() => new(this);
+
+    IEnumerator<bool> IEnumerable<bool>.GetEnumerator() => BoxedList.Enumerate(this);
+
+    IEnumerator IEnumerable.GetEnumerator() => BoxedList.Enumerate(this);
 
     /// <summary>The untyped list.</summary>
     public static implicit operator ListBuilder(BoolListBuilder list) => list._raw;

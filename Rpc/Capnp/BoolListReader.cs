@@ -1,9 +1,10 @@
+using System.Collections;
 using System.Runtime.CompilerServices;
 
 namespace Wetware.Capnp;
 
 /// <summary>A list of Bool. Valid while its message is open. The default value is the empty list.</summary>
-public readonly struct BoolListReader : IPointerReader<BoolListReader>, IIndexed<bool>
+public readonly struct BoolListReader : IPointerReader<BoolListReader>, IIndexed<bool>, IReadOnlyList<bool>
 {
     private readonly ListReader _raw;
 
@@ -32,6 +33,13 @@ public readonly struct BoolListReader : IPointerReader<BoolListReader>, IIndexed
     /// <summary>Enumerates the elements.</summary>
     public ListEnumerator<BoolListReader, bool> GetEnumerator() => new(this);
 
+    IEnumerator<bool> IEnumerable<bool>.GetEnumerator() => BoxedList.Enumerate(this);
+
+    IEnumerator IEnumerable.GetEnumerator() => BoxedList.Enumerate(this);
+
     /// <summary>The untyped list.</summary>
     public static implicit operator ListReader(BoolListReader list) => list._raw;
+
+    /// <summary>The content in the notation of schemas, for logs and debuggers.</summary>
+    public override string ToString() => ReaderText.Of(this);
 }

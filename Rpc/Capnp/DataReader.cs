@@ -48,4 +48,7 @@ public readonly struct DataReader : IPointerReader<DataReader>
 
     /// <summary>The bytes.</summary>
     public static implicit operator ReadOnlySpan<byte>(DataReader data) => data.Span;
+
+    /// <summary>The content in the notation of schemas, for logs and debuggers.</summary>
+    public override string ToString() => ReaderText.Of(this);
 }

@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Runtime.CompilerServices;
 
 namespace Wetware.Capnp;
@@ -7,7 +8,7 @@ namespace Wetware.Capnp;
 /// is the empty list.
 /// </summary>
 /// <typeparam name="T">A C# enum over <see cref="ushort"/>.</typeparam>
-public readonly struct EnumListBuilder<T> : IListBuilder<EnumListBuilder<T>>, IIndexed<T>
+public readonly struct EnumListBuilder<T> : IListBuilder<EnumListBuilder<T>>, IIndexed<T>, IReadOnlyList<T>
     where T : unmanaged, Enum
 {
     private readonly ListBuilder _raw;
@@ -43,6 +44,10 @@ public readonly struct EnumListBuilder<T> : IListBuilder<EnumListBuilder<T>>, II
 
     /// <summary>Enumerates the elements.</summary>
     public ListEnumerator<EnumListBuilder<T>, T> GetEnumerator() => new(this);
+
+    IEnumerator<T> IEnumerable<T>.GetEnumerator() => BoxedList.Enumerate(this);
+
+    IEnumerator IEnumerable.GetEnumerator() => BoxedList.Enumerate(this);
 
     /// <summary>The untyped list.</summary>
     public static implicit operator ListBuilder(EnumListBuilder<T> list) => list._raw;

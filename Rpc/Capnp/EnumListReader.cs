@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Runtime.CompilerServices;
 
 namespace Wetware.Capnp;
@@ -7,7 +8,7 @@ namespace Wetware.Capnp;
 /// The default value is the empty list.
 /// </summary>
 /// <typeparam name="T">A C# enum over <see cref="ushort"/>.</typeparam>
-public readonly struct EnumListReader<T> : IPointerReader<EnumListReader<T>>, IIndexed<T>
+public readonly struct EnumListReader<T> : IPointerReader<EnumListReader<T>>, IIndexed<T>, IReadOnlyList<T>
     where T : unmanaged, Enum
 {
     private readonly ListReader _raw;
@@ -37,6 +38,13 @@ public readonly struct EnumListReader<T> : IPointerReader<EnumListReader<T>>, II
     /// <summary>Enumerates the elements.</summary>
     public ListEnumerator<EnumListReader<T>, T> GetEnumerator() => new(this);
 
+    IEnumerator<T> IEnumerable<T>.GetEnumerator() => BoxedList.Enumerate(this);
+
+    IEnumerator IEnumerable.GetEnumerator() => BoxedList.Enumerate(this);
+
     /// <summary>The untyped list.</summary>
     public static implicit operator ListReader(EnumListReader<T> list) => list._raw;
+
+    /// <summary>The content in the notation of schemas, for logs and debuggers.</summary>
+    public override string ToString() => ReaderText.Of(this);
 }

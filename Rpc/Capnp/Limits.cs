@@ -4,8 +4,8 @@ namespace Wetware.Capnp;
 public static class Limits
 {
     /// <summary>
-    /// The maximum number of words (8 bytes) that can be read from one message, including repeated reads: 64 MiB, as in the C++
-    /// implementation. Reading more throws.
+    /// The maximum number of words (8 bytes) that can be read from one message: 64 MiB, as in the C++ implementation. Reading more
+    /// throws, except for repeated reads of a valid message; see <see cref="ReaderLimits.CountsRepeatedReads"/>.
     /// </summary>
     public const long TraversalWordsMax = 8 * 1024 * 1024;
 
@@ -34,6 +34,15 @@ public static class Limits
     /// The highest limit in bytes that a codec's caller can pass, because the output is one array. Passing a higher one throws.
     /// </summary>
     public const long CodecBytesMax = 1_000_000_000;
+
+    /// <summary>
+    /// The words by which one pass over a message may exceed its size. Valid messages need some, because an element without a size counts
+    /// as a word. With more, repeated reads count against the traversal limit.
+    /// </summary>
+    internal const int AmplificationWordsMax = 64 * 1024;
+
+    /// <summary>The characters after which a reader's <c>ToString</c> ends with "...", because it is for logs and debuggers.</summary>
+    internal const int PrintedCharactersMax = 64 * 1024;
 
     /// <summary>Bytes of the first segment of a new message. Most RPC calls fit into it. A larger message gets further segments.</summary>
     internal const int FirstSegmentBytes = 8 * 1024;

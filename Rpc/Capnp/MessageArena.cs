@@ -82,8 +82,18 @@ public abstract class MessageArena : IDisposable
         return _segments[id] ??= new Segment(this, id);
     }
 
+    /// <summary>Whether reading may go on although the traversal limit is used up.</summary>
+    private protected virtual bool MayReadOn() => false;
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
     private void Exhausted()
     {
+        if (MayReadOn())
+        {
+            _budgetWords = long.MaxValue;
+            return;
+        }
+
         // Reset the budget to zero, so that further reads fail too and the counter cannot wrap around.
         _budgetWords = 0;
         throw new DecodeException("reading the message exceeds its traversal limit");

@@ -16,6 +16,9 @@ public sealed class MessageReader : MessageArena
     private byte[]? _owned;
     private PackedStreamReader? _packed;
 
+    // Whether the open message has failed the check for amplification, which is then not repeated.
+    private bool _isRefused;
+
     /// <summary>Creates a reader with the default limits.</summary>
     public MessageReader()
         : this(ReaderLimits.Default) { }
@@ -202,6 +205,12 @@ public sealed class MessageReader : MessageArena
         GiveBack();
     }
 
+    private protected override bool MayReadOn()
+    {
+        _isRefused = _isRefused || _limits.CountsRepeatedReads || !Amplification.IsAbsent(this, _limits.TraversalWordsMax);
+        return !_isRefused;
+    }
+
     private void OpenFrame(ReadOnlyMemory<byte> frame, FrameHeader header)
     {
         var array = ArrayOf(frame);
@@ -260,6 +269,7 @@ public sealed class MessageReader : MessageArena
     private void Begin(int segments)
     {
         SegmentCount = segments;
+        _isRefused = false;
         RemainingWords = _limits.TraversalWordsMax;
         Nesting = _limits.NestingMax;
     }

@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Runtime.CompilerServices;
 
 namespace Wetware.Capnp;
@@ -7,7 +8,7 @@ namespace Wetware.Capnp;
 /// its message is neither reset nor disposed. The default value is the empty list.
 /// </summary>
 /// <typeparam name="T">The builder of the elements.</typeparam>
-public readonly struct PointerListBuilder<T> : IListBuilder<PointerListBuilder<T>>, IIndexed<T>
+public readonly struct PointerListBuilder<T> : IListBuilder<PointerListBuilder<T>>, IIndexed<T>, IReadOnlyList<T>
     where T : IPointerBuilder<T>
 {
     private readonly ListBuilder _raw;
@@ -42,6 +43,10 @@ public readonly struct PointerListBuilder<T> : IListBuilder<PointerListBuilder<T
 
     /// <summary>Enumerates the elements.</summary>
     public ListEnumerator<PointerListBuilder<T>, T> GetEnumerator() => new(this);
+
+    IEnumerator<T> IEnumerable<T>.GetEnumerator() => BoxedList.Enumerate(this);
+
+    IEnumerator IEnumerable.GetEnumerator() => BoxedList.Enumerate(this);
 
     /// <summary>The pointer of an element.</summary>
     public PointerBuilder GetPointer(int index) => _raw.GetPointer(index);

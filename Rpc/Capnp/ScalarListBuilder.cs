@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
@@ -8,7 +9,7 @@ namespace Wetware.Capnp;
 /// the empty list.
 /// </summary>
 /// <typeparam name="T">The C# type of the elements.</typeparam>
-public readonly struct ScalarListBuilder<T> : IListBuilder<ScalarListBuilder<T>>, IIndexed<T>
+public readonly struct ScalarListBuilder<T> : IListBuilder<ScalarListBuilder<T>>, IIndexed<T>, IReadOnlyList<T>
     where T : unmanaged
 {
     private readonly ListBuilder _raw;
@@ -45,6 +46,10 @@ public readonly struct ScalarListBuilder<T> : IListBuilder<ScalarListBuilder<T>>
 
     /// <summary>Enumerates the elements.</summary>
     public ListEnumerator<ScalarListBuilder<T>, T> GetEnumerator() => new(this);
+
+    IEnumerator<T> IEnumerable<T>.GetEnumerator() => BoxedList.Enumerate(this);
+
+    IEnumerator IEnumerable.GetEnumerator() => BoxedList.Enumerate(this);
 
     /// <summary>The elements in place. They must be contiguous, as in every new list.</summary>
     public Span<T> Span =>

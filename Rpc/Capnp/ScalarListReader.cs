@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
@@ -8,7 +9,7 @@ namespace Wetware.Capnp;
 /// list.
 /// </summary>
 /// <typeparam name="T">The C# type of the elements.</typeparam>
-public readonly struct ScalarListReader<T> : IPointerReader<ScalarListReader<T>>, IIndexed<T>
+public readonly struct ScalarListReader<T> : IPointerReader<ScalarListReader<T>>, IIndexed<T>, IReadOnlyList<T>
     where T : unmanaged
 {
     private readonly ListReader _raw;
@@ -37,6 +38,10 @@ public readonly struct ScalarListReader<T> : IPointerReader<ScalarListReader<T>>
 
     /// <summary>Enumerates the elements.</summary>
     public ListEnumerator<ScalarListReader<T>, T> GetEnumerator() => new(this);
+
+    IEnumerator<T> IEnumerable<T>.GetEnumerator() => BoxedList.Enumerate(this);
+
+    IEnumerator IEnumerable.GetEnumerator() => BoxedList.Enumerate(this);
 
     /// <summary>The elements in place. Requires <see cref="IsContiguous"/>.</summary>
     public ReadOnlySpan<T> Span =>
@@ -74,4 +79,7 @@ public readonly struct ScalarListReader<T> : IPointerReader<ScalarListReader<T>>
 
     /// <summary>The untyped list.</summary>
     public static implicit operator ListReader(ScalarListReader<T> list) => list._raw;
+
+    /// <summary>The content in the notation of schemas, for logs and debuggers.</summary>
+    public override string ToString() => ReaderText.Of(this);
 }

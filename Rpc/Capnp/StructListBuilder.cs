@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Runtime.CompilerServices;
 
 namespace Wetware.Capnp;
@@ -7,7 +8,7 @@ namespace Wetware.Capnp;
 /// the empty list.
 /// </summary>
 /// <typeparam name="T">The builder of the elements.</typeparam>
-public readonly struct StructListBuilder<T> : IListBuilder<StructListBuilder<T>>, IIndexed<T>
+public readonly struct StructListBuilder<T> : IListBuilder<StructListBuilder<T>>, IIndexed<T>, IReadOnlyList<T>
     where T : IStructBuilder<T>
 {
     private readonly ListBuilder _raw;
@@ -38,6 +39,10 @@ public readonly struct StructListBuilder<T> : IListBuilder<StructListBuilder<T>>
 
     /// <summary>Enumerates the elements.</summary>
     public ListEnumerator<StructListBuilder<T>, T> GetEnumerator() => new(this);
+
+    IEnumerator<T> IEnumerable<T>.GetEnumerator() => BoxedList.Enumerate(this);
+
+    IEnumerator IEnumerable.GetEnumerator() => BoxedList.Enumerate(this);
 
     /// <summary>The untyped list.</summary>
     public static implicit operator ListBuilder(StructListBuilder<T> list) => list._raw;

@@ -1,10 +1,11 @@
+using System.Collections;
 using System.Runtime.CompilerServices;
 
 namespace Wetware.Capnp;
 
 /// <summary>A list of structs. Valid while its message is open. The default value is the empty list.</summary>
 /// <typeparam name="T">The reader of the elements.</typeparam>
-public readonly struct StructListReader<T> : IPointerReader<StructListReader<T>>, IIndexed<T>
+public readonly struct StructListReader<T> : IPointerReader<StructListReader<T>>, IIndexed<T>, IReadOnlyList<T>
     where T : IStructReader<T>
 {
     private readonly ListReader _raw;
@@ -34,6 +35,13 @@ public readonly struct StructListReader<T> : IPointerReader<StructListReader<T>>
     /// <summary>Enumerates the elements.</summary>
     public ListEnumerator<StructListReader<T>, T> GetEnumerator() => new(this);
 
+    IEnumerator<T> IEnumerable<T>.GetEnumerator() => BoxedList.Enumerate(this);
+
+    IEnumerator IEnumerable.GetEnumerator() => BoxedList.Enumerate(this);
+
     /// <summary>The untyped list.</summary>
     public static implicit operator ListReader(StructListReader<T> list) => list._raw;
+
+    /// <summary>The content in the notation of schemas, for logs and debuggers.</summary>
+    public override string ToString() => ReaderText.Of(this);
 }

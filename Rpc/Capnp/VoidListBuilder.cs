@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Runtime.CompilerServices;
 
 namespace Wetware.Capnp;
@@ -6,7 +7,7 @@ namespace Wetware.Capnp;
 /// A list of Void under construction, which has only a count. Valid until its message is reset or disposed. The
 /// default value is the empty list.
 /// </summary>
-public readonly struct VoidListBuilder : IListBuilder<VoidListBuilder>, IIndexed<Void>
+public readonly struct VoidListBuilder : IListBuilder<VoidListBuilder>, IIndexed<Void>, IReadOnlyList<Void>
 {
     private readonly ListBuilder _raw;
 
@@ -39,6 +40,10 @@ public readonly struct VoidListBuilder : IListBuilder<VoidListBuilder>, IIndexed
 
     /// <summary>Enumerates the elements.</summary>
     public ListEnumerator<VoidListBuilder, Void> GetEnumerator() => new(this);
+
+    IEnumerator<Void> IEnumerable<Void>.GetEnumerator() => BoxedList.Enumerate(this);
+
+    IEnumerator IEnumerable.GetEnumerator() => BoxedList.Enumerate(this);
 
     /// <summary>The untyped list.</summary>
     public static implicit operator ListBuilder(VoidListBuilder list) => list._raw;

@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Runtime.CompilerServices;
 
 namespace Wetware.Capnp;
@@ -5,7 +6,7 @@ namespace Wetware.Capnp;
 /// <summary>
 /// A list of Void, which has only a count. Valid while its message is open. The default value is the empty list.
 /// </summary>
-public readonly struct VoidListReader : IPointerReader<VoidListReader>, IIndexed<Void>
+public readonly struct VoidListReader : IPointerReader<VoidListReader>, IIndexed<Void>, IReadOnlyList<Void>
 {
     private readonly ListReader _raw;
 
@@ -34,6 +35,13 @@ public readonly struct VoidListReader : IPointerReader<VoidListReader>, IIndexed
     /// <summary>Enumerates the elements.</summary>
     public ListEnumerator<VoidListReader, Void> GetEnumerator() => new(this);
 
+    IEnumerator<Void> IEnumerable<Void>.GetEnumerator() => BoxedList.Enumerate(this);
+
+    IEnumerator IEnumerable.GetEnumerator() => BoxedList.Enumerate(this);
+
     /// <summary>The untyped list.</summary>
     public static implicit operator ListReader(VoidListReader list) => list._raw;
+
+    /// <summary>The content in the notation of schemas, for logs and debuggers.</summary>
+    public override string ToString() => ReaderText.Of(this);
 }

@@ -163,13 +163,13 @@ internal static class WireReader
     {
         // Pass copies by reference, so that the JIT can keep the caller's own variables in registers.
         var (farSegment, farTarget) = (segment, target);
-        pointer = Land(ref farSegment, pointer, ref farTarget);
+        pointer = Land(ref farSegment, pointer, ref farTarget, isCharged: true);
         (segment, bytes, target) = (farSegment, farSegment.Bytes, farTarget);
         return pointer;
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static WirePointer Land(ref Segment segment, WirePointer pointer, ref long target)
+    public static WirePointer Land(ref Segment segment, WirePointer pointer, ref long target, bool isCharged)
     {
         if (pointer.Kind != WirePointer.FarKind)
         {
@@ -180,7 +180,11 @@ internal static class WireReader
         segment = segment.Arena.GetSegment(pointer.FarSegment);
         var bytes = segment.Bytes;
         var pad = Bound(segment, bytes, segment.Start + ((long)pointer.FarOffset << 3), isDouble ? 2 : 1);
-        segment.Arena.Charge(isDouble ? 2 : 1);
+        if (isCharged)
+        {
+            segment.Arena.Charge(isDouble ? 2 : 1);
+        }
+
         var landing = WirePointer.Load(bytes, pad);
         if (!isDouble)
         {
@@ -257,7 +261,7 @@ internal static class WireReader
 
     // The array's length is checked too, so that a reader which is wrongly used after its message was closed still stays in bounds.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static int Bound(Segment segment, byte[] bytes, long target, int words)
+    public static int Bound(Segment segment, byte[] bytes, long target, int words)
     {
         var end = target + ((long)words << 3);
         if (target < segment.Start || end > segment.End || end > bytes.Length)

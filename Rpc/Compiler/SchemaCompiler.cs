@@ -46,7 +46,7 @@ internal sealed class SchemaCompiler(
     }
 
     /// <summary>Converts a dictionary's keys: the full path of a compiled file becomes that file's name in the compiler's output.</summary>
-    public Dictionary<string, string> ByName(IReadOnlyDictionary<string, string> byPath) =>
+    public Dictionary<string, T> ByName<T>(IReadOnlyDictionary<string, T> byPath) =>
         byPath
             .GroupBy(entry => _files.GetValueOrDefault(entry.Key)?.Name ?? entry.Key)
             .ToDictionary(same => same.Key, same => same.First().Value);

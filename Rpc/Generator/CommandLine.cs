@@ -20,6 +20,7 @@ internal static class CommandLine
           --namespace NAME            of files that set none by $CSharp.namespace            (default: the file's name)
           --namespace-of FILE=NAME    the same for one file, also an imported one, by the end of its path
           --access public|internal    of the types                                           (default: public)
+          --capnp-net-names           honours $Cxx.namespace and the csharp.capnp of Capnp.Net.Runtime
           -I FOLDER                   for compile: where imports that begin with / are looked for
           --src-prefix FOLDER         for compile: cut off the names of the files that are written
 
@@ -55,6 +56,9 @@ internal static class CommandLine
                     break;
                 case "--access":
                     options = options with { Access = Access(ValueOf(arguments, ref at)) };
+                    break;
+                case "--capnp-net-names":
+                    options = options with { HasCapnpNetNames = true };
                     break;
                 case "-I" when compiles:
                     options = options with { ImportFolders = [.. options.ImportFolders, ValueOf(arguments, ref at)] };

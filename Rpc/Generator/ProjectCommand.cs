@@ -15,9 +15,10 @@ internal static class ProjectCommand
     {
         var items = Array.ConvertAll(File.ReadAllLines(list), Parse);
         var inputs = new SortedSet<string>(StringComparer.Ordinal);
+        var declared = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var (folder, schema) in items.Where(item => item.Schema.IsOwn))
         {
-            var (file, warnings) = schema.Generate(items.Select(item => item.Schema), Read);
+            var (file, warnings) = schema.Generate(items.Select(item => item.Schema), Read, declared);
             warnings.ForEach(Console.Error.WriteLine);
             file.WriteTo(folder);
         }
@@ -31,8 +32,15 @@ internal static class ProjectCommand
         }
     }
 
-    private static (string Folder, ProjectSchema Schema) Parse(string line) =>
-        line.Split('|', 5) is [var folder, var name, var access, var imports, var path]
-            ? (folder, new(path, name, access, imports.Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)))
-            : throw new UsageException($"'{line}' is not like OUTPUT|NAMESPACE|ACCESS|IMPORTS|SCHEMA");
+    private static (string Folder, ProjectSchema Schema) Parse(string line)
+    {
+        if (line.Split('|', 5) is not [var folder, var name, var style, var imports, var path])
+        {
+            throw new UsageException($"'{line}' is not like OUTPUT|NAMESPACE|ACCESS[,CAPNP-NET-NAMES]|IMPORTS|SCHEMA");
+        }
+
+        var words = style.Split(',', 2);
+        var folders = imports.Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        return (folder, new(path, name, words[0], folders) { NetNames = words.ElementAtOrDefault(1) ?? "" });
+    }
 }

@@ -6,13 +6,20 @@ using Wetware.Compiler;
 namespace Wetware.SourceGenerator;
 
 /// <summary>An additional file of the project, with the metadata of its item. Only a CapnpSchema item has such metadata.</summary>
-internal sealed record InputFile(AdditionalText Text, string Namespace, string Access, string ImportPath, string ProjectFolder)
+internal sealed record InputFile(
+    AdditionalText Text,
+    string Namespace,
+    string Access,
+    string NetNames,
+    string ImportPath,
+    string ProjectFolder
+)
 {
     public string FullPath => Path.GetFullPath(Text.Path);
 
     public bool IsRequested => Access.Length > 0;
 
-    public ProjectSchema Item => new(FullPath, Namespace, Access, ImportFolders);
+    public ProjectSchema Item => new(FullPath, Namespace, Access, ImportFolders) { NetNames = NetNames };
 
     /// <summary>
     /// The import folders, resolved against the project's folder. The build separates them by '|', because a semicolon starts a comment in
@@ -24,7 +31,14 @@ internal sealed record InputFile(AdditionalText Text, string Namespace, string A
     public static InputFile Of(AdditionalText text, AnalyzerConfigOptions options)
     {
         options.TryGetValue("build_property.ProjectDir", out var project);
-        return new(text, Metadata("CapnpNamespace"), Metadata("CapnpAccess"), Metadata("CapnpImportPath"), project ?? "");
+        return new(
+            text,
+            Metadata("CapnpNamespace"),
+            Metadata("CapnpAccess"),
+            Metadata("CapnpNetNames"),
+            Metadata("CapnpImportPath"),
+            project ?? ""
+        );
 
         string Metadata(string name) => options.TryGetValue("build_metadata.AdditionalFiles." + name, out var value) ? value : "";
     }

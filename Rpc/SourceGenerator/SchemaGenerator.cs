@@ -51,11 +51,12 @@ public sealed class SchemaGenerator : IIncrementalGenerator
     {
         var files = inputs.DistinctBy(file => file.FullPath).ToDictionary(file => file.FullPath);
         var (names, errors) = (new HashSet<string>(StringComparer.OrdinalIgnoreCase), new HashSet<CompileError>());
+        var declared = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var schema in files.Values.Where(file => file.IsRequested))
         {
             try
             {
-                var generated = Generate(schema, files, errors, context.CancellationToken);
+                var generated = Generate(schema, files, declared, errors, context.CancellationToken);
                 var name = string.Concat(generated.Path.Select(letter => char.IsLetterOrDigit(letter) || letter == '.' ? letter : '-'));
                 while (!names.Add(name))
                 {
@@ -83,12 +84,13 @@ public sealed class SchemaGenerator : IIncrementalGenerator
     private static GeneratedFile Generate(
         InputFile schema,
         Dictionary<string, InputFile> files,
+        Dictionary<string, string> declared,
         HashSet<CompileError> warnings,
         CancellationToken cancellationToken
     )
     {
         var items = files.Values.Where(file => file.IsRequested || file.Namespace.Length > 0).Select(file => file.Item);
-        var (generated, found) = schema.Item.Generate(items, Read);
+        var (generated, found) = schema.Item.Generate(items, Read, declared);
         warnings.UnionWith(found);
         return generated;
 

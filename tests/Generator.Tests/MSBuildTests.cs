@@ -43,7 +43,7 @@ public sealed class MSBuildTests : IDisposable
         var built = AppContext.BaseDirectory;
         File.WriteAllText(
             Path.Combine(_folder.CreateSubdirectory("lib").FullName, "shape.capnp"),
-            "@0x9000000000000004; enum Shape { flat @0; }"
+            "@0x9000000000000004; $import \"/capnp/c++.capnp\".namespace(\"other\"); enum Shape { flat @0; }"
         );
         File.WriteAllText(Path.Combine(_folder.FullName, "lib", "units.capnp"), "@0x9000000000000003;\nusing Meters = Int32;");
         File.WriteAllText(
@@ -75,7 +75,7 @@ public sealed class MSBuildTests : IDisposable
               <ItemGroup>
                 <CapnpSchema Include="point `x` $y.capnp" Namespace="Shapes.Points" ImportPath="absent;lib" />
                 <CapnpSchema Include="shape.capnp" Access="internal" />
-                <CapnpSchema Include="lib/shape.capnp" Namespace="Other" />
+                <CapnpSchema Include="lib/shape.capnp" CapnpNetNames="true" />
                 <CapnpSchema Update="shape.capnp" Access="Public" />
                 <Reference Include="{Path.Combine(built, "Wetware.Core.dll")}" />
                 <Reference Include="{Path.Combine(built, "Wetware.Capnp.dll")}" />

@@ -23,7 +23,7 @@ internal static class Packet
     }
 
     /// <summary>Reads Packet. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -50,6 +50,17 @@ internal static class Packet
 
         /// <summary>The group response.</summary>
         public global::Wetware.Membership.Boot.Generated.Packet.Response.Reader Response => new(_raw);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasNamespace) print("namespace", this.Namespace);
+            if (_raw.GetUInt16(0) == 0) print("request", this.Request);
+            if (_raw.GetUInt16(0) == 1) print("survey", this.Survey);
+            if (_raw.GetUInt16(0) == 2) print("response", this.Response);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -126,6 +137,9 @@ internal static class Packet
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Membership.Boot.Generated.Packet.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 3);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -140,7 +154,7 @@ internal static class Packet
         public const ulong TypeId = 0xcdf10e53f8d8b9b4UL;
 
         /// <summary>Reads Request. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -155,6 +169,14 @@ internal static class Packet
 
             /// <summary>The raw bytes of the sender's peer id.</summary>
             public global::Wetware.Capnp.TextReader From => _raw.GetPointer(1).GetText();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasFrom) print("from", this.From);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -193,6 +215,9 @@ internal static class Packet
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Membership.Boot.Generated.Packet.Request.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -208,7 +233,7 @@ internal static class Packet
         public const ulong TypeId = 0xa9ff9bee13204f22UL;
 
         /// <summary>Reads Survey. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -226,6 +251,15 @@ internal static class Packet
 
             /// <summary>The largest distance, by exclusive or, at which a peer must answer.</summary>
             public byte Distance => _raw.GetUInt8(2);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasFrom) print("from", this.From);
+                print("distance", this.Distance);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -271,6 +305,9 @@ internal static class Packet
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Membership.Boot.Generated.Packet.Survey.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -286,7 +323,7 @@ internal static class Packet
         public const ulong TypeId = 0x836bba30bbd2d556UL;
 
         /// <summary>Reads Response. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -307,6 +344,15 @@ internal static class Packet
 
             /// <summary>Binary multiaddrs.</summary>
             public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.DataReader> Addrs => _raw.GetPointer(2).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.DataReader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasPeer) print("peer", this.Peer);
+                if (HasAddrs) print("addrs", this.Addrs);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -362,6 +408,9 @@ internal static class Packet
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Membership.Boot.Generated.Packet.Response.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 3);
 

@@ -101,7 +101,7 @@ public static class Anchor
         public const ulong TypeId = 0xc718781cb2553199UL;
 
         /// <summary>Reads Child. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -122,6 +122,15 @@ public static class Anchor
 
             /// <summary>The field name.</summary>
             public global::Wetware.Capnp.TextReader Name => _raw.GetPointer(1).GetText();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasAnchor) print("anchor", _raw.GetPointer(0));
+                if (HasName) print("name", this.Name);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -168,6 +177,9 @@ public static class Anchor
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Anchor.Child.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
 
@@ -222,7 +234,7 @@ public static class Anchor
         }
 
         /// <summary>Reads Value. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -258,6 +270,18 @@ public static class Anchor
 
             /// <summary>The capabilities for a node. Only the anchor of a node contains a session, and it cannot be stored.</summary>
             public global::Wetware.Protocol.Wire.Session.Reader Session => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.Session.Reader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (_raw.GetUInt16(0) == 0) print("null", null);
+                if (_raw.GetUInt16(0) == 1) print("data", this.Data);
+                if (_raw.GetUInt16(0) == 2) print("process", _raw.GetPointer(0));
+                if (_raw.GetUInt16(0) == 3) print("cap", _raw.GetPointer(0));
+                if (_raw.GetUInt16(0) == 4) print("session", this.Session);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -370,6 +394,9 @@ public static class Anchor
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Anchor.Value.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -471,7 +498,7 @@ public static class Anchor
             public const ulong TypeId = 0xf8402a904fba165bUL;
 
             /// <summary>Reads LoadParams. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -480,6 +507,13 @@ public static class Anchor
 
                 /// <summary>The struct without its type.</summary>
                 public global::Wetware.Capnp.StructReader Raw => _raw;
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -500,6 +534,9 @@ public static class Anchor
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Protocol.Wire.Anchor.Loader.LoadParams.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -515,7 +552,7 @@ public static class Anchor
             public const ulong TypeId = 0xb7ddaffff14d4ea5UL;
 
             /// <summary>Reads LoadResults. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -533,6 +570,15 @@ public static class Anchor
 
                 /// <summary>The field version.</summary>
                 public ulong Version => _raw.GetUInt64(0);
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    if (HasValue) print("value", this.Value);
+                    print("version", this.Version);
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -577,6 +623,9 @@ public static class Anchor
 
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Protocol.Wire.Anchor.Loader.LoadResults.Reader AsReader() => new(_raw.AsReader());
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
 
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
@@ -671,7 +720,7 @@ public static class Anchor
             public const ulong TypeId = 0xdad77fd0c414d459UL;
 
             /// <summary>Reads StoreParams. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -689,6 +738,15 @@ public static class Anchor
 
                 /// <summary>The field overwrite.</summary>
                 public bool Overwrite => _raw.GetBool(0);
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    if (HasValue) print("value", this.Value);
+                    print("overwrite", this.Overwrite);
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -734,6 +792,9 @@ public static class Anchor
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Protocol.Wire.Anchor.Storer.StoreParams.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -768,7 +829,7 @@ public static class Anchor
             public const ulong TypeId = 0xe6d4ed829b3ab757UL;
 
             /// <summary>Reads StoreResults. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -780,6 +841,14 @@ public static class Anchor
 
                 /// <summary>The field succeeded.</summary>
                 public bool Succeeded => _raw.GetBool(0);
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    print("succeeded", this.Succeeded);
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -806,6 +875,9 @@ public static class Anchor
 
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Protocol.Wire.Anchor.Storer.StoreResults.Reader AsReader() => new(_raw.AsReader());
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
 
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
@@ -895,7 +967,7 @@ public static class Anchor
             public const ulong TypeId = 0xdf87ca9488282b8dUL;
 
             /// <summary>Reads SwapParams. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -910,6 +982,14 @@ public static class Anchor
 
                 /// <summary>The field new.</summary>
                 public global::Wetware.Protocol.Wire.Anchor.Value.Reader New => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.Anchor.Value.Reader>();
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    if (HasNew) print("new", this.New);
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -948,6 +1028,9 @@ public static class Anchor
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Protocol.Wire.Anchor.Swapper.SwapParams.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -982,7 +1065,7 @@ public static class Anchor
             public const ulong TypeId = 0xc26b2f2e7644e386UL;
 
             /// <summary>Reads SwapResults. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -997,6 +1080,14 @@ public static class Anchor
 
                 /// <summary>The field old.</summary>
                 public global::Wetware.Protocol.Wire.Anchor.Value.Reader Old => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.Anchor.Value.Reader>();
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    if (HasOld) print("old", this.Old);
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1035,6 +1126,9 @@ public static class Anchor
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Protocol.Wire.Anchor.Swapper.SwapResults.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1069,7 +1163,7 @@ public static class Anchor
             public const ulong TypeId = 0x9b525bb346bacc6eUL;
 
             /// <summary>Reads CompareAndSwapParams. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1090,6 +1184,15 @@ public static class Anchor
 
                 /// <summary>The field new.</summary>
                 public global::Wetware.Protocol.Wire.Anchor.Value.Reader New => _raw.GetPointer(1).Get<global::Wetware.Protocol.Wire.Anchor.Value.Reader>();
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    if (HasOld) print("old", this.Old);
+                    if (HasNew) print("new", this.New);
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1146,6 +1249,9 @@ public static class Anchor
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Protocol.Wire.Anchor.Swapper.CompareAndSwapParams.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1183,7 +1289,7 @@ public static class Anchor
             public const ulong TypeId = 0xced581048d06f8cbUL;
 
             /// <summary>Reads CompareAndSwapResults. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1195,6 +1301,14 @@ public static class Anchor
 
                 /// <summary>The field swapped.</summary>
                 public bool Swapped => _raw.GetBool(0);
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    print("swapped", this.Swapped);
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1222,6 +1336,9 @@ public static class Anchor
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Protocol.Wire.Anchor.Swapper.CompareAndSwapResults.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1237,7 +1354,7 @@ public static class Anchor
             public const ulong TypeId = 0xf136aa0d3b08908bUL;
 
             /// <summary>Reads UpdateParams. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1255,6 +1372,15 @@ public static class Anchor
 
                 /// <summary>The field new.</summary>
                 public global::Wetware.Protocol.Wire.Anchor.Value.Reader New => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.Anchor.Value.Reader>();
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    print("version", this.Version);
+                    if (HasNew) print("new", this.New);
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1300,6 +1426,9 @@ public static class Anchor
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Protocol.Wire.Anchor.Swapper.UpdateParams.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1334,7 +1463,7 @@ public static class Anchor
             public const ulong TypeId = 0xf206a7a8b5374b06UL;
 
             /// <summary>Reads UpdateResults. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1346,6 +1475,14 @@ public static class Anchor
 
                 /// <summary>The field updated.</summary>
                 public bool Updated => _raw.GetBool(0);
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    print("updated", this.Updated);
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1373,6 +1510,9 @@ public static class Anchor
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Protocol.Wire.Anchor.Swapper.UpdateResults.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1389,7 +1529,7 @@ public static class Anchor
         public const ulong TypeId = 0xc105d085735711e1UL;
 
         /// <summary>Reads LsParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1398,6 +1538,13 @@ public static class Anchor
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1418,6 +1565,9 @@ public static class Anchor
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Anchor.LsParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1433,7 +1583,7 @@ public static class Anchor
         public const ulong TypeId = 0xe325af947f127758UL;
 
         /// <summary>Reads LsResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1448,6 +1598,14 @@ public static class Anchor
 
             /// <summary>The field children.</summary>
             public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.Anchor.Child.Reader> Children => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.Anchor.Child.Reader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasChildren) print("children", this.Children);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1486,6 +1644,9 @@ public static class Anchor
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Anchor.LsResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1501,7 +1662,7 @@ public static class Anchor
         public const ulong TypeId = 0xb90ffa2761585171UL;
 
         /// <summary>Reads WalkParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1516,6 +1677,14 @@ public static class Anchor
 
             /// <summary>The field path.</summary>
             public global::Wetware.Capnp.TextReader Path => _raw.GetPointer(0).GetText();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasPath) print("path", this.Path);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1554,6 +1723,9 @@ public static class Anchor
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Anchor.WalkParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1569,7 +1741,7 @@ public static class Anchor
         public const ulong TypeId = 0xaec21d58779cc86cUL;
 
         /// <summary>Reads WalkResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1584,6 +1756,14 @@ public static class Anchor
 
             /// <summary>The field anchor.</summary>
             public global::Wetware.Protocol.Wire.Anchor.Client Anchor => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.Anchor.Client>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasAnchor) print("anchor", _raw.GetPointer(0));
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1612,6 +1792,9 @@ public static class Anchor
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Anchor.WalkResults.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
@@ -1647,7 +1830,7 @@ public static class Anchor
         public const ulong TypeId = 0xd25c03d885e9b059UL;
 
         /// <summary>Reads CellParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1656,6 +1839,13 @@ public static class Anchor
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1676,6 +1866,9 @@ public static class Anchor
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Anchor.CellParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1691,7 +1884,7 @@ public static class Anchor
         public const ulong TypeId = 0xa17b8c469ab105e9UL;
 
         /// <summary>Reads CellResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1718,6 +1911,16 @@ public static class Anchor
 
             /// <summary>The field swapper.</summary>
             public global::Wetware.Protocol.Wire.Anchor.Swapper.Client Swapper => _raw.GetPointer(2).Get<global::Wetware.Protocol.Wire.Anchor.Swapper.Client>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasLoader) print("loader", _raw.GetPointer(0));
+                if (HasStorer) print("storer", _raw.GetPointer(1));
+                if (HasSwapper) print("swapper", _raw.GetPointer(2));
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1764,6 +1967,9 @@ public static class Anchor
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Anchor.CellResults.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 3);
 

@@ -78,7 +78,7 @@ public static class Closer
         public const ulong TypeId = 0xfd07d8a1cc36583cUL;
 
         /// <summary>Reads CloseParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -87,6 +87,13 @@ public static class Closer
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -107,6 +114,9 @@ public static class Closer
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Closer.CloseParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -122,7 +132,7 @@ public static class Closer
         public const ulong TypeId = 0xcbee5caf8b7af4eaUL;
 
         /// <summary>Reads CloseResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -131,6 +141,13 @@ public static class Closer
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -150,6 +167,9 @@ public static class Closer
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Closer.CloseResults.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
@@ -235,7 +255,7 @@ public static class Sender
         public const ulong TypeId = 0x8166bc9c3ded78caUL;
 
         /// <summary>Reads SendParams. Valid while its message is open.</summary>
-        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>
+        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>, global::Wetware.Capnp.IPrintable
             where TReader : global::Wetware.Capnp.IPointerReader<TReader>
             where TBuilder : global::Wetware.Capnp.IPointerBuilder<TBuilder>
         {
@@ -252,6 +272,14 @@ public static class Sender
 
             /// <summary>The field value.</summary>
             public TReader Value => _raw.GetPointer(0).Get<TReader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasValue) print("value", this.Value);
+            }
 
             static Reader<TReader, TBuilder> global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -294,6 +322,9 @@ public static class Sender
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Sender.SendParams.Reader<TReader, TBuilder> AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Size => new(0, 1);
 
             static Builder<TReader, TBuilder> global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -330,7 +361,7 @@ public static class Sender
         public const ulong TypeId = 0xbb3101eccc20b4ebUL;
 
         /// <summary>Reads SendResults. Valid while its message is open.</summary>
-        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>
+        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>, global::Wetware.Capnp.IPrintable
             where TReader : global::Wetware.Capnp.IPointerReader<TReader>
             where TBuilder : global::Wetware.Capnp.IPointerBuilder<TBuilder>
         {
@@ -341,6 +372,13 @@ public static class Sender
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader<TReader, TBuilder> global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -362,6 +400,9 @@ public static class Sender
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Sender.SendResults.Reader<TReader, TBuilder> AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Size => new(0, 0);
 
@@ -453,7 +494,7 @@ public static class Recver
         public const ulong TypeId = 0xdd377ddc0d2426eaUL;
 
         /// <summary>Reads RecvParams. Valid while its message is open.</summary>
-        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>
+        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>, global::Wetware.Capnp.IPrintable
             where TReader : global::Wetware.Capnp.IPointerReader<TReader>
             where TBuilder : global::Wetware.Capnp.IPointerBuilder<TBuilder>
         {
@@ -464,6 +505,13 @@ public static class Recver
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader<TReader, TBuilder> global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -486,6 +534,9 @@ public static class Recver
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Recver.RecvParams.Reader<TReader, TBuilder> AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Size => new(0, 0);
 
             static Builder<TReader, TBuilder> global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -501,7 +552,7 @@ public static class Recver
         public const ulong TypeId = 0xb0e88f4d0a3a1694UL;
 
         /// <summary>Reads RecvResults. Valid while its message is open.</summary>
-        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>
+        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>, global::Wetware.Capnp.IPrintable
             where TReader : global::Wetware.Capnp.IPointerReader<TReader>
             where TBuilder : global::Wetware.Capnp.IPointerBuilder<TBuilder>
         {
@@ -518,6 +569,14 @@ public static class Recver
 
             /// <summary>The field value.</summary>
             public TReader Value => _raw.GetPointer(0).Get<TReader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasValue) print("value", this.Value);
+            }
 
             static Reader<TReader, TBuilder> global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -559,6 +618,9 @@ public static class Recver
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Recver.RecvResults.Reader<TReader, TBuilder> AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Size => new(0, 1);
 
@@ -692,7 +754,7 @@ public static class SendCloser
         public const ulong TypeId = 0xbb370dcc71a43ba9UL;
 
         /// <summary>Reads NewSenderParams. Valid while its message is open.</summary>
-        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>
+        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>, global::Wetware.Capnp.IPrintable
             where TReader : global::Wetware.Capnp.IPointerReader<TReader>
             where TBuilder : global::Wetware.Capnp.IPointerBuilder<TBuilder>
         {
@@ -703,6 +765,13 @@ public static class SendCloser
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader<TReader, TBuilder> global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -725,6 +794,9 @@ public static class SendCloser
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.SendCloser.NewSenderParams.Reader<TReader, TBuilder> AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Size => new(0, 0);
 
             static Builder<TReader, TBuilder> global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -740,7 +812,7 @@ public static class SendCloser
         public const ulong TypeId = 0xca7110014301ab81UL;
 
         /// <summary>Reads NewSenderResults. Valid while its message is open.</summary>
-        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>
+        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>, global::Wetware.Capnp.IPrintable
             where TReader : global::Wetware.Capnp.IPointerReader<TReader>
             where TBuilder : global::Wetware.Capnp.IPointerBuilder<TBuilder>
         {
@@ -757,6 +829,14 @@ public static class SendCloser
 
             /// <summary>The field sender.</summary>
             public global::Wetware.Protocol.Wire.Sender.Client<TReader, TBuilder> Sender => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.Sender.Client<TReader, TBuilder>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasSender) print("sender", _raw.GetPointer(0));
+            }
 
             static Reader<TReader, TBuilder> global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -787,6 +867,9 @@ public static class SendCloser
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.SendCloser.NewSenderResults.Reader<TReader, TBuilder> AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Size => new(0, 1);
 
@@ -824,7 +907,7 @@ public static class SendCloser
         public const ulong TypeId = 0xe48d9443d96ba68dUL;
 
         /// <summary>Reads NewCloserParams. Valid while its message is open.</summary>
-        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>
+        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>, global::Wetware.Capnp.IPrintable
             where TReader : global::Wetware.Capnp.IPointerReader<TReader>
             where TBuilder : global::Wetware.Capnp.IPointerBuilder<TBuilder>
         {
@@ -835,6 +918,13 @@ public static class SendCloser
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader<TReader, TBuilder> global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -857,6 +947,9 @@ public static class SendCloser
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.SendCloser.NewCloserParams.Reader<TReader, TBuilder> AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Size => new(0, 0);
 
             static Builder<TReader, TBuilder> global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -872,7 +965,7 @@ public static class SendCloser
         public const ulong TypeId = 0xf1dd4079b7c319f1UL;
 
         /// <summary>Reads NewCloserResults. Valid while its message is open.</summary>
-        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>
+        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>, global::Wetware.Capnp.IPrintable
             where TReader : global::Wetware.Capnp.IPointerReader<TReader>
             where TBuilder : global::Wetware.Capnp.IPointerBuilder<TBuilder>
         {
@@ -889,6 +982,14 @@ public static class SendCloser
 
             /// <summary>The field closer.</summary>
             public global::Wetware.Protocol.Wire.Closer.Client Closer => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.Closer.Client>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasCloser) print("closer", _raw.GetPointer(0));
+            }
 
             static Reader<TReader, TBuilder> global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -919,6 +1020,9 @@ public static class SendCloser
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.SendCloser.NewCloserResults.Reader<TReader, TBuilder> AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Size => new(0, 1);
 
@@ -1084,7 +1188,7 @@ public static class Chan
         public const ulong TypeId = 0xe76adde17bd7c3dfUL;
 
         /// <summary>Reads NewSendCloserParams. Valid while its message is open.</summary>
-        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>
+        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>, global::Wetware.Capnp.IPrintable
             where TReader : global::Wetware.Capnp.IPointerReader<TReader>
             where TBuilder : global::Wetware.Capnp.IPointerBuilder<TBuilder>
         {
@@ -1095,6 +1199,13 @@ public static class Chan
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader<TReader, TBuilder> global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1117,6 +1228,9 @@ public static class Chan
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Chan.NewSendCloserParams.Reader<TReader, TBuilder> AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Size => new(0, 0);
 
             static Builder<TReader, TBuilder> global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1132,7 +1246,7 @@ public static class Chan
         public const ulong TypeId = 0xcbbc3fcd0d01a855UL;
 
         /// <summary>Reads NewSendCloserResults. Valid while its message is open.</summary>
-        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>
+        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>, global::Wetware.Capnp.IPrintable
             where TReader : global::Wetware.Capnp.IPointerReader<TReader>
             where TBuilder : global::Wetware.Capnp.IPointerBuilder<TBuilder>
         {
@@ -1149,6 +1263,14 @@ public static class Chan
 
             /// <summary>The field sendCloser.</summary>
             public global::Wetware.Protocol.Wire.SendCloser.Client<TReader, TBuilder> SendCloser => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.SendCloser.Client<TReader, TBuilder>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasSendCloser) print("sendCloser", _raw.GetPointer(0));
+            }
 
             static Reader<TReader, TBuilder> global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1179,6 +1301,9 @@ public static class Chan
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Chan.NewSendCloserResults.Reader<TReader, TBuilder> AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Size => new(0, 1);
 
@@ -1216,7 +1341,7 @@ public static class Chan
         public const ulong TypeId = 0x891b1d7a66ab36b5UL;
 
         /// <summary>Reads NewRecverParams. Valid while its message is open.</summary>
-        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>
+        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>, global::Wetware.Capnp.IPrintable
             where TReader : global::Wetware.Capnp.IPointerReader<TReader>
             where TBuilder : global::Wetware.Capnp.IPointerBuilder<TBuilder>
         {
@@ -1227,6 +1352,13 @@ public static class Chan
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader<TReader, TBuilder> global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1249,6 +1381,9 @@ public static class Chan
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Chan.NewRecverParams.Reader<TReader, TBuilder> AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Size => new(0, 0);
 
             static Builder<TReader, TBuilder> global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1264,7 +1399,7 @@ public static class Chan
         public const ulong TypeId = 0x9f8a81c20d0e72c9UL;
 
         /// <summary>Reads NewRecverResults. Valid while its message is open.</summary>
-        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>
+        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>, global::Wetware.Capnp.IPrintable
             where TReader : global::Wetware.Capnp.IPointerReader<TReader>
             where TBuilder : global::Wetware.Capnp.IPointerBuilder<TBuilder>
         {
@@ -1281,6 +1416,14 @@ public static class Chan
 
             /// <summary>The field recver.</summary>
             public global::Wetware.Protocol.Wire.Recver.Client<TReader, TBuilder> Recver => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.Recver.Client<TReader, TBuilder>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasRecver) print("recver", _raw.GetPointer(0));
+            }
 
             static Reader<TReader, TBuilder> global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1311,6 +1454,9 @@ public static class Chan
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Chan.NewRecverResults.Reader<TReader, TBuilder> AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Size => new(0, 1);
 
@@ -1425,7 +1571,7 @@ public static class Channels
         public const ulong TypeId = 0xcd0dce316d03e0f0UL;
 
         /// <summary>Reads MakeParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1440,6 +1586,15 @@ public static class Channels
 
             /// <summary>The field bytes.</summary>
             public ulong Bytes => _raw.GetUInt64(1);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("items", this.Items);
+                print("bytes", this.Bytes);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1474,6 +1629,9 @@ public static class Channels
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Channels.MakeParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1489,7 +1647,7 @@ public static class Channels
         public const ulong TypeId = 0x86dd94a475c317e6UL;
 
         /// <summary>Reads MakeResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1504,6 +1662,14 @@ public static class Channels
 
             /// <summary>The field chan.</summary>
             public global::Wetware.Protocol.Wire.Chan.Client<global::Wetware.Capnp.PointerReader, global::Wetware.Capnp.PointerBuilder> Chan => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.Chan.Client<global::Wetware.Capnp.PointerReader, global::Wetware.Capnp.PointerBuilder>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasChan) print("chan", _raw.GetPointer(0));
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1532,6 +1698,9 @@ public static class Channels
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Channels.MakeResults.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 

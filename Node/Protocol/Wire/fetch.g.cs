@@ -10,7 +10,7 @@ public static class FetchSpec
     public const ulong TypeId = 0x9c7d129968e8970dUL;
 
     /// <summary>Reads FetchSpec. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -106,6 +106,33 @@ public static class FetchSpec
 
         /// <summary>These four need cluster level 2.</summary>
         public bool IgnoreRobotsTags => _raw.GetBool(5);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasUserAgent) print("userAgent", this.UserAgent);
+            if (HasRobotsName) print("robotsName", this.RobotsName);
+            print("googleRobots", this.GoogleRobots);
+            print("bodyBytesMax", this.BodyBytesMax);
+            print("linksMax", this.LinksMax);
+            print("timeoutMilliseconds", this.TimeoutMilliseconds);
+            if (HasMediaTypes) print("mediaTypes", this.MediaTypes);
+            print("follow", this.Follow);
+            print("normalize", this.Normalize);
+            print("sitemaps", this.Sitemaps);
+            print("cookies", this.Cookies);
+            print("http2", this.Http2);
+            if (HasProxy) print("proxy", this.Proxy);
+            if (HasAllowedNetworks) print("allowedNetworks", this.AllowedNetworks);
+            if (HasTrustedRoots) print("trustedRoots", this.TrustedRoots);
+            print("archive", this.Archive);
+            if (HasHeaders) print("headers", this.Headers);
+            if (HasGivenCookies) print("givenCookies", this.GivenCookies);
+            if (HasUnverifiedHosts) print("unverifiedHosts", this.UnverifiedHosts);
+            print("ignoreRobotsTags", this.IgnoreRobotsTags);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -365,6 +392,9 @@ public static class FetchSpec
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.FetchSpec.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 9);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -379,7 +409,7 @@ public static class FetchSpec
         public const ulong TypeId = 0xc36c107dd2e6f014UL;
 
         /// <summary>Reads Header. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -406,6 +436,16 @@ public static class FetchSpec
 
             /// <summary>The field value.</summary>
             public global::Wetware.Capnp.TextReader Value => _raw.GetPointer(2).GetText();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasSite) print("site", this.Site);
+                if (HasName) print("name", this.Name);
+                if (HasValue) print("value", this.Value);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -480,6 +520,9 @@ public static class FetchSpec
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.FetchSpec.Header.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -495,7 +538,7 @@ public static class FetchSpec
         public const ulong TypeId = 0xb0687f416344fd6bUL;
 
         /// <summary>Reads Cookie. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -534,6 +577,19 @@ public static class FetchSpec
 
             /// <summary>The field isSecure.</summary>
             public bool IsSecure => _raw.GetBool(1);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasDomain) print("domain", this.Domain);
+                if (HasName) print("name", this.Name);
+                if (HasValue) print("value", this.Value);
+                if (HasPath) print("path", this.Path);
+                print("includesSubdomains", this.IncludesSubdomains);
+                print("isSecure", this.IsSecure);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -640,6 +696,9 @@ public static class FetchSpec
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.FetchSpec.Cookie.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 4);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -656,7 +715,7 @@ public static class ExtractSpec
     public const ulong TypeId = 0xd23490f8fb2105eeUL;
 
     /// <summary>Reads ExtractSpec. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -698,6 +757,20 @@ public static class ExtractSpec
 
         /// <summary>What the main content favours: 0 neither, 1 precision, 2 recall. Others than 0 need cluster level 8.</summary>
         public byte Favor => _raw.GetUInt8(2);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasFields) print("fields", this.Fields);
+            if (HasEach) print("each", this.Each);
+            print("parts", this.Parts);
+            if (HasHandler) print("handler", this.Handler);
+            print("utf8Body", this.Utf8Body);
+            if (HasPages) print("pages", this.Pages);
+            print("favor", this.Favor);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -811,6 +884,9 @@ public static class ExtractSpec
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.ExtractSpec.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 4);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -825,7 +901,7 @@ public static class ExtractSpec
         public const ulong TypeId = 0x90b2fbd2288cda14UL;
 
         /// <summary>Reads Field. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -849,6 +925,16 @@ public static class ExtractSpec
 
             /// <summary>The field isList.</summary>
             public bool IsList => _raw.GetBool(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasName) print("name", this.Name);
+                if (HasSelector) print("selector", this.Selector);
+                print("isList", this.IsList);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -911,6 +997,9 @@ public static class ExtractSpec
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.ExtractSpec.Field.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
 

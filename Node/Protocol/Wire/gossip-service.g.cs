@@ -78,7 +78,7 @@ public static class Gossip
         public const ulong TypeId = 0x99cf42747d549195UL;
 
         /// <summary>Reads DeliverParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -93,6 +93,14 @@ public static class Gossip
 
             /// <summary>The field frame.</summary>
             public global::Wetware.Capnp.DataReader Frame => _raw.GetPointer(0).GetData();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasFrame) print("frame", this.Frame);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -130,6 +138,9 @@ public static class Gossip
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Gossip.DeliverParams.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 

@@ -78,7 +78,7 @@ public static class HttpService
         public const ulong TypeId = 0xb991569bd257714bUL;
 
         /// <summary>Reads Response. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -138,6 +138,23 @@ public static class HttpService
 
             /// <summary>Each is "Name: value".</summary>
             public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> Headers => _raw.GetPointer(6).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("status", this.Status);
+                print("isCut", this.IsCut);
+                print("isTemporary", this.IsTemporary);
+                if (HasUrl) print("url", this.Url);
+                if (HasError) print("error", this.Error);
+                if (HasMediaType) print("mediaType", this.MediaType);
+                if (HasTitle) print("title", this.Title);
+                if (HasBody) print("body", this.Body);
+                if (HasLinks) print("links", this.Links);
+                if (HasHeaders) print("headers", this.Headers);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -305,6 +322,9 @@ public static class HttpService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.HttpService.Response.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 7);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -320,7 +340,7 @@ public static class HttpService
         public const ulong TypeId = 0xc01b87c29c83ddafUL;
 
         /// <summary>Reads FetchParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -335,6 +355,14 @@ public static class HttpService
 
             /// <summary>The field url.</summary>
             public global::Wetware.Capnp.TextReader Url => _raw.GetPointer(0).GetText();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasUrl) print("url", this.Url);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -373,6 +401,9 @@ public static class HttpService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.HttpService.FetchParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -388,7 +419,7 @@ public static class HttpService
         public const ulong TypeId = 0x91b03643dae73a1eUL;
 
         /// <summary>Reads FetchResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -403,6 +434,14 @@ public static class HttpService
 
             /// <summary>The field response.</summary>
             public global::Wetware.Protocol.Wire.HttpService.Response.Reader Response => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.HttpService.Response.Reader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasResponse) print("response", this.Response);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -440,6 +479,9 @@ public static class HttpService
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.HttpService.FetchResults.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 

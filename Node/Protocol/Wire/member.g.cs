@@ -363,7 +363,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xcba884b6d79dca48UL;
 
         /// <summary>Reads ListParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -375,6 +375,14 @@ public static class MemberAdmin
 
             /// <summary>The field group.</summary>
             public ulong Group => _raw.GetUInt64(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("group", this.Group);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -402,6 +410,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.ListParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -417,7 +428,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xb578bafd748fa637UL;
 
         /// <summary>Reads ListResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -432,6 +443,14 @@ public static class MemberAdmin
 
             /// <summary>The field view.</summary>
             public global::Wetware.Protocol.Wire.MemberView.Reader View => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.MemberView.Reader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasView) print("view", this.View);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -470,6 +489,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.ListResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -485,7 +507,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xb53480254f02bf82UL;
 
         /// <summary>Reads OrderParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -500,6 +522,14 @@ public static class MemberAdmin
 
             /// <summary>The field order.</summary>
             public global::Wetware.Protocol.Wire.MemberOrder.Reader Order => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.MemberOrder.Reader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasOrder) print("order", this.Order);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -538,6 +568,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.OrderParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -553,7 +586,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xd4dd0ee54dfc9ee0UL;
 
         /// <summary>Reads OrderResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -568,6 +601,14 @@ public static class MemberAdmin
 
             /// <summary>The field verdict.</summary>
             public global::Wetware.Protocol.Wire.Verdict.Reader Verdict => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.Verdict.Reader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasVerdict) print("verdict", this.Verdict);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -606,6 +647,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.OrderResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -621,7 +665,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xe6a3bf662932e2e1UL;
 
         /// <summary>Reads StatusParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -630,6 +674,13 @@ public static class MemberAdmin
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -650,6 +701,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.StatusParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -665,7 +719,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xf689bfbae6ba3e4cUL;
 
         /// <summary>Reads StatusResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -680,6 +734,14 @@ public static class MemberAdmin
 
             /// <summary>The field groups.</summary>
             public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.GroupStatus.Reader> Groups => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.GroupStatus.Reader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasGroups) print("groups", this.Groups);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -718,6 +780,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.StatusResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -733,7 +798,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xc132410b71f50bf1UL;
 
         /// <summary>Reads BackupParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -748,6 +813,15 @@ public static class MemberAdmin
 
             /// <summary>The field id.</summary>
             public ulong Id => _raw.GetUInt64(1);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("group", this.Group);
+                print("id", this.Id);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -782,6 +856,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.BackupParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -797,7 +874,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xc75f27c3500568e9UL;
 
         /// <summary>Reads BackupResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -827,6 +904,18 @@ public static class MemberAdmin
 
             /// <summary>The field warnings.</summary>
             public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> Warnings => _raw.GetPointer(1).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasBackup) print("backup", _raw.GetPointer(0));
+                print("index", this.Index);
+                print("size", this.Size);
+                print("id", this.Id);
+                if (HasWarnings) print("warnings", this.Warnings);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -895,6 +984,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.BackupResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -929,7 +1021,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xc79357b2f1303a69UL;
 
         /// <summary>Reads RevokeParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -944,6 +1036,14 @@ public static class MemberAdmin
 
             /// <summary>The field revocation.</summary>
             public global::Wetware.Capnp.DataReader Revocation => _raw.GetPointer(0).GetData();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasRevocation) print("revocation", this.Revocation);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -982,6 +1082,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.RevokeParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -997,7 +1100,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xccb4e8cec29f6e1eUL;
 
         /// <summary>Reads RevokeResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1006,6 +1109,13 @@ public static class MemberAdmin
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1026,6 +1136,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.RevokeResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1041,7 +1154,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xeac47932ccf249ddUL;
 
         /// <summary>Reads PolicyParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1050,6 +1163,13 @@ public static class MemberAdmin
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1070,6 +1190,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.PolicyParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1085,7 +1208,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xef6513f87275f5c7UL;
 
         /// <summary>Reads PolicyResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1106,6 +1229,15 @@ public static class MemberAdmin
 
             /// <summary>The field source.</summary>
             public global::Wetware.Capnp.TextReader Source => _raw.GetPointer(1).GetText();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasText) print("text", this.Text);
+                if (HasSource) print("source", this.Source);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1162,6 +1294,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.PolicyResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1177,7 +1312,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xca738c8f740eb595UL;
 
         /// <summary>Reads SetPolicyParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1192,6 +1327,14 @@ public static class MemberAdmin
 
             /// <summary>The field text.</summary>
             public global::Wetware.Capnp.TextReader Text => _raw.GetPointer(0).GetText();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasText) print("text", this.Text);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1230,6 +1373,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.SetPolicyParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1245,7 +1391,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xfda8579bb5b88ec0UL;
 
         /// <summary>Reads SetPolicyResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1254,6 +1400,13 @@ public static class MemberAdmin
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1274,6 +1427,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.SetPolicyResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1289,7 +1445,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xe988d41d7acdb059UL;
 
         /// <summary>Reads GroupsParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1298,6 +1454,13 @@ public static class MemberAdmin
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1318,6 +1481,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.GroupsParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1333,7 +1499,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0x912dc882e3b8d30bUL;
 
         /// <summary>Reads GroupsResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1348,6 +1514,14 @@ public static class MemberAdmin
 
             /// <summary>The field groups.</summary>
             public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.Group.Reader> Groups => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.Group.Reader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasGroups) print("groups", this.Groups);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1386,6 +1560,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.GroupsResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1401,7 +1578,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0x9cb2be13ddd99d5cUL;
 
         /// <summary>Reads GrowParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1416,6 +1593,15 @@ public static class MemberAdmin
 
             /// <summary>The field replicas.</summary>
             public byte Replicas => _raw.GetUInt8(4);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("count", this.Count);
+                print("replicas", this.Replicas);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1450,6 +1636,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.GrowParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1465,7 +1654,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xcebd2fd41914c5e1UL;
 
         /// <summary>Reads GrowResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1474,6 +1663,13 @@ public static class MemberAdmin
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1494,6 +1690,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.GrowResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1509,7 +1708,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xc38125cf80aade8dUL;
 
         /// <summary>Reads MoveParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1527,6 +1726,15 @@ public static class MemberAdmin
 
             /// <summary>The field members.</summary>
             public global::Wetware.Capnp.ScalarListReader<ulong> Members => _raw.GetPointer(0).Get<global::Wetware.Capnp.ScalarListReader<ulong>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("group", this.Group);
+                if (HasMembers) print("members", this.Members);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1572,6 +1780,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.MoveParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1587,7 +1798,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xd871c6c2e4682bbaUL;
 
         /// <summary>Reads MoveResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1596,6 +1807,13 @@ public static class MemberAdmin
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1616,6 +1834,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.MoveResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1631,7 +1852,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xeee6c18ebd3b0435UL;
 
         /// <summary>Reads SplitParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1658,6 +1879,18 @@ public static class MemberAdmin
 
             /// <summary>The field isDry.</summary>
             public bool IsDry => _raw.GetBool(136);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("group", this.Group);
+                print("into", this.Into);
+                if (HasQueues) print("queues", this.Queues);
+                print("replicas", this.Replicas);
+                print("isDry", this.IsDry);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1724,6 +1957,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.SplitParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1739,7 +1975,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xf5ec3f182272f2acUL;
 
         /// <summary>Reads SplitResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1754,6 +1990,14 @@ public static class MemberAdmin
 
             /// <summary>The field queues.</summary>
             public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> Queues => _raw.GetPointer(0).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasQueues) print("queues", this.Queues);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1792,6 +2036,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.SplitResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1807,7 +2054,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xee1342f70c45c6a1UL;
 
         /// <summary>Reads CancelSplitParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1816,6 +2063,13 @@ public static class MemberAdmin
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1836,6 +2090,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.CancelSplitParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1851,7 +2108,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xa69d0cabea55020dUL;
 
         /// <summary>Reads CancelSplitResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1860,6 +2117,13 @@ public static class MemberAdmin
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1880,6 +2144,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.CancelSplitResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1895,7 +2162,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xf4b0a5c7e16e50c0UL;
 
         /// <summary>Reads UpgradeParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1907,6 +2174,14 @@ public static class MemberAdmin
 
             /// <summary>The field finalizes.</summary>
             public bool Finalizes => _raw.GetBool(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("finalizes", this.Finalizes);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1934,6 +2209,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.UpgradeParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1949,7 +2227,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xa64e95cb2b6ea22aUL;
 
         /// <summary>Reads UpgradeResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1964,6 +2242,14 @@ public static class MemberAdmin
 
             /// <summary>The field status.</summary>
             public global::Wetware.Protocol.Wire.UpgradeStatus.Reader Status => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.UpgradeStatus.Reader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasStatus) print("status", this.Status);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2002,6 +2288,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.UpgradeResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2017,7 +2306,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xd5140d23be2aa7fdUL;
 
         /// <summary>Reads CanStopParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2029,6 +2318,14 @@ public static class MemberAdmin
 
             /// <summary>The field node.</summary>
             public ulong Node => _raw.GetUInt64(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("node", this.Node);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2056,6 +2353,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.CanStopParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2071,7 +2371,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0x8ebb6dcbc3844eeeUL;
 
         /// <summary>Reads CanStopResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2092,6 +2392,15 @@ public static class MemberAdmin
 
             /// <summary>The field effects.</summary>
             public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.ChangeEffect.Reader> Effects => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.ChangeEffect.Reader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasRisks) print("risks", this.Risks);
+                if (HasEffects) print("effects", this.Effects);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2148,6 +2457,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.CanStopResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2163,7 +2475,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xaf9466ec372dbffcUL;
 
         /// <summary>Reads RecoverParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2181,6 +2493,16 @@ public static class MemberAdmin
 
             /// <summary>The field isDry.</summary>
             public bool IsDry => _raw.GetBool(65);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("group", this.Group);
+                print("drops", this.Drops);
+                print("isDry", this.IsDry);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2222,6 +2544,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.RecoverParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2237,7 +2562,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xc6b9cc9ccf8a67bfUL;
 
         /// <summary>Reads RecoverResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2249,6 +2574,14 @@ public static class MemberAdmin
 
             /// <summary>The field founder.</summary>
             public ulong Founder => _raw.GetUInt64(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("founder", this.Founder);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2276,6 +2609,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.RecoverResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2291,7 +2627,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xa70e744da83a8c83UL;
 
         /// <summary>Reads PartialBackupParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2300,6 +2636,13 @@ public static class MemberAdmin
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2320,6 +2663,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.PartialBackupParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2335,7 +2681,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0x9ece72d3eff39e61UL;
 
         /// <summary>Reads PartialBackupResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2365,6 +2711,18 @@ public static class MemberAdmin
 
             /// <summary>The field warnings.</summary>
             public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> Warnings => _raw.GetPointer(1).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasBackup) print("backup", _raw.GetPointer(0));
+                print("index", this.Index);
+                print("size", this.Size);
+                print("id", this.Id);
+                if (HasWarnings) print("warnings", this.Warnings);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2433,6 +2791,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.PartialBackupResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2467,7 +2828,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xc819454e6cafd89aUL;
 
         /// <summary>Reads AssessParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2482,6 +2843,14 @@ public static class MemberAdmin
 
             /// <summary>The field change.</summary>
             public global::Wetware.Protocol.Wire.AdminChange.Reader Change => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.AdminChange.Reader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasChange) print("change", this.Change);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2520,6 +2889,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.AssessParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2535,7 +2907,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xe70e2bad3074ffcbUL;
 
         /// <summary>Reads AssessResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2550,6 +2922,14 @@ public static class MemberAdmin
 
             /// <summary>The field effects.</summary>
             public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.ChangeEffect.Reader> Effects => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.ChangeEffect.Reader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasEffects) print("effects", this.Effects);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2588,6 +2968,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.AssessResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2603,7 +2986,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xb18f33043597e458UL;
 
         /// <summary>Reads CertificatesParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2612,6 +2995,13 @@ public static class MemberAdmin
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2632,6 +3022,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.CertificatesParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2647,7 +3040,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xb84f4f517728e467UL;
 
         /// <summary>Reads CertificatesResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2662,6 +3055,14 @@ public static class MemberAdmin
 
             /// <summary>The field holders.</summary>
             public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.CertificateHolder.Reader> Holders => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.CertificateHolder.Reader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasHolders) print("holders", this.Holders);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2700,6 +3101,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.CertificatesResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2715,7 +3119,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xfbfc26cf20463cc5UL;
 
         /// <summary>Reads RenewParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2730,6 +3134,14 @@ public static class MemberAdmin
 
             /// <summary>The field certificates.</summary>
             public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.DataReader> Certificates => _raw.GetPointer(0).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.DataReader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasCertificates) print("certificates", this.Certificates);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2768,6 +3180,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.RenewParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2783,7 +3198,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xd72b2ca08b4a77fdUL;
 
         /// <summary>Reads RenewResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2801,6 +3216,15 @@ public static class MemberAdmin
 
             /// <summary>The field isStored.</summary>
             public bool IsStored => _raw.GetBool(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasOwn) print("own", this.Own);
+                print("isStored", this.IsStored);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2846,6 +3270,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.RenewResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2861,7 +3288,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xf63303085e6a573aUL;
 
         /// <summary>Reads ForceParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2876,6 +3303,14 @@ public static class MemberAdmin
 
             /// <summary>The field change.</summary>
             public global::Wetware.Protocol.Wire.AdminChange.Reader Change => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.AdminChange.Reader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasChange) print("change", this.Change);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2914,6 +3349,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.ForceParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2929,7 +3367,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0x85ce73556aec2ef3UL;
 
         /// <summary>Reads ForceResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2938,6 +3376,13 @@ public static class MemberAdmin
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2958,6 +3403,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.ForceResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2973,7 +3421,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xeafa5de7c041c464UL;
 
         /// <summary>Reads HoldingsParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2982,6 +3430,13 @@ public static class MemberAdmin
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3002,6 +3457,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.HoldingsParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3017,7 +3475,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xe254cc5b72c44b27UL;
 
         /// <summary>Reads HoldingsResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3038,6 +3496,15 @@ public static class MemberAdmin
 
             /// <summary>The field certificates.</summary>
             public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.DataReader> Certificates => _raw.GetPointer(1).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.DataReader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasBlobs) print("blobs", this.Blobs);
+                if (HasCertificates) print("certificates", this.Certificates);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3094,6 +3561,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.HoldingsResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3109,7 +3579,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xfa66b1556a6300f5UL;
 
         /// <summary>Reads HealthParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3118,6 +3588,13 @@ public static class MemberAdmin
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3138,6 +3615,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.HealthParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3153,7 +3633,7 @@ public static class MemberAdmin
         public const ulong TypeId = 0xb43eaca2e2fd5e45UL;
 
         /// <summary>Reads HealthResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3168,6 +3648,14 @@ public static class MemberAdmin
 
             /// <summary>The field members.</summary>
             public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.MemberReport.Reader> Members => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.MemberReport.Reader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasMembers) print("members", this.Members);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3206,6 +3694,9 @@ public static class MemberAdmin
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberAdmin.HealthResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3222,7 +3713,7 @@ public static class CertificateHolder
     public const ulong TypeId = 0xe2f4cae677e6d205UL;
 
     /// <summary>Reads CertificateHolder. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3252,6 +3743,17 @@ public static class CertificateHolder
 
         /// <summary>The field addrs.</summary>
         public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.DataReader> Addrs => _raw.GetPointer(2).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.DataReader>>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasPeer) print("peer", this.Peer);
+            if (HasCertificate) print("certificate", this.Certificate);
+            print("isNode", this.IsNode);
+            if (HasAddrs) print("addrs", this.Addrs);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3333,6 +3835,9 @@ public static class CertificateHolder
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.CertificateHolder.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 3);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3367,7 +3872,7 @@ public static class AdminChange
     }
 
     /// <summary>Reads AdminChange. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3403,6 +3908,19 @@ public static class AdminChange
 
         /// <summary>For a replacement, as in `MemberOrder`.</summary>
         public ulong With => _raw.GetUInt64(2);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (_raw.GetUInt16(0) == 0) print("policy", this.Policy);
+            if (_raw.GetUInt16(0) == 1) print("statement", this.Statement);
+            if (_raw.GetUInt16(0) == 2) print("removal", this.Removal);
+            if (_raw.GetUInt16(0) == 3) print("drain", this.Drain);
+            if (_raw.GetUInt16(0) == 4) print("replacement", this.Replacement);
+            print("with", this.With);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3526,6 +4044,9 @@ public static class AdminChange
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.AdminChange.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3541,7 +4062,7 @@ public static class ChangeEffect
     public const ulong TypeId = 0x9568dea4fbc929edUL;
 
     /// <summary>Reads ChangeEffect. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3577,6 +4098,19 @@ public static class ChangeEffect
 
         /// <summary>A critical effect that needs a confirmation only with the strict option.</summary>
         public bool IsAdvisory => _raw.GetBool(24);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("kind", this.Kind);
+            print("severity", this.Severity);
+            if (HasSubject) print("subject", this.Subject);
+            if (HasMessage) print("message", this.Message);
+            if (HasRemedy) print("remedy", this.Remedy);
+            print("isAdvisory", this.IsAdvisory);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3672,6 +4206,9 @@ public static class ChangeEffect
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.ChangeEffect.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 3);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3687,7 +4224,7 @@ public static class Release
     public const ulong TypeId = 0x85060bd851115bc1UL;
 
     /// <summary>Reads Release. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3714,6 +4251,17 @@ public static class Release
 
         /// <summary>The range of cluster levels at which it can run.</summary>
         public ushort LevelMax => _raw.GetUInt16(1);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasVersion) print("version", this.Version);
+            if (HasCommit) print("commit", this.Commit);
+            print("levelMin", this.LevelMin);
+            print("levelMax", this.LevelMax);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3784,6 +4332,9 @@ public static class Release
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.Release.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3799,7 +4350,7 @@ public static class UpgradeStatus
     public const ulong TypeId = 0xd89e855b2bdfd43cUL;
 
     /// <summary>Reads UpgradeStatus. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3817,6 +4368,15 @@ public static class UpgradeStatus
 
         /// <summary>The field members.</summary>
         public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.UpgradeStatus.Node.Reader> Members => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.UpgradeStatus.Node.Reader>>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("level", this.Level);
+            if (HasMembers) print("members", this.Members);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3862,6 +4422,9 @@ public static class UpgradeStatus
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.UpgradeStatus.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3876,7 +4439,7 @@ public static class UpgradeStatus
         public const ulong TypeId = 0xec9a2c6cb51981daUL;
 
         /// <summary>Reads Node. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3894,6 +4457,15 @@ public static class UpgradeStatus
 
             /// <summary>Null if it does not answer.</summary>
             public global::Wetware.Protocol.Wire.Release.Reader Release => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.Release.Reader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("node", this.Node);
+                if (HasRelease) print("release", this.Release);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3939,6 +4511,9 @@ public static class UpgradeStatus
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.UpgradeStatus.Node.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3955,7 +4530,7 @@ public static class Group
     public const ulong TypeId = 0xb7790da1103788c2UL;
 
     /// <summary>Reads Group. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4003,6 +4578,23 @@ public static class Group
 
         /// <summary>The field splitPercent.</summary>
         public byte SplitPercent => _raw.GetUInt8(21);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("id", this.Id);
+            print("leader", this.Leader);
+            if (HasVoters) print("voters", this.Voters);
+            if (HasWanted) print("wanted", this.Wanted);
+            if (HasDown) print("down", this.Down);
+            print("queues", this.Queues);
+            print("isMoving", this.IsMoving);
+            print("isPinned", this.IsPinned);
+            print("splitFrom", this.SplitFrom);
+            print("splitPercent", this.SplitPercent);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4126,6 +4718,9 @@ public static class Group
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.Group.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 3);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -4218,7 +4813,7 @@ public static class Backup
         public const ulong TypeId = 0x9b1f1e1903aaac19UL;
 
         /// <summary>Reads ReadParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4233,6 +4828,15 @@ public static class Backup
 
             /// <summary>The field count.</summary>
             public uint Count => _raw.GetUInt32(2);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("offset", this.Offset);
+                print("count", this.Count);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4267,6 +4871,9 @@ public static class Backup
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Backup.ReadParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -4282,7 +4889,7 @@ public static class Backup
         public const ulong TypeId = 0xcc7b1154a48d2719UL;
 
         /// <summary>Reads ReadResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4297,6 +4904,14 @@ public static class Backup
 
             /// <summary>The field bytes.</summary>
             public global::Wetware.Capnp.DataReader Bytes => _raw.GetPointer(0).GetData();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasBytes) print("bytes", this.Bytes);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4335,6 +4950,9 @@ public static class Backup
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Backup.ReadResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -4350,7 +4968,7 @@ public static class Backup
         public const ulong TypeId = 0x924c72614e3d622bUL;
 
         /// <summary>Reads FinishParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4359,6 +4977,13 @@ public static class Backup
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4379,6 +5004,9 @@ public static class Backup
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Backup.FinishParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -4394,7 +5022,7 @@ public static class Backup
         public const ulong TypeId = 0xddc1a655701bd03eUL;
 
         /// <summary>Reads FinishResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4403,6 +5031,13 @@ public static class Backup
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4423,6 +5058,9 @@ public static class Backup
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Backup.FinishResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -4439,7 +5077,7 @@ public static class MemberView
     public const ulong TypeId = 0x8ff2cb3f2f9cbdaeUL;
 
     /// <summary>Reads MemberView. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4457,6 +5095,15 @@ public static class MemberView
 
         /// <summary>The field members.</summary>
         public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.Member.Reader> Members => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.Member.Reader>>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("leader", this.Leader);
+            if (HasMembers) print("members", this.Members);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4502,6 +5149,9 @@ public static class MemberView
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.MemberView.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -4517,7 +5167,7 @@ public static class Member
     public const ulong TypeId = 0x99466d9fb7ad8ceeUL;
 
     /// <summary>Reads Member. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4565,6 +5215,24 @@ public static class Member
 
         /// <summary>The field isDrained.</summary>
         public bool IsDrained => _raw.GetBool(82);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("node", this.Node);
+            if (HasPeer) print("peer", this.Peer);
+            print("role", this.Role);
+            print("isLive", this.IsLive);
+            print("match", this.Match);
+            print("behind", this.Behind);
+            print("silentMs", this.SilentMs);
+            if (HasZone) print("zone", this.Zone);
+            print("repairsUpTo", this.RepairsUpTo);
+            print("runsTwice", this.RunsTwice);
+            print("isDrained", this.IsDrained);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4684,6 +5352,9 @@ public static class Member
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.Member.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 2);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -4712,7 +5383,7 @@ public static class MemberOrder
     public const ulong TypeId = 0xc5a700043099d523UL;
 
     /// <summary>Reads MemberOrder. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4748,6 +5419,20 @@ public static class MemberOrder
 
         /// <summary>For `remove`: whether the member may have the last copy of something.</summary>
         public bool IsForced => _raw.GetBool(80);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("group", this.Group);
+            print("kind", this.Kind);
+            print("node", this.Node);
+            print("with", this.With);
+            if (HasPeer) print("peer", this.Peer);
+            if (HasAddrs) print("addrs", this.Addrs);
+            print("isForced", this.IsForced);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4839,6 +5524,9 @@ public static class MemberOrder
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.MemberOrder.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 2);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -4889,7 +5577,7 @@ public static class Verdict
     }
 
     /// <summary>Reads Verdict. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4913,6 +5601,16 @@ public static class Verdict
 
         /// <summary>The order cannot be carried out. Contains the reason, and what to do.</summary>
         public global::Wetware.Capnp.TextReader Refused => _raw.GetPointer(0).GetText();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (_raw.GetUInt16(0) == 0) print("done", null);
+            if (_raw.GetUInt16(0) == 1) print("waits", this.Waits);
+            if (_raw.GetUInt16(0) == 2) print("refused", this.Refused);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4999,6 +5697,9 @@ public static class Verdict
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.Verdict.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -5014,7 +5715,7 @@ public static class GroupStatus
     public const ulong TypeId = 0xb44930d6981345a1UL;
 
     /// <summary>Reads GroupStatus. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -5104,6 +5805,35 @@ public static class GroupStatus
 
         /// <summary>The field leavesOnStop.</summary>
         public bool LeavesOnStop => _raw.GetBool(450);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("group", this.Group);
+            print("node", this.Node);
+            print("leader", this.Leader);
+            print("term", this.Term);
+            print("commit", this.Commit);
+            print("applied", this.Applied);
+            print("digest", this.Digest);
+            if (HasVoters) print("voters", this.Voters);
+            if (HasLearners) print("learners", this.Learners);
+            print("ready", this.Ready);
+            print("history", this.History);
+            print("repairsUpTo", this.RepairsUpTo);
+            if (HasNote) print("note", this.Note);
+            print("bytes", this.Bytes);
+            print("freeBytes", this.FreeBytes);
+            print("level", this.Level);
+            print("digestState", this.DigestState);
+            if (HasRelease) print("release", this.Release);
+            if (HasConditions) print("conditions", this.Conditions);
+            print("isJoint", this.IsJoint);
+            print("departure", this.Departure);
+            print("leavesOnStop", this.LeavesOnStop);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -5333,6 +6063,9 @@ public static class GroupStatus
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.GroupStatus.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(12, 5);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -5348,7 +6081,7 @@ public static class MemberReport
     public const ulong TypeId = 0x9f335594f5c4a179UL;
 
     /// <summary>Reads MemberReport. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -5390,6 +6123,22 @@ public static class MemberReport
 
         /// <summary>The field links.</summary>
         public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.MemberReport.Link.Reader> Links => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.MemberReport.Link.Reader>>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("node", this.Node);
+            print("answered", this.Answered);
+            print("isMember", this.IsMember);
+            print("isVoter", this.IsVoter);
+            print("isLeader", this.IsLeader);
+            print("freeBytes", this.FreeBytes);
+            print("certificateEnd", this.CertificateEnd);
+            if (HasConditions) print("conditions", this.Conditions);
+            if (HasLinks) print("links", this.Links);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -5495,6 +6244,9 @@ public static class MemberReport
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.MemberReport.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 2);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -5509,7 +6261,7 @@ public static class MemberReport
         public const ulong TypeId = 0xdf67ee042b19f3dcUL;
 
         /// <summary>Reads Link. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -5533,6 +6285,17 @@ public static class MemberReport
 
             /// <summary>The field detail.</summary>
             public global::Wetware.Capnp.TextReader Detail => _raw.GetPointer(0).GetText();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("to", this.To);
+                print("state", this.State);
+                print("microseconds", this.Microseconds);
+                if (HasDetail) print("detail", this.Detail);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -5592,6 +6355,9 @@ public static class MemberReport
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.MemberReport.Link.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -5608,7 +6374,7 @@ public static class HealthCondition
     public const ulong TypeId = 0x8ba7e50817b93d9bUL;
 
     /// <summary>Reads HealthCondition. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -5647,6 +6413,20 @@ public static class HealthCondition
 
         /// <summary>The field remedy.</summary>
         public global::Wetware.Capnp.TextReader Remedy => _raw.GetPointer(2).GetText();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("kind", this.Kind);
+            print("severity", this.Severity);
+            print("group", this.Group);
+            if (HasName) print("name", this.Name);
+            print("replica", this.Replica);
+            if (HasMessage) print("message", this.Message);
+            if (HasRemedy) print("remedy", this.Remedy);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -5748,6 +6528,9 @@ public static class HealthCondition
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.HealthCondition.Reader AsReader() => new(_raw.AsReader());
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
 
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 3);
 

@@ -167,7 +167,7 @@ public static class ProgramService
         public const ulong TypeId = 0xb00b89453422048aUL;
 
         /// <summary>Reads Attached. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -185,6 +185,15 @@ public static class ProgramService
 
             /// <summary>The field account.</summary>
             public global::Wetware.Capnp.DataReader Account => _raw.GetPointer(0).GetData();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("pid", this.Pid);
+                if (HasAccount) print("account", this.Account);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -230,6 +239,9 @@ public static class ProgramService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.ProgramService.Attached.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -245,7 +257,7 @@ public static class ProgramService
         public const ulong TypeId = 0xf706d92d0c79de4fUL;
 
         /// <summary>Reads Folder. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -269,6 +281,17 @@ public static class ProgramService
 
             /// <summary>Its node does not answer, so it may have files.</summary>
             public bool IsUnchecked => _raw.GetBool(65);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("program", this.Program);
+                if (HasNode) print("node", this.Node);
+                print("hasFiles", this.HasFiles);
+                print("isUnchecked", this.IsUnchecked);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -328,6 +351,9 @@ public static class ProgramService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.ProgramService.Folder.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -343,7 +369,7 @@ public static class ProgramService
         public const ulong TypeId = 0xfd09f2cf04b916abUL;
 
         /// <summary>Reads Spec. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -424,6 +450,27 @@ public static class ProgramService
 
             /// <summary>The field restart.</summary>
             public global::Wetware.Protocol.Wire.ProgramService.Restart Restart => (global::Wetware.Protocol.Wire.ProgramService.Restart)_raw.GetUInt16(8);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasName) print("name", this.Name);
+                if (HasModule) print("module", this.Module);
+                if (HasArgs) print("args", this.Args);
+                if (HasEnv) print("env", this.Env);
+                if (HasGrants) print("grants", this.Grants);
+                if (HasNode) print("node", this.Node);
+                if (HasQuery) print("query", this.Query);
+                if (HasAnchor) print("anchor", this.Anchor);
+                if (HasEngine) print("engine", this.Engine);
+                if (HasFunction) print("function", this.Function);
+                print("count", this.Count);
+                print("lockMilliseconds", this.LockMilliseconds);
+                print("folderBytes", this.FolderBytes);
+                print("restart", this.Restart);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -652,6 +699,9 @@ public static class ProgramService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.ProgramService.Spec.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 10);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -702,7 +752,7 @@ public static class ProgramService
         public const ulong TypeId = 0x80f09140ee608e41UL;
 
         /// <summary>Reads Status. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -732,6 +782,17 @@ public static class ProgramService
 
             /// <summary>The field revision.</summary>
             public ulong Revision => _raw.GetUInt64(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasSpec) print("spec", this.Spec);
+                if (HasOwner) print("owner", this.Owner);
+                if (HasInstances) print("instances", this.Instances);
+                print("revision", this.Revision);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -813,6 +874,9 @@ public static class ProgramService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.ProgramService.Status.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -828,7 +892,7 @@ public static class ProgramService
         public const ulong TypeId = 0x8971c0e36dd27145UL;
 
         /// <summary>Reads Instance. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -885,6 +949,27 @@ public static class ProgramService
 
             /// <summary>Whether it is pending because no node that may run it is up.</summary>
             public bool HasNoNode => _raw.GetBool(18);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasNode) print("node", this.Node);
+                if (HasReason) print("reason", this.Reason);
+                print("state", this.State);
+                print("isFolderFull", this.IsFolderFull);
+                print("index", this.Index);
+                print("pid", this.Pid);
+                print("restarts", this.Restarts);
+                print("server", this.Server);
+                print("fencingToken", this.FencingToken);
+                print("since", this.Since);
+                print("revision", this.Revision);
+                print("failures", this.Failures);
+                print("hasFailed", this.HasFailed);
+                print("hasNoNode", this.HasNoNode);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1025,6 +1110,9 @@ public static class ProgramService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.ProgramService.Instance.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(7, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1040,7 +1128,7 @@ public static class ProgramService
         public const ulong TypeId = 0x8f62a3687f7aed45UL;
 
         /// <summary>Reads Stored. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1079,6 +1167,19 @@ public static class ProgramService
 
             /// <summary>The field moduleBytes.</summary>
             public ulong ModuleBytes => _raw.GetUInt64(1);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasSpec) print("spec", this.Spec);
+                if (HasOwner) print("owner", this.Owner);
+                if (HasCertificate) print("certificate", this.Certificate);
+                if (HasLimits) print("limits", this.Limits);
+                print("id", this.Id);
+                print("moduleBytes", this.ModuleBytes);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1185,6 +1286,9 @@ public static class ProgramService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.ProgramService.Stored.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 4);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1200,7 +1304,7 @@ public static class ProgramService
         public const ulong TypeId = 0xaa48fce2e02d45cdUL;
 
         /// <summary>Reads PutParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1227,6 +1331,17 @@ public static class ProgramService
 
             /// <summary>The field adopts.</summary>
             public bool Adopts => _raw.GetBool(64);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasSpec) print("spec", this.Spec);
+                if (HasBytecode) print("bytecode", this.Bytecode);
+                print("revision", this.Revision);
+                print("adopts", this.Adopts);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1297,6 +1412,9 @@ public static class ProgramService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.ProgramService.PutParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1312,7 +1430,7 @@ public static class ProgramService
         public const ulong TypeId = 0xb09428ae11eaf535UL;
 
         /// <summary>Reads PutResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1324,6 +1442,14 @@ public static class ProgramService
 
             /// <summary>The field isStored.</summary>
             public bool IsStored => _raw.GetBool(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("isStored", this.IsStored);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1351,6 +1477,9 @@ public static class ProgramService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.ProgramService.PutResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1366,7 +1495,7 @@ public static class ProgramService
         public const ulong TypeId = 0x81ba8428a83d3efaUL;
 
         /// <summary>Reads ListParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1381,6 +1510,14 @@ public static class ProgramService
 
             /// <summary>The field name.</summary>
             public global::Wetware.Capnp.TextReader Name => _raw.GetPointer(0).GetText();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasName) print("name", this.Name);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1419,6 +1556,9 @@ public static class ProgramService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.ProgramService.ListParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1434,7 +1574,7 @@ public static class ProgramService
         public const ulong TypeId = 0x85eb8a5687cc9d07UL;
 
         /// <summary>Reads ListResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1449,6 +1589,14 @@ public static class ProgramService
 
             /// <summary>The field programs.</summary>
             public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.ProgramService.Status.Reader> Programs => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.ProgramService.Status.Reader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasPrograms) print("programs", this.Programs);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1487,6 +1635,9 @@ public static class ProgramService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.ProgramService.ListResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1502,7 +1653,7 @@ public static class ProgramService
         public const ulong TypeId = 0x9e0b3ed888422236UL;
 
         /// <summary>Reads RemoveParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1517,6 +1668,14 @@ public static class ProgramService
 
             /// <summary>The field name.</summary>
             public global::Wetware.Capnp.TextReader Name => _raw.GetPointer(0).GetText();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasName) print("name", this.Name);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1555,6 +1714,9 @@ public static class ProgramService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.ProgramService.RemoveParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1570,7 +1732,7 @@ public static class ProgramService
         public const ulong TypeId = 0xdb045d39dbcf6eceUL;
 
         /// <summary>Reads RemoveResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1582,6 +1744,14 @@ public static class ProgramService
 
             /// <summary>The field existed.</summary>
             public bool Existed => _raw.GetBool(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("existed", this.Existed);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1609,6 +1779,9 @@ public static class ProgramService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.ProgramService.RemoveResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1624,7 +1797,7 @@ public static class ProgramService
         public const ulong TypeId = 0x80925b0feab1aed3UL;
 
         /// <summary>Reads OutputParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1648,6 +1821,16 @@ public static class ProgramService
 
             /// <summary>The field index.</summary>
             public uint Index => _raw.GetUInt32(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasName) print("name", this.Name);
+                if (HasNode) print("node", this.Node);
+                print("index", this.Index);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1711,6 +1894,9 @@ public static class ProgramService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.ProgramService.OutputParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1726,7 +1912,7 @@ public static class ProgramService
         public const ulong TypeId = 0xf4782c425802d575UL;
 
         /// <summary>Reads OutputResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1741,6 +1927,14 @@ public static class ProgramService
 
             /// <summary>The field output.</summary>
             public global::Wetware.Capnp.DataReader Output => _raw.GetPointer(0).GetData();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasOutput) print("output", this.Output);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1779,6 +1973,9 @@ public static class ProgramService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.ProgramService.OutputResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1794,7 +1991,7 @@ public static class ProgramService
         public const ulong TypeId = 0xedbbceb50d1f5571UL;
 
         /// <summary>Reads RestrictParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1809,6 +2006,14 @@ public static class ProgramService
 
             /// <summary>The field services.</summary>
             public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> Services => _raw.GetPointer(0).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasServices) print("services", this.Services);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1847,6 +2052,9 @@ public static class ProgramService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.ProgramService.RestrictParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1862,7 +2070,7 @@ public static class ProgramService
         public const ulong TypeId = 0x91623b4356aef942UL;
 
         /// <summary>Reads RestrictResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1877,6 +2085,14 @@ public static class ProgramService
 
             /// <summary>The field programs.</summary>
             public global::Wetware.Protocol.Wire.ProgramService.Client Programs => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.ProgramService.Client>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasPrograms) print("programs", _raw.GetPointer(0));
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1905,6 +2121,9 @@ public static class ProgramService
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.ProgramService.RestrictResults.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
@@ -1940,7 +2159,7 @@ public static class ProgramService
         public const ulong TypeId = 0x99db9f1cd497fc23UL;
 
         /// <summary>Reads FoldersParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1955,6 +2174,14 @@ public static class ProgramService
 
             /// <summary>The field name.</summary>
             public global::Wetware.Capnp.TextReader Name => _raw.GetPointer(0).GetText();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasName) print("name", this.Name);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1993,6 +2220,9 @@ public static class ProgramService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.ProgramService.FoldersParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2008,7 +2238,7 @@ public static class ProgramService
         public const ulong TypeId = 0xc8b08e0c7a77d30aUL;
 
         /// <summary>Reads FoldersResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2023,6 +2253,14 @@ public static class ProgramService
 
             /// <summary>The field folders.</summary>
             public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.ProgramService.Folder.Reader> Folders => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.ProgramService.Folder.Reader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasFolders) print("folders", this.Folders);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2061,6 +2299,9 @@ public static class ProgramService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.ProgramService.FoldersResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2076,7 +2317,7 @@ public static class ProgramService
         public const ulong TypeId = 0xde719f02187b3f07UL;
 
         /// <summary>Reads LocalFoldersParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2085,6 +2326,13 @@ public static class ProgramService
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2105,6 +2353,9 @@ public static class ProgramService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.ProgramService.LocalFoldersParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2120,7 +2371,7 @@ public static class ProgramService
         public const ulong TypeId = 0x8f0b5d6b567845f4UL;
 
         /// <summary>Reads LocalFoldersResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2135,6 +2386,14 @@ public static class ProgramService
 
             /// <summary>The field folders.</summary>
             public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.ProgramService.Folder.Reader> Folders => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.ProgramService.Folder.Reader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasFolders) print("folders", this.Folders);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2173,6 +2432,9 @@ public static class ProgramService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.ProgramService.LocalFoldersResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2188,7 +2450,7 @@ public static class ProgramService
         public const ulong TypeId = 0xce0521c38719508fUL;
 
         /// <summary>Reads LocalAttachedParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2197,6 +2459,13 @@ public static class ProgramService
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2217,6 +2486,9 @@ public static class ProgramService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.ProgramService.LocalAttachedParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2232,7 +2504,7 @@ public static class ProgramService
         public const ulong TypeId = 0xf3f155f48f2b8105UL;
 
         /// <summary>Reads LocalAttachedResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2247,6 +2519,14 @@ public static class ProgramService
 
             /// <summary>The field processes.</summary>
             public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.ProgramService.Attached.Reader> Processes => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.ProgramService.Attached.Reader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasProcesses) print("processes", this.Processes);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2284,6 +2564,9 @@ public static class ProgramService
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.ProgramService.LocalAttachedResults.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 

@@ -182,7 +182,7 @@ public static class Topic
             public const ulong TypeId = 0xe7745ab0f47beb88UL;
 
             /// <summary>Reads ConsumeParams. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -200,6 +200,15 @@ public static class Topic
 
                 /// <summary>The field lost.</summary>
                 public ulong Lost => _raw.GetUInt64(0);
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    if (HasMsg) print("msg", this.Msg);
+                    print("lost", this.Lost);
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -245,6 +254,9 @@ public static class Topic
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Protocol.Wire.Topic.Consumer.ConsumeParams.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -261,7 +273,7 @@ public static class Topic
         public const ulong TypeId = 0x8810938879cb8443UL;
 
         /// <summary>Reads PublishParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -276,6 +288,14 @@ public static class Topic
 
             /// <summary>The field msg.</summary>
             public global::Wetware.Capnp.DataReader Msg => _raw.GetPointer(0).GetData();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasMsg) print("msg", this.Msg);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -314,6 +334,9 @@ public static class Topic
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Topic.PublishParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -329,7 +352,7 @@ public static class Topic
         public const ulong TypeId = 0xc772c6756fef5ba8UL;
 
         /// <summary>Reads SubscribeParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -347,6 +370,15 @@ public static class Topic
 
             /// <summary>The field buf.</summary>
             public ushort Buf => _raw.GetUInt16(0, 32);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasConsumer) print("consumer", _raw.GetPointer(0));
+                print("buf", this.Buf);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -383,6 +415,9 @@ public static class Topic
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Topic.SubscribeParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -417,7 +452,7 @@ public static class Topic
         public const ulong TypeId = 0x8470369ac91fcc32UL;
 
         /// <summary>Reads SubscribeResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -426,6 +461,13 @@ public static class Topic
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -446,6 +488,9 @@ public static class Topic
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Topic.SubscribeResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -461,7 +506,7 @@ public static class Topic
         public const ulong TypeId = 0xf1fc6ff9f4d43e07UL;
 
         /// <summary>Reads NameParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -470,6 +515,13 @@ public static class Topic
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -490,6 +542,9 @@ public static class Topic
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Topic.NameParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -505,7 +560,7 @@ public static class Topic
         public const ulong TypeId = 0xd5765aab1c56263fUL;
 
         /// <summary>Reads NameResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -520,6 +575,14 @@ public static class Topic
 
             /// <summary>The field name.</summary>
             public global::Wetware.Capnp.TextReader Name => _raw.GetPointer(0).GetText();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasName) print("name", this.Name);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -557,6 +620,9 @@ public static class Topic
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Topic.NameResults.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
@@ -640,7 +706,7 @@ public static class Router
         public const ulong TypeId = 0xfb2fed6504f78754UL;
 
         /// <summary>Reads JoinParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -655,6 +721,14 @@ public static class Router
 
             /// <summary>The field name.</summary>
             public global::Wetware.Capnp.TextReader Name => _raw.GetPointer(0).GetText();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasName) print("name", this.Name);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -693,6 +767,9 @@ public static class Router
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Router.JoinParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -708,7 +785,7 @@ public static class Router
         public const ulong TypeId = 0xe8a6b1cad09d4625UL;
 
         /// <summary>Reads JoinResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -723,6 +800,14 @@ public static class Router
 
             /// <summary>The field topic.</summary>
             public global::Wetware.Protocol.Wire.Topic.Client Topic => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.Topic.Client>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasTopic) print("topic", _raw.GetPointer(0));
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -751,6 +836,9 @@ public static class Router
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Router.JoinResults.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 

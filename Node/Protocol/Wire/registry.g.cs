@@ -174,7 +174,7 @@ public static class Registry
             public const ulong TypeId = 0xdb96f13ca32f67c5UL;
 
             /// <summary>Reads RenewParams. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -186,6 +186,14 @@ public static class Registry
 
                 /// <summary>The field ttl.</summary>
                 public uint Ttl => _raw.GetUInt32(0);
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    print("ttl", this.Ttl);
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -213,6 +221,9 @@ public static class Registry
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Protocol.Wire.Registry.Registration.RenewParams.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -228,7 +239,7 @@ public static class Registry
             public const ulong TypeId = 0xfa167acda59b4cfdUL;
 
             /// <summary>Reads RenewResults. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -237,6 +248,13 @@ public static class Registry
 
                 /// <summary>The struct without its type.</summary>
                 public global::Wetware.Capnp.StructReader Raw => _raw;
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -257,6 +275,9 @@ public static class Registry
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Protocol.Wire.Registry.Registration.RenewResults.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -273,7 +294,7 @@ public static class Registry
         public const ulong TypeId = 0xe7885b75f5b0b644UL;
 
         /// <summary>Reads ProvideParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -291,6 +312,15 @@ public static class Registry
 
             /// <summary>The field ttl.</summary>
             public uint Ttl => _raw.GetUInt32(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasLocation) print("location", this.Location);
+                print("ttl", this.Ttl);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -336,6 +366,9 @@ public static class Registry
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Registry.ProvideParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -351,7 +384,7 @@ public static class Registry
         public const ulong TypeId = 0xe4829403b4dd1fa7UL;
 
         /// <summary>Reads ProvideResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -366,6 +399,14 @@ public static class Registry
 
             /// <summary>The field registration.</summary>
             public global::Wetware.Protocol.Wire.Registry.Registration.Client Registration => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.Registry.Registration.Client>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasRegistration) print("registration", _raw.GetPointer(0));
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -394,6 +435,9 @@ public static class Registry
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Registry.ProvideResults.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
@@ -429,7 +473,7 @@ public static class Registry
         public const ulong TypeId = 0xd0a366709a397093UL;
 
         /// <summary>Reads FindProvidersParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -450,6 +494,15 @@ public static class Registry
 
             /// <summary>The field chan.</summary>
             public global::Wetware.Protocol.Wire.Sender.Client<global::Wetware.Protocol.Wire.Provider.Reader, global::Wetware.Protocol.Wire.Provider.Builder> Chan => _raw.GetPointer(1).Get<global::Wetware.Protocol.Wire.Sender.Client<global::Wetware.Protocol.Wire.Provider.Reader, global::Wetware.Protocol.Wire.Provider.Builder>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasService) print("service", this.Service);
+                if (HasChan) print("chan", _raw.GetPointer(1));
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -497,6 +550,9 @@ public static class Registry
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Registry.FindProvidersParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -531,7 +587,7 @@ public static class Registry
         public const ulong TypeId = 0xfae38ee6a2de850fUL;
 
         /// <summary>Reads FindProvidersResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -546,6 +602,15 @@ public static class Registry
 
             /// <summary>The field silent.</summary>
             public uint Silent => _raw.GetUInt32(1);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("nodes", this.Nodes);
+                print("silent", this.Silent);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -580,6 +645,9 @@ public static class Registry
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Registry.FindProvidersResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -595,7 +663,7 @@ public static class Registry
         public const ulong TypeId = 0xf676d7500ac71241UL;
 
         /// <summary>Reads ListParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -610,6 +678,14 @@ public static class Registry
 
             /// <summary>The field service.</summary>
             public global::Wetware.Capnp.TextReader Service => _raw.GetPointer(0).GetText();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasService) print("service", this.Service);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -648,6 +724,9 @@ public static class Registry
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Registry.ListParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -663,7 +742,7 @@ public static class Registry
         public const ulong TypeId = 0xaf7fe211514ea362UL;
 
         /// <summary>Reads ListResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -678,6 +757,14 @@ public static class Registry
 
             /// <summary>The field providers.</summary>
             public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.Provider.Reader> Providers => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.Provider.Reader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasProviders) print("providers", this.Providers);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -716,6 +803,9 @@ public static class Registry
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Registry.ListResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -745,7 +835,7 @@ public static class Location
     }
 
     /// <summary>Reads Location. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -787,6 +877,18 @@ public static class Location
 
         /// <summary>For example a capability, which clients can call.</summary>
         public global::Wetware.Capnp.PointerReader Custom => _raw.GetPointer(2);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasService) print("service", this.Service);
+            if (HasMeta) print("meta", this.Meta);
+            if (_raw.GetUInt16(0) == 0) print("maddrs", this.Maddrs);
+            if (_raw.GetUInt16(0) == 1) print("anchor", this.Anchor);
+            if (_raw.GetUInt16(0) == 2) print("custom", this.Custom);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -931,6 +1033,9 @@ public static class Location
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.Location.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 3);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -946,7 +1051,7 @@ public static class Provider
     public const ulong TypeId = 0xb4b81c6b94d0a128UL;
 
     /// <summary>Reads Provider. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -973,6 +1078,16 @@ public static class Provider
 
         /// <summary>The raw bytes of the peer id with which the provider logged in to that node.</summary>
         public global::Wetware.Capnp.DataReader Account => _raw.GetPointer(2).GetData();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasLocation) print("location", this.Location);
+            if (HasNode) print("node", this.Node);
+            if (HasAccount) print("account", this.Account);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1046,6 +1161,9 @@ public static class Provider
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.Provider.Reader AsReader() => new(_raw.AsReader());
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
 
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 3);
 

@@ -179,7 +179,7 @@ public static class Relay
             public const ulong TypeId = 0xc08d171eec5e60c6UL;
 
             /// <summary>Reads WriteParams. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -194,6 +194,14 @@ public static class Relay
 
                 /// <summary>The field bytes.</summary>
                 public global::Wetware.Capnp.DataReader Bytes => _raw.GetPointer(0).GetData();
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    if (HasBytes) print("bytes", this.Bytes);
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -232,6 +240,9 @@ public static class Relay
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Protocol.Wire.Relay.Bytes.WriteParams.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -248,7 +259,7 @@ public static class Relay
         public const ulong TypeId = 0xe390da06b0132d60UL;
 
         /// <summary>Reads ConnectParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -269,6 +280,15 @@ public static class Relay
 
             /// <summary>The field back.</summary>
             public global::Wetware.Protocol.Wire.Relay.Bytes.Client Back => _raw.GetPointer(1).Get<global::Wetware.Protocol.Wire.Relay.Bytes.Client>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasPeer) print("peer", this.Peer);
+                if (HasBack) print("back", _raw.GetPointer(1));
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -316,6 +336,9 @@ public static class Relay
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Relay.ConnectParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -350,7 +373,7 @@ public static class Relay
         public const ulong TypeId = 0xf0ade56fc112d8afUL;
 
         /// <summary>Reads ConnectResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -365,6 +388,14 @@ public static class Relay
 
             /// <summary>The field forth.</summary>
             public global::Wetware.Protocol.Wire.Relay.Bytes.Client Forth => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.Relay.Bytes.Client>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasForth) print("forth", _raw.GetPointer(0));
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -393,6 +424,9 @@ public static class Relay
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Relay.ConnectResults.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
@@ -428,7 +462,7 @@ public static class Relay
         public const ulong TypeId = 0xddc25135231b418fUL;
 
         /// <summary>Reads ReserveParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -443,6 +477,14 @@ public static class Relay
 
             /// <summary>The field door.</summary>
             public global::Wetware.Protocol.Wire.Relay.Client Door => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.Relay.Client>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasDoor) print("door", _raw.GetPointer(0));
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -471,6 +513,9 @@ public static class Relay
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Relay.ReserveParams.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
@@ -506,7 +551,7 @@ public static class Relay
         public const ulong TypeId = 0xdc7a9b07470b04afUL;
 
         /// <summary>Reads ReserveResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -515,6 +560,13 @@ public static class Relay
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -534,6 +586,9 @@ public static class Relay
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Relay.ReserveResults.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 

@@ -265,7 +265,7 @@ public static class QueueService
         public const ulong TypeId = 0x8bc3e807ca27ca89UL;
 
         /// <summary>Reads Home. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -286,6 +286,16 @@ public static class QueueService
 
             /// <summary>The field queue.</summary>
             public uint Queue => _raw.GetUInt32(2);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasName) print("name", this.Name);
+                print("group", this.Group);
+                print("queue", this.Queue);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -338,6 +348,9 @@ public static class QueueService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.QueueService.Home.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -353,7 +366,7 @@ public static class QueueService
         public const ulong TypeId = 0x8be81f06614b438eUL;
 
         /// <summary>Reads ProposeParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -371,6 +384,15 @@ public static class QueueService
 
             /// <summary>The field group.</summary>
             public ulong Group => _raw.GetUInt64(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasCommand) print("command", this.Command);
+                print("group", this.Group);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -416,6 +438,9 @@ public static class QueueService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.QueueService.ProposeParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -431,7 +456,7 @@ public static class QueueService
         public const ulong TypeId = 0xba89d1e9c7ab3b12UL;
 
         /// <summary>Reads ProposeResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -455,6 +480,16 @@ public static class QueueService
 
             /// <summary>The field leader.</summary>
             public global::Wetware.Capnp.DataReader Leader => _raw.GetPointer(1).GetData();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasOutcome) print("outcome", this.Outcome);
+                print("level", this.Level);
+                if (HasLeader) print("leader", this.Leader);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -518,6 +553,9 @@ public static class QueueService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.QueueService.ProposeResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -533,7 +571,7 @@ public static class QueueService
         public const ulong TypeId = 0xc456285b33d6187fUL;
 
         /// <summary>Reads QueryParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -554,6 +592,16 @@ public static class QueueService
 
             /// <summary>The field stale.</summary>
             public bool Stale => _raw.GetBool(64);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasQuery) print("query", this.Query);
+                print("group", this.Group);
+                print("stale", this.Stale);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -606,6 +654,9 @@ public static class QueueService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.QueueService.QueryParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -621,7 +672,7 @@ public static class QueueService
         public const ulong TypeId = 0xf049457f8d9228a3UL;
 
         /// <summary>Reads QueryResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -636,6 +687,14 @@ public static class QueueService
 
             /// <summary>The field reply.</summary>
             public global::Wetware.Capnp.DataReader Reply => _raw.GetPointer(0).GetData();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasReply) print("reply", this.Reply);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -674,6 +733,9 @@ public static class QueueService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.QueueService.QueryResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -689,7 +751,7 @@ public static class QueueService
         public const ulong TypeId = 0xbb42ac7f9c7bf704UL;
 
         /// <summary>Reads AwaitReadyParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -707,6 +769,16 @@ public static class QueueService
 
             /// <summary>The field group.</summary>
             public ulong Group => _raw.GetUInt64(1);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("queue", this.Queue);
+                print("milliseconds", this.Milliseconds);
+                print("group", this.Group);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -748,6 +820,9 @@ public static class QueueService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.QueueService.AwaitReadyParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -763,7 +838,7 @@ public static class QueueService
         public const ulong TypeId = 0x9da29d410dd7fdb8UL;
 
         /// <summary>Reads AwaitReadyResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -775,6 +850,14 @@ public static class QueueService
 
             /// <summary>The field ready.</summary>
             public bool Ready => _raw.GetBool(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("ready", this.Ready);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -802,6 +885,9 @@ public static class QueueService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.QueueService.AwaitReadyResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -817,7 +903,7 @@ public static class QueueService
         public const ulong TypeId = 0x86f736b59e2e1501UL;
 
         /// <summary>Reads AwaitChangesParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -838,6 +924,16 @@ public static class QueueService
 
             /// <summary>The field group.</summary>
             public ulong Group => _raw.GetUInt64(1);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasQuery) print("query", this.Query);
+                print("milliseconds", this.Milliseconds);
+                print("group", this.Group);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -890,6 +986,9 @@ public static class QueueService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.QueueService.AwaitChangesParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -905,7 +1004,7 @@ public static class QueueService
         public const ulong TypeId = 0xb33a5701c4215097UL;
 
         /// <summary>Reads AwaitChangesResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -920,6 +1019,14 @@ public static class QueueService
 
             /// <summary>The field reply.</summary>
             public global::Wetware.Capnp.DataReader Reply => _raw.GetPointer(0).GetData();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasReply) print("reply", this.Reply);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -958,6 +1065,9 @@ public static class QueueService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.QueueService.AwaitChangesResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -973,7 +1083,7 @@ public static class QueueService
         public const ulong TypeId = 0xd5831f253f2322a6UL;
 
         /// <summary>Reads AwaitOffsetParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -994,6 +1104,17 @@ public static class QueueService
 
             /// <summary>The field group.</summary>
             public ulong Group => _raw.GetUInt64(2);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("queue", this.Queue);
+                print("offset", this.Offset);
+                print("milliseconds", this.Milliseconds);
+                print("group", this.Group);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1042,6 +1163,9 @@ public static class QueueService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.QueueService.AwaitOffsetParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1057,7 +1181,7 @@ public static class QueueService
         public const ulong TypeId = 0xf723d348a30a5373UL;
 
         /// <summary>Reads AwaitOffsetResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1069,6 +1193,14 @@ public static class QueueService
 
             /// <summary>The field reached.</summary>
             public bool Reached => _raw.GetBool(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("reached", this.Reached);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1096,6 +1228,9 @@ public static class QueueService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.QueueService.AwaitOffsetResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1111,7 +1246,7 @@ public static class QueueService
         public const ulong TypeId = 0xfe149bdd154050ebUL;
 
         /// <summary>Reads CreateParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1132,6 +1267,16 @@ public static class QueueService
 
             /// <summary>The field spreads.</summary>
             public bool Spreads => _raw.GetBool(64);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasCommand) print("command", this.Command);
+                print("group", this.Group);
+                print("spreads", this.Spreads);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1184,6 +1329,9 @@ public static class QueueService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.QueueService.CreateParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1199,7 +1347,7 @@ public static class QueueService
         public const ulong TypeId = 0xf7a174e107be2adaUL;
 
         /// <summary>Reads CreateResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1217,6 +1365,15 @@ public static class QueueService
 
             /// <summary>The field reply.</summary>
             public global::Wetware.Capnp.DataReader Reply => _raw.GetPointer(0).GetData();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("group", this.Group);
+                if (HasReply) print("reply", this.Reply);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1262,6 +1419,9 @@ public static class QueueService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.QueueService.CreateResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1277,7 +1437,7 @@ public static class QueueService
         public const ulong TypeId = 0xdfebf80c69aaad6cUL;
 
         /// <summary>Reads LocateParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1292,6 +1452,14 @@ public static class QueueService
 
             /// <summary>The field prefix.</summary>
             public global::Wetware.Capnp.TextReader Prefix => _raw.GetPointer(0).GetText();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasPrefix) print("prefix", this.Prefix);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1330,6 +1498,9 @@ public static class QueueService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.QueueService.LocateParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1345,7 +1516,7 @@ public static class QueueService
         public const ulong TypeId = 0xcf9b622e771e5ebdUL;
 
         /// <summary>Reads LocateResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1360,6 +1531,14 @@ public static class QueueService
 
             /// <summary>The field homes.</summary>
             public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.QueueService.Home.Reader> Homes => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.QueueService.Home.Reader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasHomes) print("homes", this.Homes);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1398,6 +1577,9 @@ public static class QueueService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.QueueService.LocateResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1413,7 +1595,7 @@ public static class QueueService
         public const ulong TypeId = 0x8f93d5b360c92907UL;
 
         /// <summary>Reads MovesParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1425,6 +1607,14 @@ public static class QueueService
 
             /// <summary>The field group.</summary>
             public ulong Group => _raw.GetUInt64(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("group", this.Group);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1452,6 +1642,9 @@ public static class QueueService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.QueueService.MovesParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1467,7 +1660,7 @@ public static class QueueService
         public const ulong TypeId = 0xa457af46c38cbb85UL;
 
         /// <summary>Reads MovesResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1482,6 +1675,14 @@ public static class QueueService
 
             /// <summary>The field homes.</summary>
             public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.QueueService.Home.Reader> Homes => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.QueueService.Home.Reader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasHomes) print("homes", this.Homes);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1520,6 +1721,9 @@ public static class QueueService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.QueueService.MovesResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1535,7 +1739,7 @@ public static class QueueService
         public const ulong TypeId = 0xc5330fb6559cc903UL;
 
         /// <summary>Reads ListRecurringParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1556,6 +1760,15 @@ public static class QueueService
 
             /// <summary>The field after.</summary>
             public global::Wetware.Capnp.TextReader After => _raw.GetPointer(1).GetText();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasName) print("name", this.Name);
+                if (HasAfter) print("after", this.After);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1612,6 +1825,9 @@ public static class QueueService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.QueueService.ListRecurringParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1627,7 +1843,7 @@ public static class QueueService
         public const ulong TypeId = 0x9012c1563e6a3f39UL;
 
         /// <summary>Reads ListRecurringResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1642,6 +1858,14 @@ public static class QueueService
 
             /// <summary>The field statuses.</summary>
             public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.DataReader> Statuses => _raw.GetPointer(0).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.DataReader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasStatuses) print("statuses", this.Statuses);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1680,6 +1904,9 @@ public static class QueueService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.QueueService.ListRecurringResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1695,7 +1922,7 @@ public static class QueueService
         public const ulong TypeId = 0xca47a980c0cfd794UL;
 
         /// <summary>Reads ChangeRecurringParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1710,6 +1937,14 @@ public static class QueueService
 
             /// <summary>The field change.</summary>
             public global::Wetware.Capnp.DataReader Change => _raw.GetPointer(0).GetData();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasChange) print("change", this.Change);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1748,6 +1983,9 @@ public static class QueueService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.QueueService.ChangeRecurringParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1763,7 +2001,7 @@ public static class QueueService
         public const ulong TypeId = 0xdf2ecfce4da6f8d1UL;
 
         /// <summary>Reads ChangeRecurringResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1778,6 +2016,14 @@ public static class QueueService
 
             /// <summary>The field status.</summary>
             public global::Wetware.Capnp.DataReader Status => _raw.GetPointer(0).GetData();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasStatus) print("status", this.Status);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1816,6 +2062,9 @@ public static class QueueService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.QueueService.ChangeRecurringResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1831,7 +2080,7 @@ public static class QueueService
         public const ulong TypeId = 0xb6e36ee39f02e43eUL;
 
         /// <summary>Reads HasMovedParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1846,6 +2095,15 @@ public static class QueueService
 
             /// <summary>The field queue.</summary>
             public uint Queue => _raw.GetUInt32(2);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("group", this.Group);
+                print("queue", this.Queue);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1880,6 +2138,9 @@ public static class QueueService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.QueueService.HasMovedParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1895,7 +2156,7 @@ public static class QueueService
         public const ulong TypeId = 0xd3e0215ac6489404UL;
 
         /// <summary>Reads HasMovedResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1907,6 +2168,14 @@ public static class QueueService
 
             /// <summary>The field moved.</summary>
             public bool Moved => _raw.GetBool(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("moved", this.Moved);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1933,6 +2202,9 @@ public static class QueueService
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.QueueService.HasMovedResults.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
@@ -2136,7 +2408,7 @@ public static class CrawlService
         public const ulong TypeId = 0x8b07ee648da2dcf9UL;
 
         /// <summary>Reads Seed. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2169,6 +2441,18 @@ public static class CrawlService
 
             /// <summary>The field isDone.</summary>
             public bool IsDone => _raw.GetBool(32);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasUrl) print("url", this.Url);
+                print("depth", this.Depth);
+                if (HasValidators) print("validators", this.Validators);
+                if (HasReferrer) print("referrer", this.Referrer);
+                print("isDone", this.IsDone);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2257,6 +2541,9 @@ public static class CrawlService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.CrawlService.Seed.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2339,7 +2626,7 @@ public static class CrawlService
             public const ulong TypeId = 0xfba2a2436ced8662UL;
 
             /// <summary>Reads RecvParams. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2357,6 +2644,15 @@ public static class CrawlService
 
                 /// <summary>The field page.</summary>
                 public global::Wetware.Capnp.DataReader Page => _raw.GetPointer(0).GetData();
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    print("offset", this.Offset);
+                    if (HasPage) print("page", this.Page);
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2402,6 +2698,9 @@ public static class CrawlService
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Protocol.Wire.CrawlService.Handler.RecvParams.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2418,7 +2717,7 @@ public static class CrawlService
         public const ulong TypeId = 0x9eec12acae420854UL;
 
         /// <summary>Reads StartParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2448,6 +2747,17 @@ public static class CrawlService
 
             /// <summary>The field isLoading.</summary>
             public bool IsLoading => _raw.GetBool(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasSpec) print("spec", this.Spec);
+                if (HasRom) print("rom", this.Rom);
+                if (HasFilters) print("filters", this.Filters);
+                print("isLoading", this.IsLoading);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2529,6 +2839,9 @@ public static class CrawlService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.CrawlService.StartParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2544,7 +2857,7 @@ public static class CrawlService
         public const ulong TypeId = 0x9cb00d65ab9a922dUL;
 
         /// <summary>Reads StartResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2559,6 +2872,15 @@ public static class CrawlService
 
             /// <summary>The field level.</summary>
             public ushort Level => _raw.GetUInt16(4);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("id", this.Id);
+                print("level", this.Level);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2593,6 +2915,9 @@ public static class CrawlService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.CrawlService.StartResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2608,7 +2933,7 @@ public static class CrawlService
         public const ulong TypeId = 0xfba27c1a2f0775fbUL;
 
         /// <summary>Reads StatusParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2623,6 +2948,15 @@ public static class CrawlService
 
             /// <summary>The field hostsMax.</summary>
             public uint HostsMax => _raw.GetUInt32(2);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("id", this.Id);
+                print("hostsMax", this.HostsMax);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2657,6 +2991,9 @@ public static class CrawlService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.CrawlService.StatusParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2672,7 +3009,7 @@ public static class CrawlService
         public const ulong TypeId = 0xb23affb685f99d55UL;
 
         /// <summary>Reads StatusResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2687,6 +3024,14 @@ public static class CrawlService
 
             /// <summary>The field status.</summary>
             public global::Wetware.Protocol.Wire.CrawlStatus.Reader Status => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.CrawlStatus.Reader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasStatus) print("status", this.Status);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2725,6 +3070,9 @@ public static class CrawlService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.CrawlService.StatusResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2740,7 +3088,7 @@ public static class CrawlService
         public const ulong TypeId = 0xfb4d804fefebd0b4UL;
 
         /// <summary>Reads ResultsParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2764,6 +3112,17 @@ public static class CrawlService
 
             /// <summary>The field archive.</summary>
             public bool Archive => _raw.GetBool(128);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("id", this.Id);
+                print("from", this.From);
+                if (HasHandler) print("handler", _raw.GetPointer(0));
+                print("archive", this.Archive);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2814,6 +3173,9 @@ public static class CrawlService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.CrawlService.ResultsParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2848,7 +3210,7 @@ public static class CrawlService
         public const ulong TypeId = 0x9ffeb4239fa621efUL;
 
         /// <summary>Reads ResultsResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2860,6 +3222,14 @@ public static class CrawlService
 
             /// <summary>The field next.</summary>
             public ulong Next => _raw.GetUInt64(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("next", this.Next);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2887,6 +3257,9 @@ public static class CrawlService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.CrawlService.ResultsResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2902,7 +3275,7 @@ public static class CrawlService
         public const ulong TypeId = 0xbc59cd7061f49edcUL;
 
         /// <summary>Reads ListParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2911,6 +3284,13 @@ public static class CrawlService
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2931,6 +3311,9 @@ public static class CrawlService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.CrawlService.ListParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2946,7 +3329,7 @@ public static class CrawlService
         public const ulong TypeId = 0xbd564fe7eaab761aUL;
 
         /// <summary>Reads ListResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2961,6 +3344,14 @@ public static class CrawlService
 
             /// <summary>The field crawls.</summary>
             public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.CrawlStatus.Reader> Crawls => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.CrawlStatus.Reader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasCrawls) print("crawls", this.Crawls);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2999,6 +3390,9 @@ public static class CrawlService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.CrawlService.ListResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3014,7 +3408,7 @@ public static class CrawlService
         public const ulong TypeId = 0xe33efcca1e3ad068UL;
 
         /// <summary>Reads CancelParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3026,6 +3420,14 @@ public static class CrawlService
 
             /// <summary>The field id.</summary>
             public ulong Id => _raw.GetUInt64(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("id", this.Id);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3053,6 +3455,9 @@ public static class CrawlService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.CrawlService.CancelParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3068,7 +3473,7 @@ public static class CrawlService
         public const ulong TypeId = 0xcdd3a1480c907422UL;
 
         /// <summary>Reads CancelResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3077,6 +3482,13 @@ public static class CrawlService
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3097,6 +3509,9 @@ public static class CrawlService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.CrawlService.CancelResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3112,7 +3527,7 @@ public static class CrawlService
         public const ulong TypeId = 0xb0aa8f2009541a73UL;
 
         /// <summary>Reads DeleteParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3124,6 +3539,14 @@ public static class CrawlService
 
             /// <summary>The field id.</summary>
             public ulong Id => _raw.GetUInt64(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("id", this.Id);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3151,6 +3574,9 @@ public static class CrawlService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.CrawlService.DeleteParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3166,7 +3592,7 @@ public static class CrawlService
         public const ulong TypeId = 0xe81cbca5c290deb8UL;
 
         /// <summary>Reads DeleteResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3175,6 +3601,13 @@ public static class CrawlService
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3195,6 +3628,9 @@ public static class CrawlService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.CrawlService.DeleteResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3210,7 +3646,7 @@ public static class CrawlService
         public const ulong TypeId = 0xa347a51ace520f4eUL;
 
         /// <summary>Reads PauseParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3222,6 +3658,14 @@ public static class CrawlService
 
             /// <summary>The field id.</summary>
             public ulong Id => _raw.GetUInt64(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("id", this.Id);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3249,6 +3693,9 @@ public static class CrawlService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.CrawlService.PauseParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3264,7 +3711,7 @@ public static class CrawlService
         public const ulong TypeId = 0xbbff07ba4cda2ae1UL;
 
         /// <summary>Reads PauseResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3273,6 +3720,13 @@ public static class CrawlService
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3293,6 +3747,9 @@ public static class CrawlService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.CrawlService.PauseResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3308,7 +3765,7 @@ public static class CrawlService
         public const ulong TypeId = 0xe787301046aef330UL;
 
         /// <summary>Reads ResumeParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3320,6 +3777,14 @@ public static class CrawlService
 
             /// <summary>The field id.</summary>
             public ulong Id => _raw.GetUInt64(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("id", this.Id);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3347,6 +3812,9 @@ public static class CrawlService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.CrawlService.ResumeParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3362,7 +3830,7 @@ public static class CrawlService
         public const ulong TypeId = 0xa3b03035603a58f2UL;
 
         /// <summary>Reads ResumeResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3371,6 +3839,13 @@ public static class CrawlService
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3391,6 +3866,9 @@ public static class CrawlService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.CrawlService.ResumeResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3406,7 +3884,7 @@ public static class CrawlService
         public const ulong TypeId = 0x9a91dcf0a509b196UL;
 
         /// <summary>Reads AddParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3424,6 +3902,15 @@ public static class CrawlService
 
             /// <summary>The field seeds.</summary>
             public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.CrawlService.Seed.Reader> Seeds => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.CrawlService.Seed.Reader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("id", this.Id);
+                if (HasSeeds) print("seeds", this.Seeds);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3469,6 +3956,9 @@ public static class CrawlService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.CrawlService.AddParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3484,7 +3974,7 @@ public static class CrawlService
         public const ulong TypeId = 0xe020b9756db24e34UL;
 
         /// <summary>Reads AddResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3493,6 +3983,13 @@ public static class CrawlService
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3513,6 +4010,9 @@ public static class CrawlService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.CrawlService.AddResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3529,7 +4029,7 @@ public static class CrawlSpec
     public const ulong TypeId = 0xec5222c34b89650cUL;
 
     /// <summary>Reads CrawlSpec. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3685,6 +4185,47 @@ public static class CrawlSpec
 
         /// <summary>Assets need not be included or within the depth. The service clears it below cluster level 5.</summary>
         public bool PageRequisites => _raw.GetBool(135);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasSeeds) print("seeds", this.Seeds);
+            if (HasHosts) print("hosts", this.Hosts);
+            print("depthMax", this.DepthMax);
+            print("pagesMax", this.PagesMax);
+            print("workersPerNode", this.WorkersPerNode);
+            print("ignoreRobots", this.IgnoreRobots);
+            print("delayMilliseconds", this.DelayMilliseconds);
+            if (HasRom) print("rom", this.Rom);
+            if (HasRomKeys) print("romKeys", this.RomKeys);
+            print("account", this.Account);
+            if (HasFetch) print("fetch", this.Fetch);
+            print("hostRequestsMax", this.HostRequestsMax);
+            print("hostPagesMax", this.HostPagesMax);
+            print("delayFactor", this.DelayFactor);
+            if (HasInclude) print("include", this.Include);
+            if (HasExclude) print("exclude", this.Exclude);
+            if (HasScores) print("scores", this.Scores);
+            if (HasSchemes) print("schemes", this.Schemes);
+            if (HasPorts) print("ports", this.Ports);
+            if (HasLanguages) print("languages", this.Languages);
+            print("subdomains", this.Subdomains);
+            print("allowTraps", this.AllowTraps);
+            print("skipSimilar", this.SkipSimilar);
+            if (HasItemSchema) print("itemSchema", this.ItemSchema);
+            print("byDomain", this.ByDomain);
+            print("partitions", this.Partitions);
+            if (HasProgramLimits) print("programLimits", this.ProgramLimits);
+            if (HasExtract) print("extract", this.Extract);
+            print("checkLinks", this.CheckLinks);
+            print("level", this.Level);
+            print("hostWaitMilliseconds", this.HostWaitMilliseconds);
+            if (HasAcceptedStatuses) print("acceptedStatuses", this.AcceptedStatuses);
+            print("checkFragments", this.CheckFragments);
+            print("pageRequisites", this.PageRequisites);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4108,6 +4649,9 @@ public static class CrawlSpec
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.CrawlSpec.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(8, 15);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -4123,7 +4667,7 @@ public static class CrawlStatus
     public const ulong TypeId = 0xe3ab9cb9592aea38UL;
 
     /// <summary>Reads CrawlStatus. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4207,6 +4751,34 @@ public static class CrawlStatus
 
         /// <summary>The names of the fields that the crawl extracts.</summary>
         public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> Fields => _raw.GetPointer(3).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("id", this.Id);
+            if (HasSeeds) print("seeds", this.Seeds);
+            print("waiting", this.Waiting);
+            print("leased", this.Leased);
+            print("found", this.Found);
+            print("results", this.Results);
+            print("duplicates", this.Duplicates);
+            print("retries", this.Retries);
+            print("state", this.State);
+            if (HasReason) print("reason", this.Reason);
+            print("pages", this.Pages);
+            print("refused", this.Refused);
+            print("failed", this.Failed);
+            print("traps", this.Traps);
+            print("bytes", this.Bytes);
+            print("overBudget", this.OverBudget);
+            print("hostCount", this.HostCount);
+            if (HasHosts) print("hosts", this.Hosts);
+            print("partitions", this.Partitions);
+            print("account", this.Account);
+            if (HasFields) print("fields", this.Fields);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4418,6 +4990,9 @@ public static class CrawlStatus
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.CrawlStatus.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(15, 4);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -4454,7 +5029,7 @@ public static class CrawlStatus
         public const ulong TypeId = 0xbc199897a62f3874UL;
 
         /// <summary>Reads Host. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4493,6 +5068,22 @@ public static class CrawlStatus
 
             /// <summary>The field restMilliseconds.</summary>
             public uint RestMilliseconds => _raw.GetUInt32(13);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasName) print("name", this.Name);
+                print("waiting", this.Waiting);
+                print("leased", this.Leased);
+                print("pages", this.Pages);
+                print("refused", this.Refused);
+                print("failed", this.Failed);
+                print("retries", this.Retries);
+                print("delayMilliseconds", this.DelayMilliseconds);
+                print("restMilliseconds", this.RestMilliseconds);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4586,6 +5177,9 @@ public static class CrawlStatus
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.CrawlStatus.Host.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(7, 1);
 

@@ -88,7 +88,7 @@ public static class Terminal
         public const ulong TypeId = 0x9d0571955f3bfa67UL;
 
         /// <summary>Reads LoginParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -133,6 +133,20 @@ public static class Terminal
 
             /// <summary>The field textPeerIds.</summary>
             public bool TextPeerIds => _raw.GetBool(1);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasAccount) print("account", _raw.GetPointer(0));
+                print("asPeer", this.AsPeer);
+                if (HasGrants) print("grants", this.Grants);
+                if (HasClient) print("client", this.Client);
+                if (HasCertificate) print("certificate", this.Certificate);
+                if (HasRelease) print("release", this.Release);
+                print("textPeerIds", this.TextPeerIds);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -248,6 +262,9 @@ public static class Terminal
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Terminal.LoginParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 5);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -282,7 +299,7 @@ public static class Terminal
         public const ulong TypeId = 0xf897aefec635ceb1UL;
 
         /// <summary>Reads LoginResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -321,6 +338,18 @@ public static class Terminal
 
             /// <summary>The field credentials.</summary>
             public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.DataReader> Credentials => _raw.GetPointer(4).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.DataReader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasSession) print("session", this.Session);
+                if (HasPeering) print("peering", this.Peering);
+                if (HasGuide) print("guide", _raw.GetPointer(2));
+                if (HasDirections) print("directions", this.Directions);
+                if (HasCredentials) print("credentials", this.Credentials);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -421,6 +450,9 @@ public static class Terminal
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Terminal.LoginResults.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 5);
 
@@ -524,7 +556,7 @@ public static class Guide
         public const ulong TypeId = 0x930a875a60e7569eUL;
 
         /// <summary>Reads DirectionsParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -533,6 +565,13 @@ public static class Guide
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -553,6 +592,9 @@ public static class Guide
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Guide.DirectionsParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -568,7 +610,7 @@ public static class Guide
         public const ulong TypeId = 0xc5a04f47535362c9UL;
 
         /// <summary>Reads DirectionsResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -583,6 +625,14 @@ public static class Guide
 
             /// <summary>The field directions.</summary>
             public global::Wetware.Protocol.Wire.Directions.Reader Directions => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.Directions.Reader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasDirections) print("directions", this.Directions);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -621,6 +671,9 @@ public static class Guide
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Guide.DirectionsResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -637,7 +690,7 @@ public static class Directions
     public const ulong TypeId = 0xe348181a2d650572UL;
 
     /// <summary>Reads Directions. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -667,6 +720,18 @@ public static class Directions
 
         /// <summary>Whether the node leads a placement group.</summary>
         public bool LeadsOthers => _raw.GetBool(65);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("leader", this.Leader);
+            print("leads", this.Leads);
+            if (HasLineage) print("lineage", this.Lineage);
+            if (HasNodes) print("nodes", this.Nodes);
+            print("leadsOthers", this.LeadsOthers);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -744,6 +809,9 @@ public static class Directions
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.Directions.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 2);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -758,7 +826,7 @@ public static class Directions
         public const ulong TypeId = 0xec6bac15600dc184UL;
 
         /// <summary>Reads Node. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -779,6 +847,15 @@ public static class Directions
 
             /// <summary>The field address.</summary>
             public global::Wetware.Capnp.DataReader Address => _raw.GetPointer(1).GetData();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasPeer) print("peer", this.Peer);
+                if (HasAddress) print("address", this.Address);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -835,6 +912,9 @@ public static class Directions
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Directions.Node.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -851,7 +931,7 @@ public static class Peering
     public const ulong TypeId = 0x971c7455cdfdf991UL;
 
     /// <summary>Reads Peering. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -872,6 +952,15 @@ public static class Peering
 
         /// <summary>The field gossip.</summary>
         public global::Wetware.Protocol.Wire.Gossip.Client Gossip => _raw.GetPointer(1).Get<global::Wetware.Protocol.Wire.Gossip.Client>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasConsensus) print("consensus", _raw.GetPointer(0));
+            if (HasGossip) print("gossip", _raw.GetPointer(1));
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -909,6 +998,9 @@ public static class Peering
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.Peering.Reader AsReader() => new(_raw.AsReader());
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
 
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
 
@@ -1013,7 +1105,7 @@ public static class Signer
         public const ulong TypeId = 0xc1b9914fc35a52afUL;
 
         /// <summary>Reads SignParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1028,6 +1120,14 @@ public static class Signer
 
             /// <summary>The field challenge.</summary>
             public global::Wetware.Capnp.DataReader Challenge => _raw.GetPointer(0).GetData();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasChallenge) print("challenge", this.Challenge);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1066,6 +1166,9 @@ public static class Signer
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Signer.SignParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1081,7 +1184,7 @@ public static class Signer
         public const ulong TypeId = 0xdfb0f08ba6dc1bb6UL;
 
         /// <summary>Reads SignResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1096,6 +1199,14 @@ public static class Signer
 
             /// <summary>The field envelope.</summary>
             public global::Wetware.Capnp.DataReader Envelope => _raw.GetPointer(0).GetData();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasEnvelope) print("envelope", this.Envelope);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1134,6 +1245,9 @@ public static class Signer
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Signer.SignResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1150,7 +1264,7 @@ public static class Session
     public const ulong TypeId = 0xc6ca0df55dc5b512UL;
 
     /// <summary>Reads Session. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1261,6 +1375,30 @@ public static class Session
 
         /// <summary>Detached programs: the service "detach".</summary>
         public global::Wetware.Protocol.Wire.ProgramService.Client Programs => _raw.GetPointer(16).Get<global::Wetware.Protocol.Wire.ProgramService.Client>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasLocal) print("local", this.Local);
+            if (HasView) print("view", _raw.GetPointer(1));
+            if (HasQueue) print("queue", _raw.GetPointer(2));
+            if (HasCrawler) print("crawler", _raw.GetPointer(3));
+            if (HasMembers) print("members", _raw.GetPointer(4));
+            if (HasExtra) print("extra", this.Extra);
+            if (HasExecutor) print("executor", _raw.GetPointer(6));
+            if (HasPubSub) print("pubSub", _raw.GetPointer(7));
+            if (HasAnchor) print("anchor", _raw.GetPointer(8));
+            if (HasChannels) print("channels", _raw.GetPointer(9));
+            if (HasRegistry) print("registry", _raw.GetPointer(10));
+            if (HasAccount) print("account", this.Account);
+            if (HasNames) print("names", _raw.GetPointer(12));
+            if (HasBlobs) print("blobs", _raw.GetPointer(13));
+            if (HasMachines) print("machines", _raw.GetPointer(14));
+            if (HasHttp) print("http", _raw.GetPointer(15));
+            if (HasPrograms) print("programs", _raw.GetPointer(16));
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1461,6 +1599,9 @@ public static class Session
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.Session.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 17);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1533,7 +1674,7 @@ public static class Session
         public const ulong TypeId = 0xa5176820301c175cUL;
 
         /// <summary>Reads Account. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1569,6 +1710,18 @@ public static class Session
 
             /// <summary>What it may do, such as "queues.publish=orders/*".</summary>
             public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> Grants => _raw.GetPointer(3).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasPeer) print("peer", this.Peer);
+                if (HasRoles) print("roles", this.Roles);
+                print("end", this.End);
+                if (HasRule) print("rule", this.Rule);
+                if (HasGrants) print("grants", this.Grants);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1668,6 +1821,9 @@ public static class Session
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Session.Account.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 4);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1683,7 +1839,7 @@ public static class Session
         public const ulong TypeId = 0x9a14e998dc4f35cbUL;
 
         /// <summary>Reads Extra. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1704,6 +1860,15 @@ public static class Session
 
             /// <summary>The field capability.</summary>
             public global::Wetware.Rpc.Capability Capability => global::Wetware.Rpc.Capability.Read(_raw.GetPointer(1));
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasName) print("name", this.Name);
+                if (HasCapability) print("capability", _raw.GetPointer(1));
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1751,6 +1916,9 @@ public static class Session
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Session.Extra.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1785,7 +1953,7 @@ public static class Session
         public const ulong TypeId = 0x9ed30b504e000523UL;
 
         /// <summary>Reads Local. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1827,6 +1995,19 @@ public static class Session
 
             /// <summary>The services of the modules that it lacks.</summary>
             public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> Absent => _raw.GetPointer(4).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasPeer) print("peer", this.Peer);
+                print("server", this.Server);
+                if (HasHost) print("host", this.Host);
+                if (HasVersion) print("version", this.Version);
+                if (HasRelease) print("release", this.Release);
+                if (HasAbsent) print("absent", this.Absent);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1943,6 +2124,9 @@ public static class Session
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Session.Local.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 5);
 

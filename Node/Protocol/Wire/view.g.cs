@@ -14,7 +14,7 @@ public static class Record
     public const ulong TypeId = 0x8e9f33c348823fedUL;
 
     /// <summary>Reads Record. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -62,6 +62,21 @@ public static class Record
 
         /// <summary>The version of the peer's software; empty if it does not say.</summary>
         public global::Wetware.Capnp.TextReader Version => _raw.GetPointer(4).GetText();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasPeer) print("peer", this.Peer);
+            print("server", this.Server);
+            print("seq", this.Seq);
+            print("ttl", this.Ttl);
+            if (HasHost) print("host", this.Host);
+            if (HasMeta) print("meta", this.Meta);
+            if (HasAddrs) print("addrs", this.Addrs);
+            if (HasVersion) print("version", this.Version);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -193,6 +208,9 @@ public static class Record
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.Record.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 5);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -224,7 +242,7 @@ public static class Index
     }
 
     /// <summary>Reads Index. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -263,6 +281,18 @@ public static class Index
 
         /// <summary>"key=value"; the beginning of it for a prefix.</summary>
         public global::Wetware.Capnp.TextReader Meta => _raw.GetPointer(0).GetText();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("prefix", this.Prefix);
+            if (_raw.GetUInt16(1) == 0) print("peer", this.Peer);
+            if (_raw.GetUInt16(1) == 1) print("server", this.Server);
+            if (_raw.GetUInt16(1) == 2) print("host", this.Host);
+            if (_raw.GetUInt16(1) == 3) print("meta", this.Meta);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -413,6 +443,9 @@ public static class Index
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.Index.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -441,7 +474,7 @@ public static class Selector
     }
 
     /// <summary>Reads Selector. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -465,6 +498,16 @@ public static class Selector
 
         /// <summary>Starts at the first key that is not below this one.</summary>
         public global::Wetware.Protocol.Wire.Index.Reader From => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.Index.Reader>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (_raw.GetUInt16(0) == 0) print("all", null);
+            if (_raw.GetUInt16(0) == 1) print("match", this.Match);
+            if (_raw.GetUInt16(0) == 2) print("from", this.From);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -551,6 +594,9 @@ public static class Selector
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.Selector.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -579,7 +625,7 @@ public static class Constraint
     }
 
     /// <summary>Reads Constraint. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -606,6 +652,16 @@ public static class Constraint
 
         /// <summary>Skips the records that do not pass. The limit counts the others.</summary>
         public global::Wetware.Protocol.Wire.Filter.Reader Filter => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.Filter.Reader>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (_raw.GetUInt16(4) == 0) print("limit", this.Limit);
+            if (_raw.GetUInt16(4) == 1) print("to", this.To);
+            if (_raw.GetUInt16(4) == 2) print("filter", this.Filter);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -700,6 +756,9 @@ public static class Constraint
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.Constraint.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -715,7 +774,7 @@ public static class Filter
     public const ulong TypeId = 0xa45c29f2f70239e5UL;
 
     /// <summary>Reads Filter. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -739,6 +798,16 @@ public static class Filter
 
         /// <summary>The field value.</summary>
         public global::Wetware.Capnp.TextReader Value => _raw.GetPointer(1).GetText();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasName) print("name", this.Name);
+            print("relation", this.Relation);
+            if (HasValue) print("value", this.Value);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -801,6 +870,9 @@ public static class Filter
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.Filter.Reader AsReader() => new(_raw.AsReader());
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
 
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
 
@@ -971,7 +1043,7 @@ public static class View
             public const ulong TypeId = 0xe0ecf5b89a4c4dd4UL;
 
             /// <summary>Reads RecvParams. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -986,6 +1058,14 @@ public static class View
 
                 /// <summary>The field records.</summary>
                 public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.Record.Reader> Records => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.Record.Reader>>();
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    if (HasRecords) print("records", this.Records);
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1023,6 +1103,9 @@ public static class View
 
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Protocol.Wire.View.Handler.RecvParams.Reader AsReader() => new(_raw.AsReader());
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
 
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
@@ -1104,7 +1187,7 @@ public static class View
             public const ulong TypeId = 0x8239afe9c6e49e80UL;
 
             /// <summary>Reads RecvParams. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1122,6 +1205,15 @@ public static class View
 
                 /// <summary>The field isCurrent.</summary>
                 public bool IsCurrent => _raw.GetBool(0);
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    if (HasChanges) print("changes", this.Changes);
+                    print("isCurrent", this.IsCurrent);
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1167,6 +1259,9 @@ public static class View
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Protocol.Wire.View.Follower.RecvParams.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1183,7 +1278,7 @@ public static class View
         public const ulong TypeId = 0xf068c82163294ce0UL;
 
         /// <summary>Reads LookupParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1204,6 +1299,15 @@ public static class View
 
             /// <summary>The field constraints.</summary>
             public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.Constraint.Reader> Constraints => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.Constraint.Reader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasSelector) print("selector", this.Selector);
+                if (HasConstraints) print("constraints", this.Constraints);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1260,6 +1364,9 @@ public static class View
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.View.LookupParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1275,7 +1382,7 @@ public static class View
         public const ulong TypeId = 0x82a6d3d7e13524dbUL;
 
         /// <summary>Reads LookupResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1293,6 +1400,15 @@ public static class View
 
             /// <summary>The field found.</summary>
             public bool Found => _raw.GetBool(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasRecord) print("record", this.Record);
+                print("found", this.Found);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1338,6 +1454,9 @@ public static class View
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.View.LookupResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1353,7 +1472,7 @@ public static class View
         public const ulong TypeId = 0xd25f3a0d4428d5afUL;
 
         /// <summary>Reads IterParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1380,6 +1499,16 @@ public static class View
 
             /// <summary>The field constraints.</summary>
             public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.Constraint.Reader> Constraints => _raw.GetPointer(2).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.Constraint.Reader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasHandler) print("handler", _raw.GetPointer(0));
+                if (HasSelector) print("selector", this.Selector);
+                if (HasConstraints) print("constraints", this.Constraints);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1445,6 +1574,9 @@ public static class View
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.View.IterParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1479,7 +1611,7 @@ public static class View
         public const ulong TypeId = 0xe3e1543b222a8443UL;
 
         /// <summary>Reads IterResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1488,6 +1620,13 @@ public static class View
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1508,6 +1647,9 @@ public static class View
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.View.IterResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1523,7 +1665,7 @@ public static class View
         public const ulong TypeId = 0x8fcb4367e30d5d0eUL;
 
         /// <summary>Reads ReverseParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1532,6 +1674,13 @@ public static class View
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1552,6 +1701,9 @@ public static class View
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.View.ReverseParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1567,7 +1719,7 @@ public static class View
         public const ulong TypeId = 0xe97fd64e9a8a468cUL;
 
         /// <summary>Reads ReverseResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1582,6 +1734,14 @@ public static class View
 
             /// <summary>The field view.</summary>
             public global::Wetware.Protocol.Wire.View.Client View => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.View.Client>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasView) print("view", _raw.GetPointer(0));
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1610,6 +1770,9 @@ public static class View
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.View.ReverseResults.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
@@ -1645,7 +1808,7 @@ public static class View
         public const ulong TypeId = 0xf51a8d1a51229ed5UL;
 
         /// <summary>Reads FollowParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1672,6 +1835,16 @@ public static class View
 
             /// <summary>The field constraints.</summary>
             public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.Constraint.Reader> Constraints => _raw.GetPointer(2).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Wire.Constraint.Reader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasFollower) print("follower", _raw.GetPointer(0));
+                if (HasSelector) print("selector", this.Selector);
+                if (HasConstraints) print("constraints", this.Constraints);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1737,6 +1910,9 @@ public static class View
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.View.FollowParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1771,7 +1947,7 @@ public static class View
         public const ulong TypeId = 0xe0aac0163a0a1e6bUL;
 
         /// <summary>Reads FollowResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1780,6 +1956,13 @@ public static class View
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1799,6 +1982,9 @@ public static class View
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.View.FollowResults.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
@@ -1829,7 +2015,7 @@ public static class Change
     }
 
     /// <summary>Reads Change. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1859,6 +2045,16 @@ public static class Change
 
         /// <summary>The record is no longer in the result. Contains its last version.</summary>
         public global::Wetware.Protocol.Wire.Record.Reader Left => _raw.GetPointer(0).Get<global::Wetware.Protocol.Wire.Record.Reader>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (_raw.GetUInt16(0) == 0) print("joined", this.Joined);
+            if (_raw.GetUInt16(0) == 1) print("updated", this.Updated);
+            if (_raw.GetUInt16(0) == 2) print("left", this.Left);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1971,6 +2167,9 @@ public static class Change
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.Change.Reader AsReader() => new(_raw.AsReader());
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
 
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 

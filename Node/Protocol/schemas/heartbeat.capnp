@@ -43,4 +43,7 @@ struct Heartbeat {
 
   version @12 :Text;
   # The version of the peer's software, for people; at most 64 bytes.
+
+  ttlIsSet @13 :Bool;
+  # The user has chosen the TTL, so routing tables keep the peer for that long after it falls silent. Any TTL but ten seconds implies it.
 }

@@ -1,7 +1,9 @@
+using System.Collections;
+
 namespace Wetware.Capnp.Dynamic;
 
 /// <summary>A list with a type that is known at run time. Valid as long as its message.</summary>
-public readonly struct DynamicListReader : IIndexed<DynamicValue>
+public readonly struct DynamicListReader : IIndexed<DynamicValue>, IReadOnlyList<DynamicValue>
 {
     private readonly ListReader _raw;
 
@@ -45,4 +47,11 @@ public readonly struct DynamicListReader : IIndexed<DynamicValue>
 
     /// <summary>Enumerates the elements.</summary>
     public ListEnumerator<DynamicListReader, DynamicValue> GetEnumerator() => new(this);
+
+    IEnumerator<DynamicValue> IEnumerable<DynamicValue>.GetEnumerator() => BoxedList.Enumerate(this);
+
+    IEnumerator IEnumerable.GetEnumerator() => BoxedList.Enumerate(this);
+
+    /// <summary>The content in the notation of schemas, for logs and debuggers.</summary>
+    public override string ToString() => ReaderText.Of(this.Select(static value => value.Printable));
 }

@@ -1,7 +1,7 @@
 namespace Wetware.Capnp.Dynamic;
 
 /// <summary>A struct or group with a type that is known at run time. Valid as long as its message.</summary>
-public readonly struct DynamicStructReader
+public readonly struct DynamicStructReader : IPrintable
 {
     private readonly Brand _brand;
 
@@ -67,5 +67,19 @@ public readonly struct DynamicStructReader
             _ => Raw.GetUInt64(field.Offset),
         };
         return new DynamicValue(type, bits ^ field.DefaultBits);
+    }
+
+    /// <summary>The content in the notation of schemas, for logs and debuggers.</summary>
+    public override string ToString() => ReaderText.Of(this);
+
+    void IPrintable.PrintFields(Action<string, object?> print)
+    {
+        foreach (var field in Schema?.Fields ?? [])
+        {
+            if (Has(field) || ReferenceEquals(Which, field))
+            {
+                print(field.Name, Get(field).Printable);
+            }
+        }
     }
 }

@@ -66,4 +66,22 @@ public readonly struct DynamicValue
 
     /// <summary>The name of an enum value; null if the number is unknown.</summary>
     public string? AsEnumerant => Bits < (ulong)Type.Enum.Enumerants.Count ? Type.Enum.Enumerants[(int)Bits].Name : null;
+
+    /// <summary>The value as an object that <see cref="ReaderText"/> prints.</summary>
+    internal object? Printable =>
+        Type.Kind switch
+        {
+            TypeKind.Void => null,
+            TypeKind.Bool => AsBool,
+            TypeKind.Int8 or TypeKind.Int16 or TypeKind.Int32 or TypeKind.Int64 => AsInt64,
+            TypeKind.Float32 => (float)AsFloat64,
+            TypeKind.Float64 => AsFloat64,
+            TypeKind.Text => AsText,
+            TypeKind.Data => AsData,
+            TypeKind.Enum when AsEnumerant is { } name => name,
+            TypeKind.List => AsList.Select(static value => value.Printable),
+            TypeKind.Struct => AsStruct,
+            _ when Type.IsPointer => _pointer,
+            _ => Bits,
+        };
 }

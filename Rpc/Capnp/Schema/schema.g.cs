@@ -32,7 +32,7 @@ public static class Node
     }
 
     /// <summary>Reads Node. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -101,6 +101,29 @@ public static class Node
 
         /// <summary>Where its text ends.</summary>
         public uint EndByte => _raw.GetUInt32(11);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("id", this.Id);
+            if (HasDisplayName) print("displayName", this.DisplayName);
+            print("displayNamePrefixLength", this.DisplayNamePrefixLength);
+            print("scopeId", this.ScopeId);
+            if (HasParameters) print("parameters", this.Parameters);
+            print("isGeneric", this.IsGeneric);
+            if (HasNestedNodes) print("nestedNodes", this.NestedNodes);
+            if (HasAnnotations) print("annotations", this.Annotations);
+            if (_raw.GetUInt16(6) == 0) print("file", null);
+            if (_raw.GetUInt16(6) == 1) print("struct", this.Struct);
+            if (_raw.GetUInt16(6) == 2) print("enum", this.Enum);
+            if (_raw.GetUInt16(6) == 3) print("interface", this.Interface);
+            if (_raw.GetUInt16(6) == 4) print("const", this.Const);
+            if (_raw.GetUInt16(6) == 5) print("annotation", this.Annotation);
+            print("startByte", this.StartByte);
+            print("endByte", this.EndByte);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -316,6 +339,9 @@ public static class Node
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Capnp.Schema.Node.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 6);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -330,7 +356,7 @@ public static class Node
         public const ulong TypeId = 0xb9521bccf10fa3b1UL;
 
         /// <summary>Reads Parameter. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -345,6 +371,14 @@ public static class Node
 
             /// <summary>Its name.</summary>
             public global::Wetware.Capnp.TextReader Name => _raw.GetPointer(0).GetText();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasName) print("name", this.Name);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -383,6 +417,9 @@ public static class Node
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Capnp.Schema.Node.Parameter.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -398,7 +435,7 @@ public static class Node
         public const ulong TypeId = 0xdebf55bbfa0fc242UL;
 
         /// <summary>Reads NestedNode. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -416,6 +453,15 @@ public static class Node
 
             /// <summary>Its id.</summary>
             public ulong Id => _raw.GetUInt64(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasName) print("name", this.Name);
+                print("id", this.Id);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -461,6 +507,9 @@ public static class Node
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Capnp.Schema.Node.NestedNode.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -476,7 +525,7 @@ public static class Node
         public const ulong TypeId = 0xf38e1de3041357aeUL;
 
         /// <summary>Reads SourceInfo. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -506,6 +555,18 @@ public static class Node
 
             /// <summary>Where its text ends.</summary>
             public uint EndByte => _raw.GetUInt32(3);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("id", this.Id);
+                if (HasDocComment) print("docComment", this.DocComment);
+                if (HasMembers) print("members", this.Members);
+                print("startByte", this.StartByte);
+                print("endByte", this.EndByte);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -583,6 +644,9 @@ public static class Node
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Capnp.Schema.Node.SourceInfo.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -597,7 +661,7 @@ public static class Node
             public const ulong TypeId = 0xc2ba9038898e1fa2UL;
 
             /// <summary>Reads Member. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -612,6 +676,14 @@ public static class Node
 
                 /// <summary>The comment on it.</summary>
                 public global::Wetware.Capnp.TextReader DocComment => _raw.GetPointer(0).GetText();
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    if (HasDocComment) print("docComment", this.DocComment);
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -650,6 +722,9 @@ public static class Node
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Capnp.Schema.Node.SourceInfo.Member.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -666,7 +741,7 @@ public static class Node
         public const ulong TypeId = 0x9ea0b19b37fb4435UL;
 
         /// <summary>Reads Struct. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -699,6 +774,20 @@ public static class Node
 
             /// <summary>Its fields by ordinal.</summary>
             public global::Wetware.Capnp.StructListReader<global::Wetware.Capnp.Schema.Field.Reader> Fields => _raw.GetPointer(3).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Capnp.Schema.Field.Reader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("dataWordCount", this.DataWordCount);
+                print("pointerCount", this.PointerCount);
+                print("preferredListEncoding", this.PreferredListEncoding);
+                print("isGroup", this.IsGroup);
+                print("discriminantCount", this.DiscriminantCount);
+                print("discriminantOffset", this.DiscriminantOffset);
+                if (HasFields) print("fields", this.Fields);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -779,6 +868,9 @@ public static class Node
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Capnp.Schema.Node.Struct.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 6);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -794,7 +886,7 @@ public static class Node
         public const ulong TypeId = 0xb54ab3364333f598UL;
 
         /// <summary>Reads Enum. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -809,6 +901,14 @@ public static class Node
 
             /// <summary>Its values by number.</summary>
             public global::Wetware.Capnp.StructListReader<global::Wetware.Capnp.Schema.Enumerant.Reader> Enumerants => _raw.GetPointer(3).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Capnp.Schema.Enumerant.Reader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasEnumerants) print("enumerants", this.Enumerants);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -847,6 +947,9 @@ public static class Node
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Capnp.Schema.Node.Enum.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 6);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -862,7 +965,7 @@ public static class Node
         public const ulong TypeId = 0xe82753cff0c2218fUL;
 
         /// <summary>Reads Interface. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -883,6 +986,15 @@ public static class Node
 
             /// <summary>Its base interfaces.</summary>
             public global::Wetware.Capnp.StructListReader<global::Wetware.Capnp.Schema.Superclass.Reader> Superclasses => _raw.GetPointer(4).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Capnp.Schema.Superclass.Reader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasMethods) print("methods", this.Methods);
+                if (HasSuperclasses) print("superclasses", this.Superclasses);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -939,6 +1051,9 @@ public static class Node
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Capnp.Schema.Node.Interface.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 6);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -954,7 +1069,7 @@ public static class Node
         public const ulong TypeId = 0xb18aa5ac7a0d9420UL;
 
         /// <summary>Reads Const. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -975,6 +1090,15 @@ public static class Node
 
             /// <summary>Its value.</summary>
             public global::Wetware.Capnp.Schema.Value.Reader Value => _raw.GetPointer(4).Get<global::Wetware.Capnp.Schema.Value.Reader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasType) print("type", this.Type);
+                if (HasValue) print("value", this.Value);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1031,6 +1155,9 @@ public static class Node
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Capnp.Schema.Node.Const.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 6);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1046,7 +1173,7 @@ public static class Node
         public const ulong TypeId = 0xec1619d4400a0290UL;
 
         /// <summary>Reads Annotation. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1097,6 +1224,26 @@ public static class Node
 
             /// <summary>The field targetsAnnotation.</summary>
             public bool TargetsAnnotation => _raw.GetBool(123);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasType) print("type", this.Type);
+                print("targetsFile", this.TargetsFile);
+                print("targetsConst", this.TargetsConst);
+                print("targetsEnum", this.TargetsEnum);
+                print("targetsEnumerant", this.TargetsEnumerant);
+                print("targetsStruct", this.TargetsStruct);
+                print("targetsField", this.TargetsField);
+                print("targetsUnion", this.TargetsUnion);
+                print("targetsGroup", this.TargetsGroup);
+                print("targetsInterface", this.TargetsInterface);
+                print("targetsMethod", this.TargetsMethod);
+                print("targetsParam", this.TargetsParam);
+                print("targetsAnnotation", this.TargetsAnnotation);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1219,6 +1366,9 @@ public static class Node
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Capnp.Schema.Node.Annotation.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 6);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1245,7 +1395,7 @@ public static class Field
     }
 
     /// <summary>Reads Field. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1284,6 +1434,20 @@ public static class Field
 
         /// <summary>The group ordinal.</summary>
         public global::Wetware.Capnp.Schema.Field.Ordinal.Reader Ordinal => new(_raw);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasName) print("name", this.Name);
+            print("codeOrder", this.CodeOrder);
+            if (HasAnnotations) print("annotations", this.Annotations);
+            print("discriminantValue", this.DiscriminantValue);
+            if (_raw.GetUInt16(4) == 0) print("slot", this.Slot);
+            if (_raw.GetUInt16(4) == 1) print("group", this.Group);
+            print("ordinal", this.Ordinal);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1385,6 +1549,9 @@ public static class Field
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Capnp.Schema.Field.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 4);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1402,7 +1569,7 @@ public static class Field
         public const ulong TypeId = 0xc42305476bb4746fUL;
 
         /// <summary>Reads Slot. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1429,6 +1596,17 @@ public static class Field
 
             /// <summary>Whether the text states the default.</summary>
             public bool HadExplicitDefault => _raw.GetBool(128);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("offset", this.Offset);
+                if (HasType) print("type", this.Type);
+                if (HasDefaultValue) print("defaultValue", this.DefaultValue);
+                print("hadExplicitDefault", this.HadExplicitDefault);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1499,6 +1677,9 @@ public static class Field
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Capnp.Schema.Field.Slot.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 4);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1514,7 +1695,7 @@ public static class Field
         public const ulong TypeId = 0xcafccddb68db1d11UL;
 
         /// <summary>Reads Group. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1526,6 +1707,14 @@ public static class Field
 
             /// <summary>The struct that represents the group.</summary>
             public ulong TypeId => _raw.GetUInt64(2);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("typeId", this.TypeId);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1553,6 +1742,9 @@ public static class Field
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Capnp.Schema.Field.Group.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 4);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1578,7 +1770,7 @@ public static class Field
         }
 
         /// <summary>Reads Ordinal. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1593,6 +1785,15 @@ public static class Field
 
             /// <summary>The number after the @.</summary>
             public ushort Explicit => _raw.GetUInt16(6);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (_raw.GetUInt16(5) == 0) print("implicit", null);
+                if (_raw.GetUInt16(5) == 1) print("explicit", this.Explicit);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1630,6 +1831,9 @@ public static class Field
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Capnp.Schema.Field.Ordinal.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 4);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1646,7 +1850,7 @@ public static class Enumerant
     public const ulong TypeId = 0x978a7cebdc549a4dUL;
 
     /// <summary>Reads Enumerant. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1670,6 +1874,16 @@ public static class Enumerant
 
         /// <summary>Its annotations.</summary>
         public global::Wetware.Capnp.StructListReader<global::Wetware.Capnp.Schema.Annotation.Reader> Annotations => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Capnp.Schema.Annotation.Reader>>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasName) print("name", this.Name);
+            print("codeOrder", this.CodeOrder);
+            if (HasAnnotations) print("annotations", this.Annotations);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1733,6 +1947,9 @@ public static class Enumerant
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Capnp.Schema.Enumerant.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1748,7 +1965,7 @@ public static class Superclass
     public const ulong TypeId = 0xa9962a9ed0a4d7f8UL;
 
     /// <summary>Reads Superclass. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1766,6 +1983,15 @@ public static class Superclass
 
         /// <summary>Its type arguments.</summary>
         public global::Wetware.Capnp.Schema.Brand.Reader Brand => _raw.GetPointer(0).Get<global::Wetware.Capnp.Schema.Brand.Reader>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("id", this.Id);
+            if (HasBrand) print("brand", this.Brand);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1811,6 +2037,9 @@ public static class Superclass
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Capnp.Schema.Superclass.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1826,7 +2055,7 @@ public static class Method
     public const ulong TypeId = 0x9500cce23b334d80UL;
 
     /// <summary>Reads Method. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1874,6 +2103,21 @@ public static class Method
 
         /// <summary>Its annotations.</summary>
         public global::Wetware.Capnp.StructListReader<global::Wetware.Capnp.Schema.Annotation.Reader> Annotations => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Capnp.Schema.Annotation.Reader>>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasName) print("name", this.Name);
+            print("codeOrder", this.CodeOrder);
+            if (HasImplicitParameters) print("implicitParameters", this.ImplicitParameters);
+            print("paramStructType", this.ParamStructType);
+            if (HasParamBrand) print("paramBrand", this.ParamBrand);
+            print("resultStructType", this.ResultStructType);
+            if (HasResultBrand) print("resultBrand", this.ResultBrand);
+            if (HasAnnotations) print("annotations", this.Annotations);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2005,6 +2249,9 @@ public static class Method
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Capnp.Schema.Method.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 5);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2081,7 +2328,7 @@ public static class Type
     }
 
     /// <summary>Reads Type. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2108,6 +2355,32 @@ public static class Type
 
         /// <summary>A pointer to an object of unknown type.</summary>
         public global::Wetware.Capnp.Schema.Type.AnyPointer.Reader AnyPointer => new(_raw);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (_raw.GetUInt16(0) == 0) print("void", null);
+            if (_raw.GetUInt16(0) == 1) print("bool", null);
+            if (_raw.GetUInt16(0) == 2) print("int8", null);
+            if (_raw.GetUInt16(0) == 3) print("int16", null);
+            if (_raw.GetUInt16(0) == 4) print("int32", null);
+            if (_raw.GetUInt16(0) == 5) print("int64", null);
+            if (_raw.GetUInt16(0) == 6) print("uint8", null);
+            if (_raw.GetUInt16(0) == 7) print("uint16", null);
+            if (_raw.GetUInt16(0) == 8) print("uint32", null);
+            if (_raw.GetUInt16(0) == 9) print("uint64", null);
+            if (_raw.GetUInt16(0) == 10) print("float32", null);
+            if (_raw.GetUInt16(0) == 11) print("float64", null);
+            if (_raw.GetUInt16(0) == 12) print("text", null);
+            if (_raw.GetUInt16(0) == 13) print("data", null);
+            if (_raw.GetUInt16(0) == 14) print("list", this.List);
+            if (_raw.GetUInt16(0) == 15) print("enum", this.Enum);
+            if (_raw.GetUInt16(0) == 16) print("struct", this.Struct);
+            if (_raw.GetUInt16(0) == 17) print("interface", this.Interface);
+            if (_raw.GetUInt16(0) == 18) print("anyPointer", this.AnyPointer);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2233,6 +2506,9 @@ public static class Type
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Capnp.Schema.Type.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2247,7 +2523,7 @@ public static class Type
         public const ulong TypeId = 0x87e739250a60ea97UL;
 
         /// <summary>Reads List. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2262,6 +2538,14 @@ public static class Type
 
             /// <summary>The type of the elements.</summary>
             public global::Wetware.Capnp.Schema.Type.Reader ElementType => _raw.GetPointer(0).Get<global::Wetware.Capnp.Schema.Type.Reader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasElementType) print("elementType", this.ElementType);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2300,6 +2584,9 @@ public static class Type
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Capnp.Schema.Type.List.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2315,7 +2602,7 @@ public static class Type
         public const ulong TypeId = 0x9e0e78711a7f87a9UL;
 
         /// <summary>Reads Enum. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2333,6 +2620,15 @@ public static class Type
 
             /// <summary>The field brand.</summary>
             public global::Wetware.Capnp.Schema.Brand.Reader Brand => _raw.GetPointer(0).Get<global::Wetware.Capnp.Schema.Brand.Reader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("typeId", this.TypeId);
+                if (HasBrand) print("brand", this.Brand);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2378,6 +2674,9 @@ public static class Type
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Capnp.Schema.Type.Enum.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2393,7 +2692,7 @@ public static class Type
         public const ulong TypeId = 0xac3a6f60ef4cc6d3UL;
 
         /// <summary>Reads Struct. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2411,6 +2710,15 @@ public static class Type
 
             /// <summary>The field brand.</summary>
             public global::Wetware.Capnp.Schema.Brand.Reader Brand => _raw.GetPointer(0).Get<global::Wetware.Capnp.Schema.Brand.Reader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("typeId", this.TypeId);
+                if (HasBrand) print("brand", this.Brand);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2456,6 +2764,9 @@ public static class Type
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Capnp.Schema.Type.Struct.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2471,7 +2782,7 @@ public static class Type
         public const ulong TypeId = 0xed8bca69f7fb0cbfUL;
 
         /// <summary>Reads Interface. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2489,6 +2800,15 @@ public static class Type
 
             /// <summary>The field brand.</summary>
             public global::Wetware.Capnp.Schema.Brand.Reader Brand => _raw.GetPointer(0).Get<global::Wetware.Capnp.Schema.Brand.Reader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("typeId", this.TypeId);
+                if (HasBrand) print("brand", this.Brand);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2534,6 +2854,9 @@ public static class Type
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Capnp.Schema.Type.Interface.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2562,7 +2885,7 @@ public static class Type
         }
 
         /// <summary>Reads AnyPointer. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2583,6 +2906,16 @@ public static class Type
 
             /// <summary>A type parameter of the method.</summary>
             public global::Wetware.Capnp.Schema.Type.AnyPointer.ImplicitMethodParameter.Reader ImplicitMethodParameter => new(_raw);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (_raw.GetUInt16(4) == 0) print("unconstrained", this.Unconstrained);
+                if (_raw.GetUInt16(4) == 1) print("parameter", this.Parameter);
+                if (_raw.GetUInt16(4) == 2) print("implicitMethodParameter", this.ImplicitMethodParameter);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2640,6 +2973,9 @@ public static class Type
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Capnp.Schema.Type.AnyPointer.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2670,7 +3006,7 @@ public static class Type
             }
 
             /// <summary>Reads Unconstrained. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2682,6 +3018,17 @@ public static class Type
 
                 /// <summary>The active member of the union.</summary>
                 public global::Wetware.Capnp.Schema.Type.AnyPointer.Unconstrained.Which Which => (global::Wetware.Capnp.Schema.Type.AnyPointer.Unconstrained.Which)_raw.GetUInt16(5);
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    if (_raw.GetUInt16(5) == 0) print("anyKind", null);
+                    if (_raw.GetUInt16(5) == 1) print("struct", null);
+                    if (_raw.GetUInt16(5) == 2) print("list", null);
+                    if (_raw.GetUInt16(5) == 3) print("capability", null);
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2717,6 +3064,9 @@ public static class Type
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Capnp.Schema.Type.AnyPointer.Unconstrained.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 1);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2732,7 +3082,7 @@ public static class Type
             public const ulong TypeId = 0x9dd1f724f4614a85UL;
 
             /// <summary>Reads Parameter. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2747,6 +3097,15 @@ public static class Type
 
                 /// <summary>The index of the parameter.</summary>
                 public ushort ParameterIndex => _raw.GetUInt16(5);
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    print("scopeId", this.ScopeId);
+                    print("parameterIndex", this.ParameterIndex);
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2781,6 +3140,9 @@ public static class Type
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Capnp.Schema.Type.AnyPointer.Parameter.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 1);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2796,7 +3158,7 @@ public static class Type
             public const ulong TypeId = 0xbaefc9120c56e274UL;
 
             /// <summary>Reads ImplicitMethodParameter. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2808,6 +3170,14 @@ public static class Type
 
                 /// <summary>The index of the parameter.</summary>
                 public ushort ParameterIndex => _raw.GetUInt16(5);
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    print("parameterIndex", this.ParameterIndex);
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2835,6 +3205,9 @@ public static class Type
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Capnp.Schema.Type.AnyPointer.ImplicitMethodParameter.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 1);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2852,7 +3225,7 @@ public static class Brand
     public const ulong TypeId = 0x903455f06065422bUL;
 
     /// <summary>Reads Brand. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2867,6 +3240,14 @@ public static class Brand
 
         /// <summary>The arguments by declaration. Parameters of missing declarations are not bound.</summary>
         public global::Wetware.Capnp.StructListReader<global::Wetware.Capnp.Schema.Brand.Scope.Reader> Scopes => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Capnp.Schema.Brand.Scope.Reader>>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasScopes) print("scopes", this.Scopes);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2905,6 +3286,9 @@ public static class Brand
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Capnp.Schema.Brand.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2929,7 +3313,7 @@ public static class Brand
         }
 
         /// <summary>Reads Scope. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2950,6 +3334,16 @@ public static class Brand
 
             /// <summary>The arguments, in order.</summary>
             public global::Wetware.Capnp.StructListReader<global::Wetware.Capnp.Schema.Brand.Binding.Reader> Bind => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Capnp.Schema.Brand.Binding.Reader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("scopeId", this.ScopeId);
+                if (_raw.GetUInt16(4) == 0) print("bind", this.Bind);
+                if (_raw.GetUInt16(4) == 1) print("inherit", null);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3013,6 +3407,9 @@ public static class Brand
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Capnp.Schema.Brand.Scope.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3038,7 +3435,7 @@ public static class Brand
         }
 
         /// <summary>Reads Binding. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3056,6 +3453,15 @@ public static class Brand
 
             /// <summary>This type, which must be a pointer type.</summary>
             public global::Wetware.Capnp.Schema.Type.Reader Type => _raw.GetPointer(0).Get<global::Wetware.Capnp.Schema.Type.Reader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (_raw.GetUInt16(0) == 0) print("unbound", null);
+                if (_raw.GetUInt16(0) == 1) print("type", this.Type);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3111,6 +3517,9 @@ public static class Brand
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Capnp.Schema.Brand.Binding.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
@@ -3189,7 +3598,7 @@ public static class Value
     }
 
     /// <summary>Reads Value. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3267,6 +3676,32 @@ public static class Value
 
         /// <summary>The object itself.</summary>
         public global::Wetware.Capnp.PointerReader AnyPointer => _raw.GetPointer(0);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (_raw.GetUInt16(0) == 0) print("void", null);
+            if (_raw.GetUInt16(0) == 1) print("bool", this.Bool);
+            if (_raw.GetUInt16(0) == 2) print("int8", this.Int8);
+            if (_raw.GetUInt16(0) == 3) print("int16", this.Int16);
+            if (_raw.GetUInt16(0) == 4) print("int32", this.Int32);
+            if (_raw.GetUInt16(0) == 5) print("int64", this.Int64);
+            if (_raw.GetUInt16(0) == 6) print("uint8", this.Uint8);
+            if (_raw.GetUInt16(0) == 7) print("uint16", this.Uint16);
+            if (_raw.GetUInt16(0) == 8) print("uint32", this.Uint32);
+            if (_raw.GetUInt16(0) == 9) print("uint64", this.Uint64);
+            if (_raw.GetUInt16(0) == 10) print("float32", this.Float32);
+            if (_raw.GetUInt16(0) == 11) print("float64", this.Float64);
+            if (_raw.GetUInt16(0) == 12) print("text", this.Text);
+            if (_raw.GetUInt16(0) == 13) print("data", this.Data);
+            if (_raw.GetUInt16(0) == 14) print("list", this.List);
+            if (_raw.GetUInt16(0) == 15) print("enum", this.Enum);
+            if (_raw.GetUInt16(0) == 16) print("struct", this.Struct);
+            if (_raw.GetUInt16(0) == 17) print("interface", null);
+            if (_raw.GetUInt16(0) == 18) print("anyPointer", this.AnyPointer);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3563,6 +3998,9 @@ public static class Value
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Capnp.Schema.Value.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3578,7 +4016,7 @@ public static class Annotation
     public const ulong TypeId = 0xf1c8950dab257542UL;
 
     /// <summary>Reads Annotation. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3602,6 +4040,16 @@ public static class Annotation
 
         /// <summary>The value it was given.</summary>
         public global::Wetware.Capnp.Schema.Value.Reader Value => _raw.GetPointer(0).Get<global::Wetware.Capnp.Schema.Value.Reader>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("id", this.Id);
+            if (HasBrand) print("brand", this.Brand);
+            if (HasValue) print("value", this.Value);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3665,6 +4113,9 @@ public static class Annotation
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Capnp.Schema.Annotation.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3708,7 +4159,7 @@ public static class CapnpVersion
     public const ulong TypeId = 0xd85d305b7d839963UL;
 
     /// <summary>Reads CapnpVersion. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3726,6 +4177,16 @@ public static class CapnpVersion
 
         /// <summary>The field micro.</summary>
         public byte Micro => _raw.GetUInt8(3);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("major", this.Major);
+            print("minor", this.Minor);
+            print("micro", this.Micro);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3767,6 +4228,9 @@ public static class CapnpVersion
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Capnp.Schema.CapnpVersion.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3782,7 +4246,7 @@ public static class CodeGeneratorRequest
     public const ulong TypeId = 0xbfc546f6210ad7ceUL;
 
     /// <summary>Reads CodeGeneratorRequest. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3815,6 +4279,17 @@ public static class CodeGeneratorRequest
 
         /// <summary>The files for which to generate code.</summary>
         public global::Wetware.Capnp.StructListReader<global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.Reader> RequestedFiles => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.Reader>>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasCapnpVersion) print("capnpVersion", this.CapnpVersion);
+            if (HasNodes) print("nodes", this.Nodes);
+            if (HasSourceInfo) print("sourceInfo", this.SourceInfo);
+            if (HasRequestedFiles) print("requestedFiles", this.RequestedFiles);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3907,6 +4382,9 @@ public static class CodeGeneratorRequest
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Capnp.Schema.CodeGeneratorRequest.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 4);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3921,7 +4399,7 @@ public static class CodeGeneratorRequest
         public const ulong TypeId = 0xcfea0eb02e810062UL;
 
         /// <summary>Reads RequestedFile. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3951,6 +4429,17 @@ public static class CodeGeneratorRequest
 
             /// <summary>Information from the file's text, for editors.</summary>
             public global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Reader FileSourceInfo => _raw.GetPointer(2).Get<global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Reader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("id", this.Id);
+                if (HasFilename) print("filename", this.Filename);
+                if (HasImports) print("imports", this.Imports);
+                if (HasFileSourceInfo) print("fileSourceInfo", this.FileSourceInfo);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4032,6 +4521,9 @@ public static class CodeGeneratorRequest
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -4046,7 +4538,7 @@ public static class CodeGeneratorRequest
             public const ulong TypeId = 0xae504193122357e5UL;
 
             /// <summary>Reads Import. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4064,6 +4556,15 @@ public static class CodeGeneratorRequest
 
                 /// <summary>Its name in the import statement.</summary>
                 public global::Wetware.Capnp.TextReader Name => _raw.GetPointer(0).GetText();
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    print("id", this.Id);
+                    if (HasName) print("name", this.Name);
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4109,6 +4610,9 @@ public static class CodeGeneratorRequest
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.Import.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -4124,7 +4628,7 @@ public static class CodeGeneratorRequest
             public const ulong TypeId = 0xf8ea2bf176925da0UL;
 
             /// <summary>Reads FileSourceInfo. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4139,6 +4643,14 @@ public static class CodeGeneratorRequest
 
                 /// <summary>The names in the text.</summary>
                 public global::Wetware.Capnp.StructListReader<global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Identifier.Reader> Identifiers => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Identifier.Reader>>();
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    if (HasIdentifiers) print("identifiers", this.Identifiers);
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4177,6 +4689,9 @@ public static class CodeGeneratorRequest
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -4201,7 +4716,7 @@ public static class CodeGeneratorRequest
                 }
 
                 /// <summary>Reads Identifier. Valid while its message is open.</summary>
-                public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+                public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
                 {
                     private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4225,6 +4740,17 @@ public static class CodeGeneratorRequest
 
                     /// <summary>The group member.</summary>
                     public global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Identifier.Member.Reader Member => new(_raw);
+
+                    /// <summary>The content, for logs and debuggers.</summary>
+                    public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                    void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                    {
+                        print("startByte", this.StartByte);
+                        print("endByte", this.EndByte);
+                        if (_raw.GetUInt16(8) == 0) print("typeId", this.TypeId);
+                        if (_raw.GetUInt16(8) == 1) print("member", this.Member);
+                    }
 
                     static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4285,6 +4811,9 @@ public static class CodeGeneratorRequest
                     /// <summary>A reader of the current content.</summary>
                     public global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Identifier.Reader AsReader() => new(_raw.AsReader());
 
+                    /// <summary>The content, for logs and debuggers.</summary>
+                    public override string ToString() => AsReader().ToString();
+
                     static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 0);
 
                     static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -4299,7 +4828,7 @@ public static class CodeGeneratorRequest
                     public const ulong TypeId = 0xfc69d5e1d630a151UL;
 
                     /// <summary>Reads Member. Valid while its message is open.</summary>
-                    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+                    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
                     {
                         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4314,6 +4843,15 @@ public static class CodeGeneratorRequest
 
                         /// <summary>The field ordinal.</summary>
                         public ushort Ordinal => _raw.GetUInt16(9);
+
+                        /// <summary>The content, for logs and debuggers.</summary>
+                        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                        {
+                            print("parentTypeId", this.ParentTypeId);
+                            print("ordinal", this.Ordinal);
+                        }
 
                         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4347,6 +4885,9 @@ public static class CodeGeneratorRequest
 
                         /// <summary>A reader of the current content.</summary>
                         public global::Wetware.Capnp.Schema.CodeGeneratorRequest.RequestedFile.FileSourceInfo.Identifier.Member.Reader AsReader() => new(_raw.AsReader());
+
+                        /// <summary>The content, for logs and debuggers.</summary>
+                        public override string ToString() => AsReader().ToString();
 
                         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 0);
 

@@ -47,6 +47,7 @@ internal sealed class BuilderEmitter(CodeWriter code, SymbolTable symbols, Symbo
             own.Select(name => TypeNames.Constraint(name, View.Reader)),
             "new(_raw.AsReader())"
         );
+        _shared.EmitToString($"AsReader{TypeNames.List(own.Select(_ => Runtime.AnyReader))}().ToString()");
     }
 
     private void EmitMember(StructMember member)

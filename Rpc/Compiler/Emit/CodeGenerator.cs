@@ -1,3 +1,4 @@
+using Wetware.Compiler.Model;
 using Wetware.Compiler.Naming;
 using Wetware.Compiler.Request;
 
@@ -17,12 +18,29 @@ internal static class CodeGenerator
     {
         var schema = RequestReader.Read(request);
         var requested = schema.Files.Select(f => f.Id).ToHashSet();
+        foreach (var file in schema.Nodes.Values.Where(node => node.Kind == NodeKind.File))
+        {
+            // The standard schemas have C++ namespaces too, but their code ships under fixed names.
+            var isShipped = !requested.Contains(file.Id) && NamespaceRule.Shipped(file.Id) is not null;
+            if (options.CapnpNetNamesByFile.GetValueOrDefault(file.DisplayName, options.HasCapnpNetNames && !isShipped))
+            {
+                CapnpNetNames.Apply(schema, file);
+            }
+        }
+
         var symbols = new SymbolTable(schema, new NamespaceRule(options.Namespace, requested, options.NamespacesByFile));
         var files = new List<GeneratedFile>();
         foreach (var file in schema.Files)
         {
             var node = symbols.FindNode(file.Id) ?? throw new RequestException($"the request names {file.Path} but does not contain it");
-            files.Add(new GeneratedFile(OutputPath(file.Path), new FileEmitter(symbols, node, options.Access).Emit()));
+            var isInternal = node.Annotations.Any(one => one is { Id: WellKnownIds.CSharpVisibility, Value.Bits: 1 });
+            var text = new FileEmitter(symbols, node, isInternal ? "internal" : options.Access).Emit();
+            var types =
+                from nested in node.Nested
+                let symbol = symbols[nested.Id]
+                where symbol.Node.Kind is NodeKind.Struct or NodeKind.Enum or NodeKind.Interface
+                select $"{symbol.Namespace}.{symbol.Name}";
+            files.Add(new GeneratedFile(OutputPath(file.Path), text) { Types = [.. types] });
         }
 
         return files;

@@ -5,6 +5,9 @@ namespace Wetware.Compiler.Emit;
 /// <param name="Text">Its whole text.</param>
 internal sealed record GeneratedFile(string Path, string Text)
 {
+    /// <summary>The full names of the types at its top level.</summary>
+    public IReadOnlyList<string> Types { get; init; } = [];
+
     /// <summary>Writes the file below a folder, and returns its path.</summary>
     public string WriteTo(string folder)
     {
@@ -13,4 +16,9 @@ internal sealed record GeneratedFile(string Path, string Text)
         File.WriteAllText(path, Text);
         return path;
     }
+
+    // The types follow from the text, and their list would be compared by reference.
+    public bool Equals(GeneratedFile? other) => Path == other?.Path && Text == other.Text;
+
+    public override int GetHashCode() => HashCode.Combine(Path, Text);
 }

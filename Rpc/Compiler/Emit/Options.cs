@@ -14,6 +14,12 @@ internal sealed record Options
     /// <summary>Namespaces for individual files. Each key is a suffix of a file's path.</summary>
     public IReadOnlyDictionary<string, string> NamespacesByFile { get; init; } = new Dictionary<string, string>(StringComparer.Ordinal);
 
+    /// <summary>Whether the annotations that Capnp.Net.Runtime honours choose the names.</summary>
+    public bool HasCapnpNetNames { get; init; }
+
+    /// <summary>Overrides <see cref="HasCapnpNetNames"/> for individual files, by their names in the request.</summary>
+    public IReadOnlyDictionary<string, bool> CapnpNetNamesByFile { get; init; } = new Dictionary<string, bool>(StringComparer.Ordinal);
+
     /// <summary>The accessibility of the types: public or internal.</summary>
     public string Access { get; init; } = "public";
 

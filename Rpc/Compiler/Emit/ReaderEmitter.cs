@@ -16,6 +16,8 @@ internal sealed class ReaderEmitter(CodeWriter code, SymbolTable symbols, Symbol
             EmitGetter(member);
         }
 
+        EmitToString($"{Runtime.Capnp}.ReaderText.Of(this)");
+        EmitPrintFields(members);
         code.Line($"static {self} {Runtime.IStructReader}<{self}>.Wrap({Runtime.StructReader} raw) => new(raw);");
         code.Blank();
         code.Line($"static {self} {Runtime.IPointerReader}<{self}>.Read({Runtime.AnyReader} pointer) => new(pointer.GetStruct());");
@@ -28,7 +30,11 @@ internal sealed class ReaderEmitter(CodeWriter code, SymbolTable symbols, Symbol
         var (self, raw) = (view + TypeNames.ParameterList(symbol, view), Runtime.Type("Struct", view));
         code.Blank();
         code.Summary(summary);
-        code.Open($"public readonly struct {self} : {Runtime.Type("IStruct", view)}<{self}>", TypeNames.Constraints(symbol, view));
+        var printable = view == View.Reader ? $", {Runtime.Capnp}.IPrintable" : "";
+        code.Open(
+            $"public readonly struct {self} : {Runtime.Type("IStruct", view)}<{self}>{printable}",
+            TypeNames.Constraints(symbol, view)
+        );
         code.Line($"private readonly {raw} _raw;");
         code.Blank();
         code.Member(constructorSummary, $"public {view}({raw} raw) => _raw = raw;");
@@ -67,5 +73,32 @@ internal sealed class ReaderEmitter(CodeWriter code, SymbolTable symbols, Symbol
             var value = field.Type.IsPointer ? Runtime.GetPointer(field, type, view) : Runtime.GetScalar(_types, field);
             code.Member($"The field {field.Name}.", $"public {type} {member.Name} => {value};", field.Doc);
         }
+    }
+
+    public void EmitToString(string value) =>
+        code.Member("The content, for logs and debuggers.", $"public override string ToString() => {value};");
+
+    private void EmitPrintFields(IReadOnlyList<StructMember> members)
+    {
+        code.Open($"void {Runtime.Capnp}.IPrintable.PrintFields(global::System.Action<string, object?> print)");
+        foreach (var member in members)
+        {
+            var condition = member.Field switch
+            {
+                { InUnion: true } => $"if (_raw.GetUInt16({symbol.Node.DiscriminantOffset}) == {member.Field.Discriminant}) ",
+                { IsGroup: false, Type.IsPointer: true } => $"if ({member.Has}) ",
+                _ => "",
+            };
+            var value = member.Field switch
+            {
+                { IsGroup: false, Type.Kind: TypeKind.Void } => "null",
+                { IsGroup: false, Type: { Kind: TypeKind.Interface } or { Any: AnyKind.Capability } } =>
+                    $"_raw.GetPointer({member.Field.Offset})",
+                _ => "this." + member.Name,
+            };
+            code.Line($"{condition}print({Literals.Text(member.Field.Name)}, {value});");
+        }
+
+        code.Close();
     }
 }

@@ -9,7 +9,7 @@ internal sealed class SchemaEnumerant
 
     public required int CodeOrder { get; init; }
 
-    public required IReadOnlyList<SchemaAnnotation> Annotations { get; init; }
+    public required IReadOnlyList<SchemaAnnotation> Annotations { get; set; }
 
     public string? Doc { get; set; }
 }

@@ -12,7 +12,7 @@ internal sealed class SchemaField
 
     public required ushort Discriminant { get; init; }
 
-    public required IReadOnlyList<SchemaAnnotation> Annotations { get; init; }
+    public required IReadOnlyList<SchemaAnnotation> Annotations { get; set; }
 
     /// <summary>The id of the group's declaration, or zero for a slot.</summary>
     public ulong GroupId { get; init; }

@@ -19,7 +19,7 @@ internal sealed class SchemaMethod
 
     public required SchemaBrand ResultsBrand { get; init; }
 
-    public required IReadOnlyList<SchemaAnnotation> Annotations { get; init; }
+    public required IReadOnlyList<SchemaAnnotation> Annotations { get; set; }
 
     public string? Doc { get; set; }
 

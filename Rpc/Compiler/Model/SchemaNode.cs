@@ -17,7 +17,7 @@ internal sealed record SchemaNode
 
     public required IReadOnlyList<string> Parameters { get; init; }
 
-    public required IReadOnlyList<SchemaAnnotation> Annotations { get; init; }
+    public required IReadOnlyList<SchemaAnnotation> Annotations { get; set; }
 
     /// <summary>
     /// The nested declarations, in the order of the schema text. A CodeGeneratorRequest omits unused declarations of imported files, but

@@ -11,4 +11,7 @@ internal static class WellKnownIds
 
     /// <summary>Node/Protocol/schemas/csharp.capnp's <c>name</c>.</summary>
     public const ulong CSharpName = 0xeb0d831668c6eda1;
+
+    /// <summary>Node/Protocol/schemas/csharp.capnp's <c>typeVisibility</c>.</summary>
+    public const ulong CSharpVisibility = 0xeb0d831668c6edb1;
 }

@@ -38,7 +38,7 @@ internal sealed record NamespaceRule(string? Requested, IReadOnlySet<ulong> Requ
     }
 
     // The code of the standard schemas ships in this library's packages, so their namespaces are fixed.
-    private static string? Shipped(ulong file) =>
+    public static string? Shipped(ulong file) =>
         file switch
         {
             0xa93fc509624c72d9 => "Wetware.Capnp.Schema", // schema

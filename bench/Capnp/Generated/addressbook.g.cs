@@ -10,7 +10,7 @@ internal static class Person
     public const ulong TypeId = 0xc838719eeca71994UL;
 
     /// <summary>Reads Person. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -43,6 +43,18 @@ internal static class Person
 
         /// <summary>The group employment.</summary>
         public global::Wetware.Bench.Capnp.Generated.Person.Employment.Reader Employment => new(_raw);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("id", this.Id);
+            if (HasName) print("name", this.Name);
+            if (HasEmail) print("email", this.Email);
+            if (HasPhones) print("phones", this.Phones);
+            print("employment", this.Employment);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -127,6 +139,9 @@ internal static class Person
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Bench.Capnp.Generated.Person.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 4);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -141,7 +156,7 @@ internal static class Person
         public const ulong TypeId = 0xa97c0bc1ddba5b43UL;
 
         /// <summary>Reads PhoneNumber. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -159,6 +174,15 @@ internal static class Person
 
             /// <summary>The field type.</summary>
             public global::Wetware.Bench.Capnp.Generated.Person.PhoneNumber.Type Type => (global::Wetware.Bench.Capnp.Generated.Person.PhoneNumber.Type)_raw.GetUInt16(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasNumber) print("number", this.Number);
+                print("type", this.Type);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -204,6 +228,9 @@ internal static class Person
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Bench.Capnp.Generated.Person.PhoneNumber.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -248,7 +275,7 @@ internal static class Person
         }
 
         /// <summary>Reads Employment. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -272,6 +299,17 @@ internal static class Person
 
             /// <summary>The field school.</summary>
             public global::Wetware.Capnp.TextReader School => _raw.GetPointer(3).GetText();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (_raw.GetUInt16(2) == 0) print("unemployed", null);
+                if (_raw.GetUInt16(2) == 1) print("employer", this.Employer);
+                if (_raw.GetUInt16(2) == 2) print("school", this.School);
+                if (_raw.GetUInt16(2) == 3) print("selfEmployed", null);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -361,6 +399,9 @@ internal static class Person
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Bench.Capnp.Generated.Person.Employment.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 4);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -377,7 +418,7 @@ internal static class AddressBook
     public const ulong TypeId = 0xf02a9bf3fefdfc55UL;
 
     /// <summary>Reads AddressBook. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -392,6 +433,14 @@ internal static class AddressBook
 
         /// <summary>The field people.</summary>
         public global::Wetware.Capnp.StructListReader<global::Wetware.Bench.Capnp.Generated.Person.Reader> People => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Bench.Capnp.Generated.Person.Reader>>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasPeople) print("people", this.People);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -429,6 +478,9 @@ internal static class AddressBook
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Bench.Capnp.Generated.AddressBook.Reader AsReader() => new(_raw.AsReader());
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
 
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 

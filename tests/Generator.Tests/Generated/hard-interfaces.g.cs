@@ -22,7 +22,7 @@ internal static class UsesServices
     public const ulong TypeId = 0x87ac36cd9a060d0cUL;
 
     /// <summary>Reads UsesServices. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -55,6 +55,17 @@ internal static class UsesServices
 
         /// <summary>The field tops.</summary>
         public global::Wetware.Capnp.PointerListReader<global::Wetware.Generator.Tests.Generated.HardInterfaces.Top.Client> Tops => _raw.GetPointer(3).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Generator.Tests.Generated.HardInterfaces.Top.Client>>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasServices) print("services", this.Services);
+            if (HasCap) print("cap", _raw.GetPointer(1));
+            if (HasCaps) print("caps", this.Caps);
+            if (HasTops) print("tops", this.Tops);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -138,6 +149,9 @@ internal static class UsesServices
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Generator.Tests.Generated.HardInterfaces.UsesServices.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 4);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -171,7 +185,7 @@ internal static class UsesServices
         public const ulong TypeId = 0xe1b3e57b738e5daaUL;
 
         /// <summary>Reads A. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -180,6 +194,13 @@ internal static class UsesServices
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -200,6 +221,9 @@ internal static class UsesServices
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.UsesServices.A.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -214,7 +238,7 @@ internal static class UsesServices
             public const ulong TypeId = 0xef18d20c298a6c40UL;
 
             /// <summary>Reads B. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -223,6 +247,13 @@ internal static class UsesServices
 
                 /// <summary>The struct without its type.</summary>
                 public global::Wetware.Capnp.StructReader Raw => _raw;
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -243,6 +274,9 @@ internal static class UsesServices
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Generator.Tests.Generated.HardInterfaces.UsesServices.A.B.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -257,7 +291,7 @@ internal static class UsesServices
                 public const ulong TypeId = 0xc84ba20e811104b8UL;
 
                 /// <summary>Reads C. Valid while its message is open.</summary>
-                public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+                public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
                 {
                     private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -266,6 +300,13 @@ internal static class UsesServices
 
                     /// <summary>The struct without its type.</summary>
                     public global::Wetware.Capnp.StructReader Raw => _raw;
+
+                    /// <summary>The content, for logs and debuggers.</summary>
+                    public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                    void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                    {
+                    }
 
                     static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -285,6 +326,9 @@ internal static class UsesServices
 
                     /// <summary>A reader of the current content.</summary>
                     public global::Wetware.Generator.Tests.Generated.HardInterfaces.UsesServices.A.B.C.Reader AsReader() => new(_raw.AsReader());
+
+                    /// <summary>The content, for logs and debuggers.</summary>
+                    public override string ToString() => AsReader().ToString();
 
                     static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
@@ -358,7 +402,7 @@ internal static class UsesServices
                         public const ulong TypeId = 0xe9a0d891d7e2d0c4UL;
 
                         /// <summary>Reads CallParams. Valid while its message is open.</summary>
-                        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+                        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
                         {
                             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -373,6 +417,14 @@ internal static class UsesServices
 
                             /// <summary>The field c.</summary>
                             public global::Wetware.Generator.Tests.Generated.HardInterfaces.UsesServices.A.B.C.Reader C => _raw.GetPointer(0).Get<global::Wetware.Generator.Tests.Generated.HardInterfaces.UsesServices.A.B.C.Reader>();
+
+                            /// <summary>The content, for logs and debuggers.</summary>
+                            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                            {
+                                if (HasC) print("c", this.C);
+                            }
 
                             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -411,6 +463,9 @@ internal static class UsesServices
                             /// <summary>A reader of the current content.</summary>
                             public global::Wetware.Generator.Tests.Generated.HardInterfaces.UsesServices.A.B.C.H.CallParams.Reader AsReader() => new(_raw.AsReader());
 
+                            /// <summary>The content, for logs and debuggers.</summary>
+                            public override string ToString() => AsReader().ToString();
+
                             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
                             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -426,7 +481,7 @@ internal static class UsesServices
                         public const ulong TypeId = 0xc7040f00de260f99UL;
 
                         /// <summary>Reads CallResults. Valid while its message is open.</summary>
-                        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+                        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
                         {
                             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -447,6 +502,15 @@ internal static class UsesServices
 
                             /// <summary>The field h.</summary>
                             public global::Wetware.Generator.Tests.Generated.HardInterfaces.UsesServices.A.B.C.H.Client H => _raw.GetPointer(1).Get<global::Wetware.Generator.Tests.Generated.HardInterfaces.UsesServices.A.B.C.H.Client>();
+
+                            /// <summary>The content, for logs and debuggers.</summary>
+                            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                            {
+                                if (HasC) print("c", this.C);
+                                if (HasH) print("h", _raw.GetPointer(1));
+                            }
 
                             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -493,6 +557,9 @@ internal static class UsesServices
 
                             /// <summary>A reader of the current content.</summary>
                             public global::Wetware.Generator.Tests.Generated.HardInterfaces.UsesServices.A.B.C.H.CallResults.Reader AsReader() => new(_raw.AsReader());
+
+                            /// <summary>The content, for logs and debuggers.</summary>
+                            public override string ToString() => AsReader().ToString();
 
                             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
 
@@ -654,7 +721,7 @@ internal static class Store
         public const ulong TypeId = 0xdbf072ec4bd13394UL;
 
         /// <summary>Reads Entry. Valid while its message is open.</summary>
-        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>
+        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>, global::Wetware.Capnp.IPrintable
             where TReader : global::Wetware.Capnp.IPointerReader<TReader>
             where TBuilder : global::Wetware.Capnp.IPointerBuilder<TBuilder>
         {
@@ -683,6 +750,16 @@ internal static class Store
 
             /// <summary>The field store.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.Client<TReader, TBuilder> Store => _raw.GetPointer(2).Get<global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.Client<TReader, TBuilder>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasKey) print("key", this.Key);
+                if (HasValue) print("value", this.Value);
+                if (HasStore) print("store", _raw.GetPointer(2));
+            }
 
             static Reader<TReader, TBuilder> global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -751,6 +828,9 @@ internal static class Store
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.Entry.Reader<TReader, TBuilder> AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Size => new(0, 3);
 
@@ -850,7 +930,7 @@ internal static class Store
             public const ulong TypeId = 0xac9b51469c1dcb44UL;
 
             /// <summary>Reads ChangedParams. Valid while its message is open.</summary>
-            public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>
+            public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>, global::Wetware.Capnp.IPrintable
                 where TReader : global::Wetware.Capnp.IPointerReader<TReader>
                 where TBuilder : global::Wetware.Capnp.IPointerBuilder<TBuilder>
             {
@@ -873,6 +953,15 @@ internal static class Store
 
                 /// <summary>The field old.</summary>
                 public global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.Client<TReader, TBuilder> Old => _raw.GetPointer(1).Get<global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.Client<TReader, TBuilder>>();
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    if (HasValue) print("value", this.Value);
+                    if (HasOld) print("old", _raw.GetPointer(1));
+                }
 
                 static Reader<TReader, TBuilder> global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -924,6 +1013,9 @@ internal static class Store
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.Watcher.ChangedParams.Reader<TReader, TBuilder> AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Size => new(0, 2);
 
                 static Builder<TReader, TBuilder> global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -964,7 +1056,7 @@ internal static class Store
         public const ulong TypeId = 0x9efd2968e54a9520UL;
 
         /// <summary>Reads GetParams. Valid while its message is open.</summary>
-        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>
+        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>, global::Wetware.Capnp.IPrintable
             where TReader : global::Wetware.Capnp.IPointerReader<TReader>
             where TBuilder : global::Wetware.Capnp.IPointerBuilder<TBuilder>
         {
@@ -981,6 +1073,14 @@ internal static class Store
 
             /// <summary>The field key.</summary>
             public global::Wetware.Capnp.TextReader Key => _raw.GetPointer(0).GetText();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasKey) print("key", this.Key);
+            }
 
             static Reader<TReader, TBuilder> global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1021,6 +1121,9 @@ internal static class Store
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.GetParams.Reader<TReader, TBuilder> AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Size => new(0, 1);
 
             static Builder<TReader, TBuilder> global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1036,7 +1139,7 @@ internal static class Store
         public const ulong TypeId = 0xd38e2a03ada18469UL;
 
         /// <summary>Reads GetResults. Valid while its message is open.</summary>
-        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>
+        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>, global::Wetware.Capnp.IPrintable
             where TReader : global::Wetware.Capnp.IPointerReader<TReader>
             where TBuilder : global::Wetware.Capnp.IPointerBuilder<TBuilder>
         {
@@ -1053,6 +1156,14 @@ internal static class Store
 
             /// <summary>The field value.</summary>
             public TReader Value => _raw.GetPointer(0).Get<TReader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasValue) print("value", this.Value);
+            }
 
             static Reader<TReader, TBuilder> global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1095,6 +1206,9 @@ internal static class Store
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.GetResults.Reader<TReader, TBuilder> AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Size => new(0, 1);
 
             static Builder<TReader, TBuilder> global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1131,7 +1245,7 @@ internal static class Store
         public const ulong TypeId = 0x890d8d14ad3c6ebeUL;
 
         /// <summary>Reads PutParams. Valid while its message is open.</summary>
-        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>
+        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>, global::Wetware.Capnp.IPrintable
             where TReader : global::Wetware.Capnp.IPointerReader<TReader>
             where TBuilder : global::Wetware.Capnp.IPointerBuilder<TBuilder>
         {
@@ -1154,6 +1268,15 @@ internal static class Store
 
             /// <summary>The field value.</summary>
             public TReader Value => _raw.GetPointer(1).Get<TReader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasKey) print("key", this.Key);
+                if (HasValue) print("value", this.Value);
+            }
 
             static Reader<TReader, TBuilder> global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1214,6 +1337,9 @@ internal static class Store
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.PutParams.Reader<TReader, TBuilder> AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Size => new(0, 2);
 
             static Builder<TReader, TBuilder> global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1250,7 +1376,7 @@ internal static class Store
         public const ulong TypeId = 0xddb2bc6b877ec94dUL;
 
         /// <summary>Reads PutResults. Valid while its message is open.</summary>
-        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>
+        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>, global::Wetware.Capnp.IPrintable
             where TReader : global::Wetware.Capnp.IPointerReader<TReader>
             where TBuilder : global::Wetware.Capnp.IPointerBuilder<TBuilder>
         {
@@ -1273,6 +1399,15 @@ internal static class Store
 
             /// <summary>The field store.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.Client<TReader, TBuilder> Store => _raw.GetPointer(1).Get<global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.Client<TReader, TBuilder>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasPrevious) print("previous", this.Previous);
+                if (HasStore) print("store", _raw.GetPointer(1));
+            }
 
             static Reader<TReader, TBuilder> global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1324,6 +1459,9 @@ internal static class Store
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.PutResults.Reader<TReader, TBuilder> AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Size => new(0, 2);
 
             static Builder<TReader, TBuilder> global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1363,7 +1501,7 @@ internal static class Store
         public const ulong TypeId = 0x919ed1272da24029UL;
 
         /// <summary>Reads AllParams. Valid while its message is open.</summary>
-        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>
+        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>, global::Wetware.Capnp.IPrintable
             where TReader : global::Wetware.Capnp.IPointerReader<TReader>
             where TBuilder : global::Wetware.Capnp.IPointerBuilder<TBuilder>
         {
@@ -1374,6 +1512,13 @@ internal static class Store
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader<TReader, TBuilder> global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1396,6 +1541,9 @@ internal static class Store
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.AllParams.Reader<TReader, TBuilder> AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Size => new(0, 0);
 
             static Builder<TReader, TBuilder> global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1411,7 +1559,7 @@ internal static class Store
         public const ulong TypeId = 0xe2c14b0ae2ff580fUL;
 
         /// <summary>Reads AllResults. Valid while its message is open.</summary>
-        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>
+        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>, global::Wetware.Capnp.IPrintable
             where TReader : global::Wetware.Capnp.IPointerReader<TReader>
             where TBuilder : global::Wetware.Capnp.IPointerBuilder<TBuilder>
         {
@@ -1428,6 +1576,14 @@ internal static class Store
 
             /// <summary>The field entries.</summary>
             public global::Wetware.Capnp.StructListReader<global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.Entry.Reader<TReader, TBuilder>> Entries => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.Entry.Reader<TReader, TBuilder>>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasEntries) print("entries", this.Entries);
+            }
 
             static Reader<TReader, TBuilder> global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1468,6 +1624,9 @@ internal static class Store
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.AllResults.Reader<TReader, TBuilder> AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Size => new(0, 1);
 
             static Builder<TReader, TBuilder> global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1483,7 +1642,7 @@ internal static class Store
         public const ulong TypeId = 0xcc8602febdfa774bUL;
 
         /// <summary>Reads ConvertParams. Valid while its message is open.</summary>
-        public readonly struct Reader<TReader, TBuilder, TUReader, TUBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder, TUReader, TUBuilder>>
+        public readonly struct Reader<TReader, TBuilder, TUReader, TUBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder, TUReader, TUBuilder>>, global::Wetware.Capnp.IPrintable
             where TReader : global::Wetware.Capnp.IPointerReader<TReader>
             where TBuilder : global::Wetware.Capnp.IPointerBuilder<TBuilder>
             where TUReader : global::Wetware.Capnp.IPointerReader<TUReader>
@@ -1502,6 +1661,14 @@ internal static class Store
 
             /// <summary>The field with.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Converter.Client<TReader, TBuilder, TUReader, TUBuilder> With => _raw.GetPointer(0).Get<global::Wetware.Generator.Tests.Generated.HardInterfaces.Converter.Client<TReader, TBuilder, TUReader, TUBuilder>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasWith) print("with", _raw.GetPointer(0));
+            }
 
             static Reader<TReader, TBuilder, TUReader, TUBuilder> global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder, TUReader, TUBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1534,6 +1701,9 @@ internal static class Store
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.ConvertParams.Reader<TReader, TBuilder, TUReader, TUBuilder> AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder, TUReader, TUBuilder>>.Size => new(0, 1);
 
@@ -1573,7 +1743,7 @@ internal static class Store
         public const ulong TypeId = 0xb730b815f8d4089bUL;
 
         /// <summary>Reads ConvertResults. Valid while its message is open.</summary>
-        public readonly struct Reader<TReader, TBuilder, TUReader, TUBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder, TUReader, TUBuilder>>
+        public readonly struct Reader<TReader, TBuilder, TUReader, TUBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder, TUReader, TUBuilder>>, global::Wetware.Capnp.IPrintable
             where TReader : global::Wetware.Capnp.IPointerReader<TReader>
             where TBuilder : global::Wetware.Capnp.IPointerBuilder<TBuilder>
             where TUReader : global::Wetware.Capnp.IPointerReader<TUReader>
@@ -1598,6 +1768,15 @@ internal static class Store
 
             /// <summary>The field first.</summary>
             public TUReader First => _raw.GetPointer(1).Get<TUReader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasStore) print("store", _raw.GetPointer(0));
+                if (HasFirst) print("first", this.First);
+            }
 
             static Reader<TReader, TBuilder, TUReader, TUBuilder> global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder, TUReader, TUBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1651,6 +1830,9 @@ internal static class Store
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.ConvertResults.Reader<TReader, TBuilder, TUReader, TUBuilder> AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder, TUReader, TUBuilder>>.Size => new(0, 2);
 
             static Builder<TReader, TBuilder, TUReader, TUBuilder> global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder, TUReader, TUBuilder>>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1692,7 +1874,7 @@ internal static class Store
         public const ulong TypeId = 0xb41a41df25b73d20UL;
 
         /// <summary>Reads WatchParams. Valid while its message is open.</summary>
-        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>
+        public readonly struct Reader<TReader, TBuilder> : global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>, global::Wetware.Capnp.IPrintable
             where TReader : global::Wetware.Capnp.IPointerReader<TReader>
             where TBuilder : global::Wetware.Capnp.IPointerBuilder<TBuilder>
         {
@@ -1709,6 +1891,14 @@ internal static class Store
 
             /// <summary>The field watcher.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.Watcher.Client<TReader, TBuilder> Watcher => _raw.GetPointer(0).Get<global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.Watcher.Client<TReader, TBuilder>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasWatcher) print("watcher", _raw.GetPointer(0));
+            }
 
             static Reader<TReader, TBuilder> global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1739,6 +1929,9 @@ internal static class Store
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.WatchParams.Reader<TReader, TBuilder> AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Size => new(0, 1);
 
@@ -1843,7 +2036,7 @@ internal static class Converter
         public const ulong TypeId = 0xe0cb6f2ee33aa072UL;
 
         /// <summary>Reads ConvertParams. Valid while its message is open.</summary>
-        public readonly struct Reader<TFromReader, TFromBuilder, TToReader, TToBuilder> : global::Wetware.Capnp.IStructReader<Reader<TFromReader, TFromBuilder, TToReader, TToBuilder>>
+        public readonly struct Reader<TFromReader, TFromBuilder, TToReader, TToBuilder> : global::Wetware.Capnp.IStructReader<Reader<TFromReader, TFromBuilder, TToReader, TToBuilder>>, global::Wetware.Capnp.IPrintable
             where TFromReader : global::Wetware.Capnp.IPointerReader<TFromReader>
             where TFromBuilder : global::Wetware.Capnp.IPointerBuilder<TFromBuilder>
             where TToReader : global::Wetware.Capnp.IPointerReader<TToReader>
@@ -1862,6 +2055,14 @@ internal static class Converter
 
             /// <summary>The field from.</summary>
             public TFromReader From => _raw.GetPointer(0).Get<TFromReader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasFrom) print("from", this.From);
+            }
 
             static Reader<TFromReader, TFromBuilder, TToReader, TToBuilder> global::Wetware.Capnp.IStructReader<Reader<TFromReader, TFromBuilder, TToReader, TToBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1906,6 +2107,9 @@ internal static class Converter
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Converter.ConvertParams.Reader<TFromReader, TFromBuilder, TToReader, TToBuilder> AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TFromReader, TFromBuilder, TToReader, TToBuilder>>.Size => new(0, 1);
 
             static Builder<TFromReader, TFromBuilder, TToReader, TToBuilder> global::Wetware.Capnp.IStructBuilder<Builder<TFromReader, TFromBuilder, TToReader, TToBuilder>>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1944,7 +2148,7 @@ internal static class Converter
         public const ulong TypeId = 0xd427a9dc6477f240UL;
 
         /// <summary>Reads ConvertResults. Valid while its message is open.</summary>
-        public readonly struct Reader<TFromReader, TFromBuilder, TToReader, TToBuilder> : global::Wetware.Capnp.IStructReader<Reader<TFromReader, TFromBuilder, TToReader, TToBuilder>>
+        public readonly struct Reader<TFromReader, TFromBuilder, TToReader, TToBuilder> : global::Wetware.Capnp.IStructReader<Reader<TFromReader, TFromBuilder, TToReader, TToBuilder>>, global::Wetware.Capnp.IPrintable
             where TFromReader : global::Wetware.Capnp.IPointerReader<TFromReader>
             where TFromBuilder : global::Wetware.Capnp.IPointerBuilder<TFromBuilder>
             where TToReader : global::Wetware.Capnp.IPointerReader<TToReader>
@@ -1963,6 +2167,14 @@ internal static class Converter
 
             /// <summary>The field to.</summary>
             public TToReader To => _raw.GetPointer(0).Get<TToReader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasTo) print("to", this.To);
+            }
 
             static Reader<TFromReader, TFromBuilder, TToReader, TToBuilder> global::Wetware.Capnp.IStructReader<Reader<TFromReader, TFromBuilder, TToReader, TToBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2006,6 +2218,9 @@ internal static class Converter
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Converter.ConvertResults.Reader<TFromReader, TFromBuilder, TToReader, TToBuilder> AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TFromReader, TFromBuilder, TToReader, TToBuilder>>.Size => new(0, 1);
 
@@ -2257,7 +2472,7 @@ internal static class Words2
         public const ulong TypeId = 0x9b75550bc9ab25a2UL;
 
         /// <summary>Reads NewParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2275,6 +2490,15 @@ internal static class Words2
 
             /// <summary>The field struct.</summary>
             public global::Wetware.Capnp.TextReader Struct => _raw.GetPointer(0).GetText();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("class", this.Class);
+                if (HasStruct) print("struct", this.Struct);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2320,6 +2544,9 @@ internal static class Words2
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Words2.NewParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2335,7 +2562,7 @@ internal static class Words2
         public const ulong TypeId = 0xab6ac7b58a781ab1UL;
 
         /// <summary>Reads NewResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2347,6 +2574,14 @@ internal static class Words2
 
             /// <summary>The field event.</summary>
             public bool Event => _raw.GetBool(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("event", this.Event);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2374,6 +2609,9 @@ internal static class Words2
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Words2.NewResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2389,7 +2627,7 @@ internal static class Words2
         public const ulong TypeId = 0xf80f13974e309e4fUL;
 
         /// <summary>Reads GetParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2398,6 +2636,13 @@ internal static class Words2
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2418,6 +2663,9 @@ internal static class Words2
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Words2.GetParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2433,7 +2681,7 @@ internal static class Words2
         public const ulong TypeId = 0x8fbc4d57ba2e549cUL;
 
         /// <summary>Reads GetResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2442,6 +2690,13 @@ internal static class Words2
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2462,6 +2717,9 @@ internal static class Words2
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Words2.GetResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2477,7 +2735,7 @@ internal static class Words2
         public const ulong TypeId = 0xe2e19cb1b52dbae9UL;
 
         /// <summary>Reads GetRequestParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2486,6 +2744,13 @@ internal static class Words2
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2506,6 +2771,9 @@ internal static class Words2
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Words2.GetRequestParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2521,7 +2789,7 @@ internal static class Words2
         public const ulong TypeId = 0xdb463b40347c5333UL;
 
         /// <summary>Reads GetRequestResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2530,6 +2798,13 @@ internal static class Words2
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2549,6 +2824,9 @@ internal static class Words2
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Words2.GetRequestResults.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
@@ -2723,7 +3001,7 @@ internal static class Keyword
         public const ulong TypeId = 0xfabc249c66c162bfUL;
 
         /// <summary>Reads ClashParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2735,6 +3013,14 @@ internal static class Keyword
 
             /// <summary>The field a.</summary>
             public byte A => _raw.GetUInt8(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("a", this.A);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2762,6 +3048,9 @@ internal static class Keyword
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.ClashParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2777,7 +3066,7 @@ internal static class Keyword
         public const ulong TypeId = 0x8d977ff78776d93bUL;
 
         /// <summary>Reads Client_. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2789,6 +3078,14 @@ internal static class Keyword
 
             /// <summary>The field b.</summary>
             public byte B => _raw.GetUInt8(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("b", this.B);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2815,6 +3112,9 @@ internal static class Keyword
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.Client_.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
@@ -2892,7 +3192,7 @@ internal static class Keyword
             public const ulong TypeId = 0xa8652013a606336dUL;
 
             /// <summary>Reads Detail. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2907,6 +3207,14 @@ internal static class Keyword
 
                 /// <summary>The field k.</summary>
                 public global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.Client K => _raw.GetPointer(0).Get<global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.Client>();
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    if (HasK) print("k", _raw.GetPointer(0));
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2935,6 +3243,9 @@ internal static class Keyword
 
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.IServer_.Detail.Reader AsReader() => new(_raw.AsReader());
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
 
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
@@ -2970,7 +3281,7 @@ internal static class Keyword
             public const ulong TypeId = 0xff907adef7803908UL;
 
             /// <summary>Reads CParams. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2979,6 +3290,13 @@ internal static class Keyword
 
                 /// <summary>The struct without its type.</summary>
                 public global::Wetware.Capnp.StructReader Raw => _raw;
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2999,6 +3317,9 @@ internal static class Keyword
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.IServer_.CParams.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3014,7 +3335,7 @@ internal static class Keyword
             public const ulong TypeId = 0xfcd45dd6ae9874d6UL;
 
             /// <summary>Reads CResults. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3029,6 +3350,14 @@ internal static class Keyword
 
                 /// <summary>The field d.</summary>
                 public global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.IServer_.Detail.Reader D => _raw.GetPointer(0).Get<global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.IServer_.Detail.Reader>();
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    if (HasD) print("d", this.D);
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3067,6 +3396,9 @@ internal static class Keyword
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.IServer_.CResults.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3102,7 +3434,7 @@ internal static class Keyword
         public const ulong TypeId = 0xbb82c55696be937eUL;
 
         /// <summary>Reads DisposeParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3111,6 +3443,13 @@ internal static class Keyword
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3131,6 +3470,9 @@ internal static class Keyword
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.DisposeParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3146,7 +3488,7 @@ internal static class Keyword
         public const ulong TypeId = 0x886936fd9af75868UL;
 
         /// <summary>Reads DisposeResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3155,6 +3497,13 @@ internal static class Keyword
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3175,6 +3524,9 @@ internal static class Keyword
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.DisposeResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3190,7 +3542,7 @@ internal static class Keyword
         public const ulong TypeId = 0xc5a0f17624e54b4bUL;
 
         /// <summary>Reads AddRefParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3208,6 +3560,15 @@ internal static class Keyword
 
             /// <summary>The field cancellation.</summary>
             public byte Cancellation => _raw.GetUInt8(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasRequest) print("request", this.Request);
+                print("cancellation", this.Cancellation);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3253,6 +3614,9 @@ internal static class Keyword
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.AddRefParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3268,7 +3632,7 @@ internal static class Keyword
         public const ulong TypeId = 0xa693f102f7df9ac3UL;
 
         /// <summary>Reads AddRefResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3277,6 +3641,13 @@ internal static class Keyword
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3297,6 +3668,9 @@ internal static class Keyword
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.AddRefResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3312,7 +3686,7 @@ internal static class Keyword
         public const ulong TypeId = 0xb7f6eff036b92b0aUL;
 
         /// <summary>Reads ClassParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3339,6 +3713,18 @@ internal static class Keyword
 
             /// <summary>The field in.</summary>
             public bool In => _raw.GetBool(16);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasThis) print("this", this.This);
+                if (HasBase) print("base", _raw.GetPointer(1));
+                print("out", this.Out);
+                print("in", this.In);
+                print("void", null);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3400,6 +3786,9 @@ internal static class Keyword
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.ClassParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3434,7 +3823,7 @@ internal static class Keyword
         public const ulong TypeId = 0x938fd9d56a6030d6UL;
 
         /// <summary>Reads ClassResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3443,6 +3832,13 @@ internal static class Keyword
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3463,6 +3859,9 @@ internal static class Keyword
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.ClassResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3478,7 +3877,7 @@ internal static class Keyword
         public const ulong TypeId = 0xfadab0ae303134d5UL;
 
         /// <summary>Reads DispatchParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3487,6 +3886,13 @@ internal static class Keyword
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3507,6 +3913,9 @@ internal static class Keyword
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.DispatchParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3522,7 +3931,7 @@ internal static class Keyword
         public const ulong TypeId = 0x81186bb8139e9e0dUL;
 
         /// <summary>Reads DispatchResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3531,6 +3940,13 @@ internal static class Keyword
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3551,6 +3967,9 @@ internal static class Keyword
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.DispatchResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3566,7 +3985,7 @@ internal static class Keyword
         public const ulong TypeId = 0x88d812abaff91fe2UL;
 
         /// <summary>Reads FromParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3581,6 +4000,14 @@ internal static class Keyword
 
             /// <summary>The field x.</summary>
             public global::Wetware.Capnp.TextReader X => _raw.GetPointer(0).GetText();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasX) print("x", this.X);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3619,6 +4046,9 @@ internal static class Keyword
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.FromParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3634,7 +4064,7 @@ internal static class Keyword
         public const ulong TypeId = 0xdda270e51fc1d5feUL;
 
         /// <summary>Reads ToStringParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3643,6 +4073,13 @@ internal static class Keyword
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3663,6 +4100,9 @@ internal static class Keyword
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.ToStringParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3678,7 +4118,7 @@ internal static class Keyword
         public const ulong TypeId = 0xe7551aae3c07c947UL;
 
         /// <summary>Reads ToStringResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3693,6 +4133,14 @@ internal static class Keyword
 
             /// <summary>The field text.</summary>
             public global::Wetware.Capnp.TextReader Text => _raw.GetPointer(0).GetText();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasText) print("text", this.Text);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3731,6 +4179,9 @@ internal static class Keyword
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.ToStringResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3746,7 +4197,7 @@ internal static class Keyword
         public const ulong TypeId = 0xebe0cc27de3ce674UL;
 
         /// <summary>Reads CapabilityParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3755,6 +4206,13 @@ internal static class Keyword
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3775,6 +4233,9 @@ internal static class Keyword
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.CapabilityParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3790,7 +4251,7 @@ internal static class Keyword
         public const ulong TypeId = 0xcf4afaafef9e0190UL;
 
         /// <summary>Reads CapabilityResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3811,6 +4272,15 @@ internal static class Keyword
 
             /// <summary>The field client.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.Client Client => _raw.GetPointer(1).Get<global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.Client>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasCapability) print("capability", _raw.GetPointer(0));
+                if (HasClient) print("client", _raw.GetPointer(1));
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3849,6 +4319,9 @@ internal static class Keyword
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.CapabilityResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3886,7 +4359,7 @@ internal static class Keyword
         public const ulong TypeId = 0xf36092e20fbaeecaUL;
 
         /// <summary>Reads ClashParams_. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3895,6 +4368,13 @@ internal static class Keyword
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3915,6 +4395,9 @@ internal static class Keyword
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.ClashParams_.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3930,7 +4413,7 @@ internal static class Keyword
         public const ulong TypeId = 0xf3ec25452fff19d5UL;
 
         /// <summary>Reads ClashResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3939,6 +4422,13 @@ internal static class Keyword
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3958,6 +4448,9 @@ internal static class Keyword
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.ClashResults.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
@@ -4083,7 +4576,7 @@ internal static class Diamond
         public const ulong TypeId = 0xe1d31fc8248b5432UL;
 
         /// <summary>Reads BottomParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4092,6 +4585,13 @@ internal static class Diamond
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4112,6 +4612,9 @@ internal static class Diamond
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Diamond.BottomParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -4127,7 +4630,7 @@ internal static class Diamond
         public const ulong TypeId = 0xb63a381a2ddded23UL;
 
         /// <summary>Reads BottomResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4142,6 +4645,14 @@ internal static class Diamond
 
             /// <summary>The field next.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Diamond.Client Next => _raw.GetPointer(0).Get<global::Wetware.Generator.Tests.Generated.HardInterfaces.Diamond.Client>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasNext) print("next", _raw.GetPointer(0));
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4170,6 +4681,9 @@ internal static class Diamond
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Diamond.BottomResults.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
@@ -4292,7 +4806,7 @@ internal static class Left
         public const ulong TypeId = 0x9ddb80f1805e642eUL;
 
         /// <summary>Reads LeftParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4301,6 +4815,13 @@ internal static class Left
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4321,6 +4842,9 @@ internal static class Left
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Left.LeftParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -4336,7 +4860,7 @@ internal static class Left
         public const ulong TypeId = 0xa09d3fe04c384c65UL;
 
         /// <summary>Reads LeftResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4345,6 +4869,13 @@ internal static class Left
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4365,6 +4896,9 @@ internal static class Left
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Left.LeftResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -4380,7 +4914,7 @@ internal static class Left
         public const ulong TypeId = 0xbb773d087c494169UL;
 
         /// <summary>Reads SameParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4389,6 +4923,13 @@ internal static class Left
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4409,6 +4950,9 @@ internal static class Left
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Left.SameParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -4424,7 +4968,7 @@ internal static class Left
         public const ulong TypeId = 0xeb041021b8c86c12UL;
 
         /// <summary>Reads SameResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4433,6 +4977,13 @@ internal static class Left
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4452,6 +5003,9 @@ internal static class Left
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Left.SameResults.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
@@ -4555,7 +5109,7 @@ internal static class Right
         public const ulong TypeId = 0xaee00ac8302a5e69UL;
 
         /// <summary>Reads RightParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4564,6 +5118,13 @@ internal static class Right
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4584,6 +5145,9 @@ internal static class Right
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Right.RightParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -4599,7 +5163,7 @@ internal static class Right
         public const ulong TypeId = 0xe6b748c4c3fdc262UL;
 
         /// <summary>Reads RightResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4608,6 +5172,13 @@ internal static class Right
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4628,6 +5199,9 @@ internal static class Right
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Right.RightResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -4643,7 +5217,7 @@ internal static class Right
         public const ulong TypeId = 0xe64cf3a4a26956f8UL;
 
         /// <summary>Reads SameParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4652,6 +5226,13 @@ internal static class Right
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4672,6 +5253,9 @@ internal static class Right
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Right.SameParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -4687,7 +5271,7 @@ internal static class Right
         public const ulong TypeId = 0xbdcc1c7de633a03cUL;
 
         /// <summary>Reads SameResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4696,6 +5280,13 @@ internal static class Right
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4715,6 +5306,9 @@ internal static class Right
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Right.SameResults.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
@@ -4798,7 +5392,7 @@ internal static class Top
         public const ulong TypeId = 0xb39ecdfd9181416cUL;
 
         /// <summary>Reads TopParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4813,6 +5407,14 @@ internal static class Top
 
             /// <summary>The field text.</summary>
             public global::Wetware.Capnp.TextReader Text => _raw.GetPointer(0).GetText();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasText) print("text", this.Text);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4851,6 +5453,9 @@ internal static class Top
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Top.TopParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -4866,7 +5471,7 @@ internal static class Top
         public const ulong TypeId = 0xca3bd7528ce7f94eUL;
 
         /// <summary>Reads TopResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4881,6 +5486,14 @@ internal static class Top
 
             /// <summary>The field top.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Top.Client Top => _raw.GetPointer(0).Get<global::Wetware.Generator.Tests.Generated.HardInterfaces.Top.Client>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasTop) print("top", _raw.GetPointer(0));
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4909,6 +5522,9 @@ internal static class Top
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Top.TopResults.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
@@ -4945,7 +5561,7 @@ internal static class Holder
     public const ulong TypeId = 0xb3fd19abc00a3bb6UL;
 
     /// <summary>Reads Holder. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4966,6 +5582,16 @@ internal static class Holder
 
         /// <summary>The group either.</summary>
         public global::Wetware.Generator.Tests.Generated.HardInterfaces.Holder.Either.Reader Either => new(_raw);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("nested", this.Nested);
+            if (HasStores) print("stores", this.Stores);
+            print("either", this.Either);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -5010,6 +5636,9 @@ internal static class Holder
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Generator.Tests.Generated.HardInterfaces.Holder.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 4);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -5046,7 +5675,7 @@ internal static class Holder
         public const ulong TypeId = 0xba84c0b127fe69ffUL;
 
         /// <summary>Reads Nested. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -5067,6 +5696,15 @@ internal static class Holder
 
             /// <summary>The field deeper.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Holder.Reader Deeper => _raw.GetPointer(1).Get<global::Wetware.Generator.Tests.Generated.HardInterfaces.Holder.Reader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasService) print("service", _raw.GetPointer(0));
+                if (HasDeeper) print("deeper", this.Deeper);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -5113,6 +5751,9 @@ internal static class Holder
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Holder.Nested.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 4);
 
@@ -5164,7 +5805,7 @@ internal static class Holder
         }
 
         /// <summary>Reads Either. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -5188,6 +5829,16 @@ internal static class Holder
 
             /// <summary>The field right.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Right.Client Right => _raw.GetPointer(3).Get<global::Wetware.Generator.Tests.Generated.HardInterfaces.Right.Client>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (_raw.GetUInt16(0) == 0) print("none", null);
+                if (_raw.GetUInt16(0) == 1) print("left", _raw.GetPointer(3));
+                if (_raw.GetUInt16(0) == 2) print("right", _raw.GetPointer(3));
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -5239,6 +5890,9 @@ internal static class Holder
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Holder.Either.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 4);
 

@@ -10,7 +10,7 @@ internal static class Keywords
     public const ulong TypeId = 0xf638bc08a001922bUL;
 
     /// <summary>Reads Keywords. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -130,6 +130,41 @@ internal static class Keywords
 
         /// <summary>The field referenceEquals.</summary>
         public bool ReferenceEquals_ => _raw.GetBool(67);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("class", this.Class);
+            if (HasNamespace) print("namespace", this.Namespace);
+            print("int", this.Int);
+            if (HasString) print("string", this.String);
+            print("event", this.Event);
+            if (HasOperator) print("operator", this.Operator);
+            print("raw", this.Raw_);
+            print("which", this.Which_);
+            if (HasReader_) print("reader", this.Reader_);
+            if (HasBuilder_) print("builder", this.Builder_);
+            if (HasPipeline_) print("pipeline", this.Pipeline_);
+            print("size", this.Size);
+            print("wrap", this.Wrap);
+            print("read", this.Read);
+            print("get", this.Get);
+            print("init", this.Init);
+            print("equals", this.Equals_);
+            print("getHashCode", this.GetHashCode_);
+            if (HasToString_) print("toString", this.ToString_);
+            if (HasGetType_) print("getType", this.GetType_);
+            print("typeId", this.TypeId);
+            if (HasAsReader_) print("asReader", this.AsReader_);
+            print("value", this.Value);
+            print("field", this.Field);
+            if (HasKeywords) print("keywords", this.Keywords);
+            print("finalize", null);
+            print("memberwiseClone", this.MemberwiseClone_);
+            print("referenceEquals", this.ReferenceEquals_);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -449,6 +484,9 @@ internal static class Keywords
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Generator.Tests.Generated.Hard.Keywords.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(8, 10);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -474,7 +512,7 @@ internal static class Clashes
     }
 
     /// <summary>Reads Clashes. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -525,6 +563,25 @@ internal static class Clashes
 
         /// <summary>The group or.</summary>
         public global::Wetware.Generator.Tests.Generated.Hard.Clashes.Or.Reader Or => new(_raw);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasFoo_) print("foo", this.Foo);
+            print("hasFoo", this.HasFoo);
+            print("initFoo", this.InitFoo);
+            print("setFoo", this.SetFoo);
+            print("disownFoo", this.DisownFoo);
+            print("adoptFoo", this.AdoptFoo);
+            print("clearFoo", this.ClearFoo);
+            if (HasInner) print("inner", this.Inner);
+            print("group", this.Group);
+            print("detail", this.Detail);
+            if (_raw.GetUInt16(2) == 0) print("either", null);
+            if (_raw.GetUInt16(2) == 1) print("or", this.Or);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -648,6 +705,9 @@ internal static class Clashes
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Generator.Tests.Generated.Hard.Clashes.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 3);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -662,7 +722,7 @@ internal static class Clashes
         public const ulong TypeId = 0xc2a07192debd5a77UL;
 
         /// <summary>Reads Inner. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -677,6 +737,14 @@ internal static class Clashes
 
             /// <summary>The field clashes.</summary>
             public global::Wetware.Generator.Tests.Generated.Hard.Clashes.Inner.Clashes.Reader Clashes => _raw.GetPointer(0).Get<global::Wetware.Generator.Tests.Generated.Hard.Clashes.Inner.Clashes.Reader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasClashes) print("clashes", this.Clashes);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -715,6 +783,9 @@ internal static class Clashes
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.Hard.Clashes.Inner.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -729,7 +800,7 @@ internal static class Clashes
             public const ulong TypeId = 0xa7036a34db25d286UL;
 
             /// <summary>Reads Clashes. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -744,6 +815,14 @@ internal static class Clashes
 
                 /// <summary>The field inner.</summary>
                 public global::Wetware.Generator.Tests.Generated.Hard.Clashes.Inner.Clashes.Inner.Reader Inner => _raw.GetPointer(0).Get<global::Wetware.Generator.Tests.Generated.Hard.Clashes.Inner.Clashes.Inner.Reader>();
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    if (HasInner) print("inner", this.Inner);
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -782,6 +861,9 @@ internal static class Clashes
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Generator.Tests.Generated.Hard.Clashes.Inner.Clashes.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -796,7 +878,7 @@ internal static class Clashes
                 public const ulong TypeId = 0xea2eeffed75571efUL;
 
                 /// <summary>Reads Inner. Valid while its message is open.</summary>
-                public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+                public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
                 {
                     private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -811,6 +893,14 @@ internal static class Clashes
 
                     /// <summary>The field text.</summary>
                     public global::Wetware.Capnp.TextReader Text => _raw.GetPointer(0).GetText();
+
+                    /// <summary>The content, for logs and debuggers.</summary>
+                    public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                    void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                    {
+                        if (HasText) print("text", this.Text);
+                    }
 
                     static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -849,6 +939,9 @@ internal static class Clashes
                     /// <summary>A reader of the current content.</summary>
                     public global::Wetware.Generator.Tests.Generated.Hard.Clashes.Inner.Clashes.Inner.Reader AsReader() => new(_raw.AsReader());
 
+                    /// <summary>The content, for logs and debuggers.</summary>
+                    public override string ToString() => AsReader().ToString();
+
                     static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
                     static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -866,7 +959,7 @@ internal static class Clashes
         public const ulong TypeId = 0xb78a9580fca60a37UL;
 
         /// <summary>Reads Detail. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -878,6 +971,14 @@ internal static class Clashes
 
             /// <summary>The field y.</summary>
             public byte Y => _raw.GetUInt8(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("y", this.Y);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -905,6 +1006,9 @@ internal static class Clashes
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.Hard.Clashes.Detail.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -930,7 +1034,7 @@ internal static class Clashes
         public const ulong TypeId = 0xcdee252af77ff205UL;
 
         /// <summary>Reads Reader_. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -942,6 +1046,14 @@ internal static class Clashes
 
             /// <summary>The field a.</summary>
             public byte A => _raw.GetUInt8(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("a", this.A);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -969,6 +1081,9 @@ internal static class Clashes
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.Hard.Clashes.Reader_.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -984,7 +1099,7 @@ internal static class Clashes
         public const ulong TypeId = 0xe8effd9c50348ebeUL;
 
         /// <summary>Reads Builder_. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -996,6 +1111,14 @@ internal static class Clashes
 
             /// <summary>The field a.</summary>
             public global::Wetware.Generator.Tests.Generated.Hard.Clashes.Which_ A => (global::Wetware.Generator.Tests.Generated.Hard.Clashes.Which_)_raw.GetUInt16(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("a", this.A);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1023,6 +1146,9 @@ internal static class Clashes
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.Hard.Clashes.Builder_.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1038,7 +1164,7 @@ internal static class Clashes
         public const ulong TypeId = 0xef2d046e9b14eec5UL;
 
         /// <summary>Reads Group. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1050,6 +1176,14 @@ internal static class Clashes
 
             /// <summary>The group group.</summary>
             public global::Wetware.Generator.Tests.Generated.Hard.Clashes.Group.Group_.Reader Group => new(_raw);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("group", this.Group);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1073,6 +1207,9 @@ internal static class Clashes
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.Hard.Clashes.Group.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1087,7 +1224,7 @@ internal static class Clashes
             public const ulong TypeId = 0xbdf4785551419fcfUL;
 
             /// <summary>Reads Group_. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1099,6 +1236,14 @@ internal static class Clashes
 
                 /// <summary>The field group.</summary>
                 public byte Group => _raw.GetUInt8(1);
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    print("group", this.Group);
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1126,6 +1271,9 @@ internal static class Clashes
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Generator.Tests.Generated.Hard.Clashes.Group.Group_.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 3);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1142,7 +1290,7 @@ internal static class Clashes
         public const ulong TypeId = 0xd217125520c00c85UL;
 
         /// <summary>Reads Detail_. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1154,6 +1302,14 @@ internal static class Clashes
 
             /// <summary>The field x.</summary>
             public byte X => _raw.GetUInt8(2);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("x", this.X);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1180,6 +1336,9 @@ internal static class Clashes
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.Hard.Clashes.Detail_.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 3);
 
@@ -1209,7 +1368,7 @@ internal static class Clashes
         }
 
         /// <summary>Reads Or. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1236,6 +1395,16 @@ internal static class Clashes
 
             /// <summary>The field which.</summary>
             public global::Wetware.Generator.Tests.Generated.Hard.Clashes.Which_ Which_ => (global::Wetware.Generator.Tests.Generated.Hard.Clashes.Which_)_raw.GetUInt16(4);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (_raw.GetUInt16(3) == 0) print("reader", this.Reader_);
+                if (_raw.GetUInt16(3) == 1) print("builder", this.Builder_);
+                if (_raw.GetUInt16(3) == 2) print("which", this.Which_);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1330,6 +1499,9 @@ internal static class Clashes
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.Hard.Clashes.Or.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1378,7 +1550,7 @@ internal static class LateUnion
     }
 
     /// <summary>Reads LateUnion. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1414,6 +1586,19 @@ internal static class LateUnion
 
         /// <summary>The field c.</summary>
         public float C => _raw.GetFloat32(1, global::System.BitConverter.UInt32BitsToSingle(0x7fc00000u));
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("a", this.A);
+            if (HasB) print("b", this.B);
+            if (_raw.GetUInt16(1) == 1) print("late", this.Late);
+            if (_raw.GetUInt16(1) == 0) print("later", this.Later);
+            if (_raw.GetUInt16(1) == 2) print("latest", this.Latest);
+            print("c", this.C);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1524,6 +1709,9 @@ internal static class LateUnion
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Generator.Tests.Generated.Hard.LateUnion.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 3);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1538,7 +1726,7 @@ internal static class LateUnion
         public const ulong TypeId = 0xa58bf19c0f136d58UL;
 
         /// <summary>Reads Latest. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1559,6 +1747,16 @@ internal static class LateUnion
 
             /// <summary>The group z.</summary>
             public global::Wetware.Generator.Tests.Generated.Hard.LateUnion.Latest.Z.Reader Z => new(_raw);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("x", this.X);
+                if (HasY) print("y", this.Y);
+                print("z", this.Z);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1607,6 +1805,9 @@ internal static class LateUnion
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.Hard.LateUnion.Latest.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1631,7 +1832,7 @@ internal static class LateUnion
             }
 
             /// <summary>Reads Z. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1649,6 +1850,15 @@ internal static class LateUnion
 
                 /// <summary>The field q.</summary>
                 public global::Wetware.Generator.Tests.Generated.Hard.LateUnion.Reader Q => _raw.GetPointer(2).Get<global::Wetware.Generator.Tests.Generated.Hard.LateUnion.Reader>();
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    if (_raw.GetUInt16(8) == 0) print("p", null);
+                    if (_raw.GetUInt16(8) == 1) print("q", this.Q);
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1705,6 +1915,9 @@ internal static class LateUnion
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Generator.Tests.Generated.Hard.LateUnion.Latest.Z.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 3);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1722,7 +1935,7 @@ internal static class Deep
     public const ulong TypeId = 0xcfc826528bab11d3UL;
 
     /// <summary>Reads Deep. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1737,6 +1950,14 @@ internal static class Deep
 
         /// <summary>The field last.</summary>
         public global::Wetware.Generator.Tests.Generated.Hard.Deep.A.B.C.D.E.F.G.Reader Last => _raw.GetPointer(0).Get<global::Wetware.Generator.Tests.Generated.Hard.Deep.A.B.C.D.E.F.G.Reader>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasLast) print("last", this.Last);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1775,6 +1996,9 @@ internal static class Deep
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Generator.Tests.Generated.Hard.Deep.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1789,7 +2013,7 @@ internal static class Deep
         public const ulong TypeId = 0xde502ee8a1c46394UL;
 
         /// <summary>Reads A. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1798,6 +2022,13 @@ internal static class Deep
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1818,6 +2049,9 @@ internal static class Deep
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.Hard.Deep.A.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1832,7 +2066,7 @@ internal static class Deep
             public const ulong TypeId = 0xee2b2d0a32f6278bUL;
 
             /// <summary>Reads B. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1841,6 +2075,13 @@ internal static class Deep
 
                 /// <summary>The struct without its type.</summary>
                 public global::Wetware.Capnp.StructReader Raw => _raw;
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1861,6 +2102,9 @@ internal static class Deep
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Generator.Tests.Generated.Hard.Deep.A.B.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1875,7 +2119,7 @@ internal static class Deep
                 public const ulong TypeId = 0xcb3e5d9b4bd10121UL;
 
                 /// <summary>Reads C. Valid while its message is open.</summary>
-                public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+                public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
                 {
                     private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1884,6 +2128,13 @@ internal static class Deep
 
                     /// <summary>The struct without its type.</summary>
                     public global::Wetware.Capnp.StructReader Raw => _raw;
+
+                    /// <summary>The content, for logs and debuggers.</summary>
+                    public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                    void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                    {
+                    }
 
                     static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1904,6 +2155,9 @@ internal static class Deep
                     /// <summary>A reader of the current content.</summary>
                     public global::Wetware.Generator.Tests.Generated.Hard.Deep.A.B.C.Reader AsReader() => new(_raw.AsReader());
 
+                    /// <summary>The content, for logs and debuggers.</summary>
+                    public override string ToString() => AsReader().ToString();
+
                     static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
                     static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1918,7 +2172,7 @@ internal static class Deep
                     public const ulong TypeId = 0xadd8658a5176e4d2UL;
 
                     /// <summary>Reads D. Valid while its message is open.</summary>
-                    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+                    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
                     {
                         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1927,6 +2181,13 @@ internal static class Deep
 
                         /// <summary>The struct without its type.</summary>
                         public global::Wetware.Capnp.StructReader Raw => _raw;
+
+                        /// <summary>The content, for logs and debuggers.</summary>
+                        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                        {
+                        }
 
                         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1947,6 +2208,9 @@ internal static class Deep
                         /// <summary>A reader of the current content.</summary>
                         public global::Wetware.Generator.Tests.Generated.Hard.Deep.A.B.C.D.Reader AsReader() => new(_raw.AsReader());
 
+                        /// <summary>The content, for logs and debuggers.</summary>
+                        public override string ToString() => AsReader().ToString();
+
                         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
                         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1961,7 +2225,7 @@ internal static class Deep
                         public const ulong TypeId = 0xcc53af8fbebd12edUL;
 
                         /// <summary>Reads E. Valid while its message is open.</summary>
-                        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+                        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
                         {
                             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1970,6 +2234,13 @@ internal static class Deep
 
                             /// <summary>The struct without its type.</summary>
                             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+                            /// <summary>The content, for logs and debuggers.</summary>
+                            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                            {
+                            }
 
                             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1990,6 +2261,9 @@ internal static class Deep
                             /// <summary>A reader of the current content.</summary>
                             public global::Wetware.Generator.Tests.Generated.Hard.Deep.A.B.C.D.E.Reader AsReader() => new(_raw.AsReader());
 
+                            /// <summary>The content, for logs and debuggers.</summary>
+                            public override string ToString() => AsReader().ToString();
+
                             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
                             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2004,7 +2278,7 @@ internal static class Deep
                             public const ulong TypeId = 0xe050b506278e40cbUL;
 
                             /// <summary>Reads F. Valid while its message is open.</summary>
-                            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+                            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
                             {
                                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2013,6 +2287,13 @@ internal static class Deep
 
                                 /// <summary>The struct without its type.</summary>
                                 public global::Wetware.Capnp.StructReader Raw => _raw;
+
+                                /// <summary>The content, for logs and debuggers.</summary>
+                                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                                {
+                                }
 
                                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2033,6 +2314,9 @@ internal static class Deep
                                 /// <summary>A reader of the current content.</summary>
                                 public global::Wetware.Generator.Tests.Generated.Hard.Deep.A.B.C.D.E.F.Reader AsReader() => new(_raw.AsReader());
 
+                                /// <summary>The content, for logs and debuggers.</summary>
+                                public override string ToString() => AsReader().ToString();
+
                                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
                                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2047,7 +2331,7 @@ internal static class Deep
                                 public const ulong TypeId = 0x964cd51dd1e76cb7UL;
 
                                 /// <summary>Reads G. Valid while its message is open.</summary>
-                                public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+                                public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
                                 {
                                     private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2074,6 +2358,16 @@ internal static class Deep
 
                                     /// <summary>The field g.</summary>
                                     public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.StructListReader<global::Wetware.Generator.Tests.Generated.Hard.Deep.A.B.C.D.E.F.G.Reader>>> G => _raw.GetPointer(2).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.StructListReader<global::Wetware.Generator.Tests.Generated.Hard.Deep.A.B.C.D.E.F.G.Reader>>>>();
+
+                                    /// <summary>The content, for logs and debuggers.</summary>
+                                    public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                                    void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                                    {
+                                        if (HasDeep) print("deep", this.Deep);
+                                        if (HasA) print("a", this.A);
+                                        if (HasG) print("g", this.G);
+                                    }
 
                                     static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2148,6 +2442,9 @@ internal static class Deep
                                     /// <summary>A reader of the current content.</summary>
                                     public global::Wetware.Generator.Tests.Generated.Hard.Deep.A.B.C.D.E.F.G.Reader AsReader() => new(_raw.AsReader());
 
+                                    /// <summary>The content, for logs and debuggers.</summary>
+                                    public override string ToString() => AsReader().ToString();
+
                                     static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 3);
 
                                     static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2173,7 +2470,7 @@ internal static class Empty
     public const ulong TypeId = 0xce1312bd081f1864UL;
 
     /// <summary>Reads Empty. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2182,6 +2479,13 @@ internal static class Empty
 
         /// <summary>The struct without its type.</summary>
         public global::Wetware.Capnp.StructReader Raw => _raw;
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2201,6 +2505,9 @@ internal static class Empty
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Generator.Tests.Generated.Hard.Empty.Reader AsReader() => new(_raw.AsReader());
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
 
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
@@ -2239,7 +2546,7 @@ internal static class Defaults
     private static readonly global::Wetware.Capnp.PointerDefault _otherDefault = new([0, 0, 0, 0, 1, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 74, 0, 0, 0, 105, 109, 112, 111, 114, 116, 101, 100, 0, 0, 0, 0, 0, 0, 0, 0]);
 
     /// <summary>Reads Defaults. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2353,6 +2660,37 @@ internal static class Defaults
 
         /// <summary>The field other.</summary>
         public global::Wetware.Generator.Tests.Generated.Other.Thing.Reader Other => _raw.GetPointer(10, _otherDefault).Get<global::Wetware.Generator.Tests.Generated.Other.Thing.Reader>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("bool", this.Bool);
+            print("int8", this.Int8);
+            print("int16", this.Int16);
+            print("int32", this.Int32);
+            print("int64", this.Int64);
+            print("uint8", this.Uint8);
+            print("uint16", this.Uint16);
+            print("uint32", this.Uint32);
+            print("uint64", this.Uint64);
+            print("float32", this.Float32);
+            print("float64", this.Float64);
+            print("words", this.Words);
+            if (HasText) print("text", this.Text);
+            if (HasData) print("data", this.Data);
+            if (HasBools) print("bools", this.Bools);
+            if (HasNumbers) print("numbers", this.Numbers);
+            if (HasTexts) print("texts", this.Texts);
+            if (HasStruct) print("struct", this.Struct);
+            if (HasPoints) print("points", this.Points);
+            if (HasLists) print("lists", this.Lists);
+            if (HasEnums) print("enums", this.Enums);
+            if (HasVoids) print("voids", this.Voids);
+            print("notANumber", this.NotANumber);
+            if (HasOther) print("other", this.Other);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2662,6 +3000,9 @@ internal static class Defaults
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Generator.Tests.Generated.Hard.Defaults.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(7, 11);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2677,7 +3018,7 @@ internal static class Point
     public const ulong TypeId = 0xe3eb6f9e5a7123e9UL;
 
     /// <summary>Reads Point. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2698,6 +3039,16 @@ internal static class Point
 
         /// <summary>The field label.</summary>
         public global::Wetware.Capnp.TextReader Label => _raw.GetPointer(0).GetText();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("x", this.X);
+            print("y", this.Y);
+            if (HasLabel) print("label", this.Label);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2750,6 +3101,9 @@ internal static class Point
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Generator.Tests.Generated.Hard.Point.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2765,7 +3119,7 @@ internal static class AnyKinds
     public const ulong TypeId = 0x8a303ff2eeb2d6dfUL;
 
     /// <summary>Reads AnyKinds. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2816,6 +3170,20 @@ internal static class AnyKinds
 
         /// <summary>The field things.</summary>
         public global::Wetware.Capnp.StructListReader<global::Wetware.Generator.Tests.Generated.Other.Thing.Reader> Things => _raw.GetPointer(6).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Generator.Tests.Generated.Other.Thing.Reader>>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasAny) print("any", this.Any);
+            if (HasStruct) print("struct", this.Struct);
+            if (HasList) print("list", this.List);
+            if (HasLists) print("lists", this.Lists);
+            if (HasOther) print("other", this.Other);
+            if (HasKinds) print("kinds", this.Kinds);
+            if (HasThings) print("things", this.Things);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2968,6 +3336,9 @@ internal static class AnyKinds
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Generator.Tests.Generated.Hard.AnyKinds.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 7);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2983,7 +3354,7 @@ internal static class Rechristened
     public const ulong TypeId = 0xd86e8ed0a652ea84UL;
 
     /// <summary>Reads Rechristened. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3001,6 +3372,16 @@ internal static class Rechristened
 
         /// <summary>The group u.</summary>
         public global::Wetware.Generator.Tests.Generated.Hard.Rechristened.Choice.Reader Choice => new(_raw);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("old", this.Fresh);
+            print("taken", this.Taken);
+            print("u", this.Choice);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3038,6 +3419,9 @@ internal static class Rechristened
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Generator.Tests.Generated.Hard.Rechristened.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3062,7 +3446,7 @@ internal static class Rechristened
         }
 
         /// <summary>Reads Choice. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3074,6 +3458,15 @@ internal static class Rechristened
 
             /// <summary>The active member of the union.</summary>
             public global::Wetware.Generator.Tests.Generated.Hard.Rechristened.Choice.Which Which => (global::Wetware.Generator.Tests.Generated.Hard.Rechristened.Choice.Which)_raw.GetUInt16(1);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (_raw.GetUInt16(1) == 0) print("a", null);
+                if (_raw.GetUInt16(1) == 1) print("b", null);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3103,6 +3496,9 @@ internal static class Rechristened
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Generator.Tests.Generated.Hard.Rechristened.Choice.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3119,7 +3515,7 @@ internal static class Map
     public const ulong TypeId = 0x98604c2a9198a3bdUL;
 
     /// <summary>Reads Map. Valid while its message is open.</summary>
-    public readonly struct Reader<TKey, TValue> : global::Wetware.Capnp.IStructReader<Reader<TKey, TValue>>
+    public readonly struct Reader<TKey, TValue> : global::Wetware.Capnp.IStructReader<Reader<TKey, TValue>>, global::Wetware.Capnp.IPrintable
         where TKey : global::Wetware.Capnp.IPointerReader<TKey>
         where TValue : global::Wetware.Capnp.IPointerReader<TValue>
     {
@@ -3142,6 +3538,15 @@ internal static class Map
 
         /// <summary>The field default.</summary>
         public TValue Default => _raw.GetPointer(1).Get<TValue>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasEntries) print("entries", this.Entries);
+            if (HasDefault) print("default", this.Default);
+        }
 
         static Reader<TKey, TValue> global::Wetware.Capnp.IStructReader<Reader<TKey, TValue>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3204,6 +3609,9 @@ internal static class Map
             where TKeyReader : global::Wetware.Capnp.IPointerReader<TKeyReader>
             where TValueReader : global::Wetware.Capnp.IPointerReader<TValueReader> => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader<global::Wetware.Capnp.PointerReader, global::Wetware.Capnp.PointerReader>().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TKey, TValue>>.Size => new(0, 2);
 
         static Builder<TKey, TValue> global::Wetware.Capnp.IStructBuilder<Builder<TKey, TValue>>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3218,7 +3626,7 @@ internal static class Map
         public const ulong TypeId = 0x9897cd43134f646fUL;
 
         /// <summary>Reads Entry. Valid while its message is open.</summary>
-        public readonly struct Reader<TKey, TValue> : global::Wetware.Capnp.IStructReader<Reader<TKey, TValue>>
+        public readonly struct Reader<TKey, TValue> : global::Wetware.Capnp.IStructReader<Reader<TKey, TValue>>, global::Wetware.Capnp.IPrintable
             where TKey : global::Wetware.Capnp.IPointerReader<TKey>
             where TValue : global::Wetware.Capnp.IPointerReader<TValue>
         {
@@ -3256,6 +3664,18 @@ internal static class Map
 
             /// <summary>The group u.</summary>
             public global::Wetware.Generator.Tests.Generated.Hard.Map.Entry.U.Reader<TKey, TValue> U => new(_raw);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasKey) print("key", this.Key);
+                if (HasValue) print("value", this.Value);
+                if (HasParent) print("parent", this.Parent);
+                if (HasFlipped) print("flipped", this.Flipped);
+                print("u", this.U);
+            }
 
             static Reader<TKey, TValue> global::Wetware.Capnp.IStructReader<Reader<TKey, TValue>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3359,6 +3779,9 @@ internal static class Map
                 where TKeyReader : global::Wetware.Capnp.IPointerReader<TKeyReader>
                 where TValueReader : global::Wetware.Capnp.IPointerReader<TValueReader> => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader<global::Wetware.Capnp.PointerReader, global::Wetware.Capnp.PointerReader>().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TKey, TValue>>.Size => new(1, 5);
 
             static Builder<TKey, TValue> global::Wetware.Capnp.IStructBuilder<Builder<TKey, TValue>>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3386,7 +3809,7 @@ internal static class Map
             }
 
             /// <summary>Reads U. Valid while its message is open.</summary>
-            public readonly struct Reader<TKey, TValue> : global::Wetware.Capnp.IStructReader<Reader<TKey, TValue>>
+            public readonly struct Reader<TKey, TValue> : global::Wetware.Capnp.IStructReader<Reader<TKey, TValue>>, global::Wetware.Capnp.IPrintable
                 where TKey : global::Wetware.Capnp.IPointerReader<TKey>
                 where TValue : global::Wetware.Capnp.IPointerReader<TValue>
             {
@@ -3412,6 +3835,16 @@ internal static class Map
 
                 /// <summary>The field list.</summary>
                 public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> List => _raw.GetPointer(4).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    if (_raw.GetUInt16(0) == 0) print("none", null);
+                    if (_raw.GetUInt16(0) == 1) print("key", this.Key);
+                    if (_raw.GetUInt16(0) == 2) print("list", this.List);
+                }
 
                 static Reader<TKey, TValue> global::Wetware.Capnp.IStructReader<Reader<TKey, TValue>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3497,6 +3930,9 @@ internal static class Map
                     where TKeyReader : global::Wetware.Capnp.IPointerReader<TKeyReader>
                     where TValueReader : global::Wetware.Capnp.IPointerReader<TValueReader> => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader<global::Wetware.Capnp.PointerReader, global::Wetware.Capnp.PointerReader>().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TKey, TValue>>.Size => new(1, 5);
 
                 static Builder<TKey, TValue> global::Wetware.Capnp.IStructBuilder<Builder<TKey, TValue>>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3513,7 +3949,7 @@ internal static class Map
         public const ulong TypeId = 0xd5590062f26a4c56UL;
 
         /// <summary>Reads Wrapper. Valid while its message is open.</summary>
-        public readonly struct Reader<TKey, TValue, TKey_> : global::Wetware.Capnp.IStructReader<Reader<TKey, TValue, TKey_>>
+        public readonly struct Reader<TKey, TValue, TKey_> : global::Wetware.Capnp.IStructReader<Reader<TKey, TValue, TKey_>>, global::Wetware.Capnp.IPrintable
             where TKey : global::Wetware.Capnp.IPointerReader<TKey>
             where TValue : global::Wetware.Capnp.IPointerReader<TValue>
             where TKey_ : global::Wetware.Capnp.IPointerReader<TKey_>
@@ -3537,6 +3973,15 @@ internal static class Map
 
             /// <summary>The field own.</summary>
             public TKey_ Own => _raw.GetPointer(1).Get<TKey_>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasOuter) print("outer", this.Outer);
+                if (HasOwn) print("own", this.Own);
+            }
 
             static Reader<TKey, TValue, TKey_> global::Wetware.Capnp.IStructReader<Reader<TKey, TValue, TKey_>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3601,6 +4046,9 @@ internal static class Map
                 where TValueReader : global::Wetware.Capnp.IPointerReader<TValueReader>
                 where TKey_Reader : global::Wetware.Capnp.IPointerReader<TKey_Reader> => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader<global::Wetware.Capnp.PointerReader, global::Wetware.Capnp.PointerReader, global::Wetware.Capnp.PointerReader>().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TKey, TValue, TKey_>>.Size => new(0, 2);
 
             static Builder<TKey, TValue, TKey_> global::Wetware.Capnp.IStructBuilder<Builder<TKey, TValue, TKey_>>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3617,7 +4065,7 @@ internal static class UsesMap
     public const ulong TypeId = 0xbfeb8eccd68e7fc9UL;
 
     /// <summary>Reads UsesMap. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3662,6 +4110,19 @@ internal static class UsesMap
 
         /// <summary>The field entry.</summary>
         public global::Wetware.Generator.Tests.Generated.Hard.Map.Entry.Reader<global::Wetware.Capnp.TextReader, global::Wetware.Generator.Tests.Generated.Hard.Point.Reader> Entry => _raw.GetPointer(5).Get<global::Wetware.Generator.Tests.Generated.Hard.Map.Entry.Reader<global::Wetware.Capnp.TextReader, global::Wetware.Generator.Tests.Generated.Hard.Point.Reader>>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasPeople) print("people", this.People);
+            if (HasLists) print("lists", this.Lists);
+            if (HasUnbound) print("unbound", this.Unbound);
+            if (HasWrapped) print("wrapped", this.Wrapped);
+            if (HasMany) print("many", this.Many);
+            if (HasEntry) print("entry", this.Entry);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3789,6 +4250,9 @@ internal static class UsesMap
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Generator.Tests.Generated.Hard.UsesMap.Reader AsReader() => new(_raw.AsReader());
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
 
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 6);
 

@@ -10,7 +10,7 @@ internal static class Thing
     public const ulong TypeId = 0xf904b56dc4edaf44UL;
 
     /// <summary>Reads Thing. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -28,6 +28,15 @@ internal static class Thing
 
         /// <summary>The field kind.</summary>
         public global::Wetware.Generator.Tests.Generated.Other.Kind Kind => (global::Wetware.Generator.Tests.Generated.Other.Kind)_raw.GetUInt16(0);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasName) print("name", this.Name);
+            print("kind", this.Kind);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -72,6 +81,9 @@ internal static class Thing
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Generator.Tests.Generated.Other.Thing.Reader AsReader() => new(_raw.AsReader());
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
 
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 

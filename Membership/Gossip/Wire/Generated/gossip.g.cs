@@ -10,7 +10,7 @@ internal static class Frame
     public const ulong TypeId = 0xc7a7dd769ee78903UL;
 
     /// <summary>Reads Frame. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -100,6 +100,31 @@ internal static class Frame
 
         /// <summary>Whether the samples are the answer to the receiver's.</summary>
         public bool SampleAnswer => _raw.GetBool(130);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("ping", this.Ping);
+            print("ack", this.Ack);
+            print("fingerprint", this.Fingerprint);
+            print("viewCount", this.ViewCount);
+            print("prune", this.Prune);
+            print("graft", this.Graft);
+            print("pullAt", this.PullAt);
+            print("pageNext", this.PageNext);
+            if (HasRecords) print("records", this.Records);
+            if (HasWords) print("words", this.Words);
+            if (HasHave) print("have", this.Have);
+            if (HasWant) print("want", this.Want);
+            if (HasSync) print("sync", this.Sync);
+            if (HasMessages) print("messages", this.Messages);
+            if (HasMessagesHave) print("messagesHave", this.MessagesHave);
+            if (HasMessagesWant) print("messagesWant", this.MessagesWant);
+            if (HasSamples) print("samples", this.Samples);
+            print("sampleAnswer", this.SampleAnswer);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -345,6 +370,9 @@ internal static class Frame
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Membership.Gossip.Wire.Generated.Frame.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 9);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -360,7 +388,7 @@ internal static class Sample
     public const ulong TypeId = 0xa1cc8d51cd18312fUL;
 
     /// <summary>Reads Sample. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -384,6 +412,17 @@ internal static class Sample
 
         /// <summary>The signed heartbeat, at most 2,048 bytes. Empty for members, because all members have their records.</summary>
         public global::Wetware.Capnp.DataReader Envelope => _raw.GetPointer(0).GetData();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("tail", this.Tail);
+            print("seqLow", this.SeqLow);
+            print("hop", this.Hop);
+            if (HasEnvelope) print("envelope", this.Envelope);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -443,6 +482,9 @@ internal static class Sample
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Membership.Gossip.Wire.Generated.Sample.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -458,7 +500,7 @@ internal static class Word
     public const ulong TypeId = 0x8bcff1e5b238e91aUL;
 
     /// <summary>Reads Word. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -479,6 +521,17 @@ internal static class Word
 
         /// <summary>The field kind.</summary>
         public global::Wetware.Membership.Gossip.Wire.Generated.Word.Kind Kind => (global::Wetware.Membership.Gossip.Wire.Generated.Word.Kind)_raw.GetUInt16(10);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("subject", this.Subject);
+            print("seq", this.Seq);
+            print("age", this.Age);
+            print("kind", this.Kind);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -527,6 +580,9 @@ internal static class Word
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Membership.Gossip.Wire.Generated.Word.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 0);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -561,7 +617,7 @@ internal static class Digest
     public const ulong TypeId = 0xa56cf2bec539e99cUL;
 
     /// <summary>Reads Digest. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -576,6 +632,15 @@ internal static class Digest
 
         /// <summary>The field seqLow.</summary>
         public uint SeqLow => _raw.GetUInt32(2);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("tail", this.Tail);
+            print("seqLow", this.SeqLow);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -610,6 +675,9 @@ internal static class Digest
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Membership.Gossip.Wire.Generated.Digest.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 0);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -625,7 +693,7 @@ internal static class SyncRange
     public const ulong TypeId = 0x879139be7d815487UL;
 
     /// <summary>Reads SyncRange. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -652,6 +720,17 @@ internal static class SyncRange
 
         /// <summary>The members, if there are no fingerprints.</summary>
         public global::Wetware.Capnp.StructListReader<global::Wetware.Membership.Gossip.Wire.Generated.Digest.Reader> Digests => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Membership.Gossip.Wire.Generated.Digest.Reader>>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("depth", this.Depth);
+            print("prefix", this.Prefix);
+            if (HasPrints) print("prints", this.Prints);
+            if (HasDigests) print("digests", this.Digests);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -722,6 +801,9 @@ internal static class SyncRange
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Membership.Gossip.Wire.Generated.SyncRange.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 2);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -737,7 +819,7 @@ internal static class MessageId
     public const ulong TypeId = 0xc8dd2311afc3e4ceUL;
 
     /// <summary>Reads MessageId. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -752,6 +834,15 @@ internal static class MessageId
 
         /// <summary>The field number.</summary>
         public ulong Number => _raw.GetUInt64(1);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("origin", this.Origin);
+            print("number", this.Number);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -786,6 +877,9 @@ internal static class MessageId
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Membership.Gossip.Wire.Generated.MessageId.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 0);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -801,7 +895,7 @@ internal static class TopicMessage
     public const ulong TypeId = 0xba99c2ebe9981e5dUL;
 
     /// <summary>Reads TopicMessage. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -825,6 +919,16 @@ internal static class TopicMessage
 
         /// <summary>The field data.</summary>
         public global::Wetware.Capnp.DataReader Data => _raw.GetPointer(1).GetData();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasTopic) print("topic", this.Topic);
+            print("number", this.Number);
+            if (HasData) print("data", this.Data);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -887,6 +991,9 @@ internal static class TopicMessage
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Membership.Gossip.Wire.Generated.TopicMessage.Reader AsReader() => new(_raw.AsReader());
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
 
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
 

@@ -10,7 +10,7 @@ internal static class Heartbeat
     public const ulong TypeId = 0xcd5ceafeba038e91UL;
 
     /// <summary>Reads Heartbeat. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -88,6 +88,30 @@ internal static class Heartbeat
 
         /// <summary>The version of the peer's software, for people; at most 64 bytes.</summary>
         public global::Wetware.Capnp.TextReader Version => _raw.GetPointer(7).GetText();
+
+        /// <summary>The user has chosen the TTL, so routing tables keep the peer for that long after it falls silent. Any TTL but ten seconds implies it.</summary>
+        public bool TtlIsSet => _raw.GetBool(34);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("ttl", this.Ttl);
+            print("server", this.Server);
+            if (HasHost) print("host", this.Host);
+            if (HasMeta) print("meta", this.Meta);
+            print("seq", this.Seq);
+            if (HasAddrs) print("addrs", this.Addrs);
+            print("leaving", this.Leaving);
+            if (HasCertificate) print("certificate", this.Certificate);
+            if (HasSession) print("session", this.Session);
+            if (HasExchange) print("exchange", this.Exchange);
+            if (HasLineage) print("lineage", this.Lineage);
+            print("written", this.Written);
+            if (HasVersion) print("version", this.Version);
+            print("ttlIsSet", this.TtlIsSet);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -290,8 +314,18 @@ internal static class Heartbeat
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownVersion() => _raw.GetPointer(7).Disown();
 
+        /// <summary>The user has chosen the TTL, so routing tables keep the peer for that long after it falls silent. Any TTL but ten seconds implies it.</summary>
+        public bool TtlIsSet
+        {
+            get => _raw.GetBool(34);
+            set => _raw.SetBool(34, value);
+        }
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Membership.Gossip.Wire.Generated.Heartbeat.Reader AsReader() => new(_raw.AsReader());
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
 
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 8);
 

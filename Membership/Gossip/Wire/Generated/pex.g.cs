@@ -10,7 +10,7 @@ internal static class Gossip
     public const ulong TypeId = 0xcd5d634a25f2d0f6UL;
 
     /// <summary>Reads Gossip. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -28,6 +28,15 @@ internal static class Gossip
 
         /// <summary>A signed heartbeat of at most 2,048 bytes.</summary>
         public global::Wetware.Capnp.DataReader Envelope => _raw.GetPointer(0).GetData();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("hop", this.Hop);
+            if (HasEnvelope) print("envelope", this.Envelope);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -73,6 +82,9 @@ internal static class Gossip
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Membership.Gossip.Wire.Generated.Gossip.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -88,7 +100,7 @@ internal static class PexView
     public const ulong TypeId = 0xefae4f13865c7988UL;
 
     /// <summary>Reads PexView. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -103,6 +115,14 @@ internal static class PexView
 
         /// <summary>The field records.</summary>
         public global::Wetware.Capnp.StructListReader<global::Wetware.Membership.Gossip.Wire.Generated.Gossip.Reader> Records => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Membership.Gossip.Wire.Generated.Gossip.Reader>>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasRecords) print("records", this.Records);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -140,6 +160,9 @@ internal static class PexView
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Membership.Gossip.Wire.Generated.PexView.Reader AsReader() => new(_raw.AsReader());
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
 
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 

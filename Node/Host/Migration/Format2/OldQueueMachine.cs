@@ -28,7 +28,7 @@ internal sealed class OldQueueMachine(OldState state, OldSessions sessions)
 
     public void Apply(ReadOnlyMemory<byte> command)
     {
-        using var message = new MessageReader();
+        using var message = new MessageReader(new() { CountsRepeatedReads = true });
         if (command.Length > OldLimits.CommandBytesMax || !TryOpen(message, command, out var wire))
         {
             return;

@@ -10,7 +10,7 @@ internal static class UrlTask
     public const ulong TypeId = 0xfd6b75e16f9a885dUL;
 
     /// <summary>Reads UrlTask. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -70,6 +70,24 @@ internal static class UrlTask
 
         /// <summary>One of the redirects so far was neither 301 nor 308.</summary>
         public bool IsRedirectTemporary => _raw.GetBool(34);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasUrl) print("url", this.Url);
+            print("depth", this.Depth);
+            if (HasReferrer) print("referrer", this.Referrer);
+            if (HasValidators) print("validators", this.Validators);
+            if (HasHops) print("hops", this.Hops);
+            if (HasCookies) print("cookies", this.Cookies);
+            if (HasRobotsHops) print("robotsHops", this.RobotsHops);
+            print("isProbe", this.IsProbe);
+            print("sitemapLevel", this.SitemapLevel);
+            print("isDone", this.IsDone);
+            print("isRedirectTemporary", this.IsRedirectTemporary);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -233,6 +251,9 @@ internal static class UrlTask
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Crawls.Generated.UrlTask.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 6);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -248,7 +269,7 @@ internal static class PageItem
     public const ulong TypeId = 0xdb6137e2a841f408UL;
 
     /// <summary>Reads PageItem. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -422,6 +443,49 @@ internal static class PageItem
 
         /// <summary>Nothing names the URL. It is the usual place of a robots.txt or a sitemap.</summary>
         public bool IsGuess => _raw.GetBool(85);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasUrl) print("url", this.Url);
+            if (HasFinalUrl) print("finalUrl", this.FinalUrl);
+            print("outcome", this.Outcome);
+            print("status", this.Status);
+            print("depth", this.Depth);
+            print("redirects", this.Redirects);
+            print("attempts", this.Attempts);
+            if (HasTitle) print("title", this.Title);
+            if (HasContentType) print("contentType", this.ContentType);
+            print("length", this.Length);
+            if (HasContentHash) print("contentHash", this.ContentHash);
+            print("links", this.Links);
+            print("fetchedAt", this.FetchedAt);
+            print("elapsed", this.Elapsed);
+            if (HasError) print("error", this.Error);
+            if (HasReferrer) print("referrer", this.Referrer);
+            print("noIndex", this.NoIndex);
+            if (HasExtracted) print("extracted", this.Extracted);
+            if (HasExtractError) print("extractError", this.ExtractError);
+            print("noFollow", this.NoFollow);
+            print("noArchive", this.NoArchive);
+            print("isBodyCut", this.IsBodyCut);
+            print("linksCut", this.LinksCut);
+            if (HasCanonical) print("canonical", this.Canonical);
+            if (HasLanguage) print("language", this.Language);
+            if (HasCharset) print("charset", this.Charset);
+            if (HasETag) print("eTag", this.ETag);
+            if (HasLastModified) print("lastModified", this.LastModified);
+            print("unchangedSince", this.UnchangedSince);
+            if (HasItems) print("items", this.Items);
+            if (HasTargets) print("targets", this.Targets);
+            if (HasSkipped) print("skipped", this.Skipped);
+            if (HasAnchors) print("anchors", this.Anchors);
+            if (HasFragmentTargets) print("fragmentTargets", this.FragmentTargets);
+            print("isRedirectTemporary", this.IsRedirectTemporary);
+            print("isGuess", this.IsGuess);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -903,6 +967,9 @@ internal static class PageItem
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Crawls.Generated.PageItem.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(7, 19);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -934,7 +1001,7 @@ internal static class ArchivePart
     public const ulong TypeId = 0xe9027a6df985897fUL;
 
     /// <summary>Reads ArchivePart. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -991,6 +1058,24 @@ internal static class ArchivePart
 
         /// <summary>The offsets of early parts. A message with these has no other fields.</summary>
         public global::Wetware.Capnp.ScalarListReader<ulong> EarlyParts => _raw.GetPointer(4).Get<global::Wetware.Capnp.ScalarListReader<ulong>>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasUrl) print("url", this.Url);
+            print("fetchedAt", this.FetchedAt);
+            print("status", this.Status);
+            if (HasMediaType) print("mediaType", this.MediaType);
+            if (HasDigest) print("digest", this.Digest);
+            print("responseLength", this.ResponseLength);
+            print("start", this.Start);
+            print("isLast", this.IsLast);
+            if (HasRecords) print("records", this.Records);
+            print("isEarly", this.IsEarly);
+            if (HasEarlyParts) print("earlyParts", this.EarlyParts);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1142,6 +1227,9 @@ internal static class ArchivePart
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Crawls.Generated.ArchivePart.Reader AsReader() => new(_raw.AsReader());
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
 
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 5);
 

@@ -74,7 +74,7 @@ internal static class Command
     }
 
     /// <summary>Reads Command. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -173,6 +173,35 @@ internal static class Command
 
         /// <summary>A handler sends the transaction in order to finish a larger message, so a node accepts it under an alarm. Replicas ignore this.</summary>
         public bool IsConsuming => _raw.GetBool(145);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("session", this.Session);
+            print("sequence", this.Sequence);
+            if (_raw.GetUInt16(8) == 0) print("tick", null);
+            if (_raw.GetUInt16(8) == 1) print("openSession", null);
+            if (_raw.GetUInt16(8) == 2) print("closeSession", null);
+            if (_raw.GetUInt16(8) == 3) print("createQueue", this.CreateQueue);
+            if (_raw.GetUInt16(8) == 4) print("transact", this.Transact);
+            if (_raw.GetUInt16(8) == 5) print("lease", this.Lease);
+            if (_raw.GetUInt16(8) == 6) print("purge", this.Purge);
+            if (_raw.GetUInt16(8) == 7) print("deleteQueue", this.DeleteQueue);
+            if (_raw.GetUInt16(8) == 8) print("across", this.Across);
+            if (_raw.GetUInt16(8) == 9) print("transfer", this.Transfer);
+            if (_raw.GetUInt16(8) == 10) print("raiseLevel", this.RaiseLevel);
+            if (_raw.GetUInt16(8) == 11) print("discard", this.Discard);
+            if (_raw.GetUInt16(8) == 12) print("updateQueue", this.UpdateQueue);
+            if (_raw.GetUInt16(8) == 13) print("redrive", this.Redrive);
+            if (_raw.GetUInt16(8) == 14) print("setDate", this.SetDate);
+            if (_raw.GetUInt16(8) == 15) print("idempotent", this.Idempotent);
+            if (_raw.GetUInt16(8) == 16) print("batch", this.Batch);
+            if (_raw.GetUInt16(8) == 17) print("pause", this.Pause);
+            print("account", this.Account);
+            print("isConsuming", this.IsConsuming);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -559,6 +588,9 @@ internal static class Command
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Command.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 2);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -573,7 +605,7 @@ internal static class Command
         public const ulong TypeId = 0xf6d2648b3183377eUL;
 
         /// <summary>Reads CreateQueue. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -606,6 +638,19 @@ internal static class Command
 
             /// <summary>Null if the queue removes nothing by itself.</summary>
             public global::Wetware.Protocol.Queues.Generated.Retention.Reader Retention => _raw.GetPointer(1).Get<global::Wetware.Protocol.Queues.Generated.Retention.Reader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasName) print("name", this.Name);
+                print("dedupe", this.Dedupe);
+                print("attemptsMax", this.AttemptsMax);
+                print("acceptedMax", this.AcceptedMax);
+                print("messagesMax", this.MessagesMax);
+                if (HasRetention) print("retention", this.Retention);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -690,6 +735,9 @@ internal static class Command
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Command.CreateQueue.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -705,7 +753,7 @@ internal static class Command
         public const ulong TypeId = 0xea3f2ca721860f26UL;
 
         /// <summary>Reads Lease. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -739,6 +787,20 @@ internal static class Command
 
             /// <summary>From cluster level 9 on, `failed` of the reply tells whether ready messages are left.</summary>
             public bool ReportsBacklog => _raw.GetBool(296);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("queue", this.Queue);
+                print("count", this.Count);
+                print("visibility", this.Visibility);
+                print("bytes", this.Bytes);
+                print("idleOnly", this.IdleOnly);
+                print("sharing", this.Sharing);
+                print("reportsBacklog", this.ReportsBacklog);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -812,6 +874,9 @@ internal static class Command
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Command.Lease.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -827,7 +892,7 @@ internal static class Command
         public const ulong TypeId = 0x899bb1288ab851f8UL;
 
         /// <summary>Reads Purge. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -842,6 +907,15 @@ internal static class Command
 
             /// <summary>Messages at this offset or later stay.</summary>
             public ulong Below => _raw.GetUInt64(3);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("queue", this.Queue);
+                print("below", this.Below);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -876,6 +950,9 @@ internal static class Command
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Command.Purge.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -894,7 +971,7 @@ internal static class Command
         public const ulong TypeId = 0xb0983ae30bafb932UL;
 
         /// <summary>Reads Across. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -915,6 +992,15 @@ internal static class Command
 
             /// <summary>The group of each operation.</summary>
             public global::Wetware.Capnp.ScalarListReader<ulong> Groups => _raw.GetPointer(1).Get<global::Wetware.Capnp.ScalarListReader<ulong>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasOperations) print("operations", this.Operations);
+                if (HasGroups) print("groups", this.Groups);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -971,6 +1057,9 @@ internal static class Command
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Command.Across.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -986,7 +1075,7 @@ internal static class Command
         public const ulong TypeId = 0xd280457d1cf1a6bfUL;
 
         /// <summary>Reads Discard. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1007,6 +1096,16 @@ internal static class Command
 
             /// <summary>From cluster level 9 on: further offsets, at most as many as in a redrive.</summary>
             public global::Wetware.Capnp.ScalarListReader<ulong> More => _raw.GetPointer(0).Get<global::Wetware.Capnp.ScalarListReader<ulong>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("queue", this.Queue);
+                print("offset", this.Offset);
+                if (HasMore) print("more", this.More);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1059,6 +1158,9 @@ internal static class Command
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Command.Discard.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1074,7 +1176,7 @@ internal static class Command
         public const ulong TypeId = 0xdb32721c7f817cd8UL;
 
         /// <summary>Reads Pause. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1089,6 +1191,15 @@ internal static class Command
 
             /// <summary>The field isPaused.</summary>
             public bool IsPaused => _raw.GetBool(144);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("queue", this.Queue);
+                print("isPaused", this.IsPaused);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1123,6 +1234,9 @@ internal static class Command
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Command.Pause.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1139,7 +1253,7 @@ internal static class Batch
     public const ulong TypeId = 0xbb5533fb631b8291UL;
 
     /// <summary>Reads Batch. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1169,6 +1283,17 @@ internal static class Batch
 
         /// <summary>The account in the names of the idempotency records. The client's node sets it.</summary>
         public uint RecordOwner => _raw.GetUInt32(0);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasOperations) print("operations", this.Operations);
+            if (HasTransactions) print("transactions", this.Transactions);
+            if (HasLease) print("lease", this.Lease);
+            print("recordOwner", this.RecordOwner);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1250,6 +1375,9 @@ internal static class Batch
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Batch.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 3);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1264,7 +1392,7 @@ internal static class Batch
         public const ulong TypeId = 0xc7684029cedb0ac5UL;
 
         /// <summary>Reads Transaction. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1300,6 +1428,19 @@ internal static class Batch
 
             /// <summary>As in `Idempotent`, but at most 64 bytes.</summary>
             public global::Wetware.Capnp.DataReader Note => _raw.GetPointer(2).GetData();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("first", this.First);
+                print("count", this.Count);
+                if (HasKey) print("key", this.Key);
+                if (HasRequest) print("request", this.Request);
+                print("lifetime", this.Lifetime);
+                if (HasNote) print("note", this.Note);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1395,6 +1536,9 @@ internal static class Batch
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Batch.Transaction.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1411,7 +1555,7 @@ internal static class Date
     public const ulong TypeId = 0x834ed06551298601UL;
 
     /// <summary>Reads Date. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1429,6 +1573,16 @@ internal static class Date
 
         /// <summary>For how long a gap deletes nothing.</summary>
         public ulong Grace => _raw.GetUInt64(2);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("date", this.Date);
+            print("started", this.Started);
+            print("grace", this.Grace);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1470,6 +1624,9 @@ internal static class Date
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Date.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 0);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1488,7 +1645,7 @@ internal static class Idempotent
     public const ulong TypeId = 0x8adeb744d3189adfUL;
 
     /// <summary>Reads Idempotent. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1539,6 +1696,21 @@ internal static class Idempotent
 
         /// <summary>The client's node also looks for the record in the groups from which splits have taken this queue; 0 for none.</summary>
         public uint Queue => _raw.GetUInt32(1);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasCommand) print("command", this.Command);
+            if (HasKey) print("key", this.Key);
+            if (HasRequest) print("request", this.Request);
+            if (HasNote) print("note", this.Note);
+            print("lifetime", this.Lifetime);
+            print("replaces", this.Replaces);
+            if (HasProvisional) print("provisional", this.Provisional);
+            print("queue", this.Queue);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1673,6 +1845,9 @@ internal static class Idempotent
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Idempotent.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 5);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1688,7 +1863,7 @@ internal static class Options
     public const ulong TypeId = 0xd006cc9bb88d7589UL;
 
     /// <summary>Reads Options. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1715,6 +1890,18 @@ internal static class Options
 
         /// <summary>The field retention.</summary>
         public global::Wetware.Protocol.Queues.Generated.Retention.Reader Retention => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Retention.Reader>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("dedupe", this.Dedupe);
+            print("attemptsMax", this.AttemptsMax);
+            print("acceptedMax", this.AcceptedMax);
+            print("messagesMax", this.MessagesMax);
+            if (HasRetention) print("retention", this.Retention);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1781,6 +1968,9 @@ internal static class Options
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Options.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1796,7 +1986,7 @@ internal static class Update
     public const ulong TypeId = 0xd347a3cb2037af9eUL;
 
     /// <summary>Reads Update. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1820,6 +2010,16 @@ internal static class Update
 
         /// <summary>The field options.</summary>
         public global::Wetware.Protocol.Queues.Generated.Options.Reader Options => _raw.GetPointer(1).Get<global::Wetware.Protocol.Queues.Generated.Options.Reader>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("queue", this.Queue);
+            if (HasExpected) print("expected", this.Expected);
+            if (HasOptions) print("options", this.Options);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1883,6 +2083,9 @@ internal static class Update
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Update.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1901,7 +2104,7 @@ internal static class Redrive
     public const ulong TypeId = 0xacecf1453918da80UL;
 
     /// <summary>Reads Redrive. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1922,6 +2125,16 @@ internal static class Redrive
 
         /// <summary>In the dead-letter queue.</summary>
         public global::Wetware.Capnp.ScalarListReader<ulong> Offsets => _raw.GetPointer(0).Get<global::Wetware.Capnp.ScalarListReader<ulong>>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("queue", this.Queue);
+            print("source", this.Source);
+            if (HasOffsets) print("offsets", this.Offsets);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1974,6 +2187,9 @@ internal static class Redrive
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Redrive.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1989,7 +2205,7 @@ internal static class DeadLetter
     public const ulong TypeId = 0xc788f38658d14b91UL;
 
     /// <summary>Reads DeadLetter. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2028,6 +2244,20 @@ internal static class DeadLetter
 
         /// <summary>The field stack.</summary>
         public global::Wetware.Capnp.TextReader Stack => _raw.GetPointer(2).GetText();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasQueue) print("queue", this.Queue);
+            print("offset", this.Offset);
+            print("attempts", this.Attempts);
+            if (HasError) print("error", this.Error);
+            print("time", this.Time);
+            print("group", this.Group);
+            if (HasStack) print("stack", this.Stack);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2130,6 +2360,9 @@ internal static class DeadLetter
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.DeadLetter.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 3);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2145,7 +2378,7 @@ internal static class Transfer
     public const ulong TypeId = 0xce264cea6e5555bcUL;
 
     /// <summary>Reads Transfer. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2178,6 +2411,19 @@ internal static class Transfer
 
         /// <summary>The field payloads.</summary>
         public global::Wetware.Capnp.DataReader Payloads => _raw.GetPointer(1).GetData();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("step", this.Step);
+            print("queue", this.Queue);
+            print("from", this.From);
+            print("copied", this.Copied);
+            if (HasFields) print("fields", this.Fields);
+            if (HasPayloads) print("payloads", this.Payloads);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2262,6 +2508,9 @@ internal static class Transfer
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Transfer.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 2);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2277,7 +2526,7 @@ internal static class Retention
     public const ulong TypeId = 0x8890b2b4848db520UL;
 
     /// <summary>Reads Retention. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2319,6 +2568,21 @@ internal static class Retention
 
         /// <summary>The blocks with the messages of a packed queue are compressed.</summary>
         public bool IsCompressed => _raw.GetBool(66);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("bytesMax", this.BytesMax);
+            print("dropsOldest", this.DropsOldest);
+            print("milliseconds", this.Milliseconds);
+            if (HasDeadLetters) print("deadLetters", this.DeadLetters);
+            print("dedupeMilliseconds", this.DedupeMilliseconds);
+            if (HasLanes) print("lanes", this.Lanes);
+            print("isPacked", this.IsPacked);
+            print("isCompressed", this.IsCompressed);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2420,6 +2684,9 @@ internal static class Retention
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Retention.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 2);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2435,7 +2702,7 @@ internal static class LaneOptions
     public const ulong TypeId = 0xcf23aa7e655fe6d4UL;
 
     /// <summary>Reads LaneOptions. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2450,6 +2717,15 @@ internal static class LaneOptions
 
         /// <summary>The number of keys that a lane accepts; 0 for no limit.</summary>
         public ulong AcceptedMax => _raw.GetUInt64(1);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("delay", this.Delay);
+            print("acceptedMax", this.AcceptedMax);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2484,6 +2760,9 @@ internal static class LaneOptions
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.LaneOptions.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 0);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2499,7 +2778,7 @@ internal static class Pace
     public const ulong TypeId = 0xf4f1668df2a2ff88UL;
 
     /// <summary>Reads Pace. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2535,6 +2814,20 @@ internal static class Pace
 
         /// <summary>For the whole queue: its consumers have paused, or go on. Lanes of other queues leave no turns to those of a paused one.</summary>
         public bool Resumes => _raw.GetBool(161);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("lane", this.Lane);
+            print("leasesMax", this.LeasesMax);
+            print("delay", this.Delay);
+            print("rest", this.Rest);
+            if (HasCounts) print("counts", this.Counts);
+            print("pauses", this.Pauses);
+            print("resumes", this.Resumes);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2618,6 +2911,9 @@ internal static class Pace
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Pace.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2633,7 +2929,7 @@ internal static class Lanes
     public const ulong TypeId = 0xc3b88ffe1d5ea560UL;
 
     /// <summary>Reads Lanes. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2672,6 +2968,20 @@ internal static class Lanes
 
         /// <summary>Whether a lane without a lease is due.</summary>
         public bool HasIdle => _raw.GetBool(33);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasStats) print("stats", this.Stats);
+            print("count", this.Count);
+            print("accepted", this.Accepted);
+            if (HasCounts) print("counts", this.Counts);
+            if (HasLargest) print("largest", this.Largest);
+            print("isKnown", this.IsKnown);
+            print("hasIdle", this.HasIdle);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2774,6 +3084,9 @@ internal static class Lanes
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Lanes.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 3);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2788,7 +3101,7 @@ internal static class Lanes
         public const ulong TypeId = 0xb3c468fdb7924ee1UL;
 
         /// <summary>Reads Lane. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2824,6 +3137,20 @@ internal static class Lanes
 
             /// <summary>The field counts.</summary>
             public global::Wetware.Capnp.ScalarListReader<ulong> Counts => _raw.GetPointer(1).Get<global::Wetware.Capnp.ScalarListReader<ulong>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasLabel) print("label", this.Label);
+                print("accepted", this.Accepted);
+                print("open", this.Open);
+                print("leased", this.Leased);
+                print("delay", this.Delay);
+                print("restsUntil", this.RestsUntil);
+                if (HasCounts) print("counts", this.Counts);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2915,6 +3242,9 @@ internal static class Lanes
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Lanes.Lane.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2980,7 +3310,7 @@ internal static class Operation
     }
 
     /// <summary>Reads Operation. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3064,6 +3394,31 @@ internal static class Operation
 
         /// <summary>The CRC-32C of the payload or value; 0 for none. If the only copy of the log entry is damaged, it tells which messages are sound.</summary>
         public uint Checksum => _raw.GetUInt32(9);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("queue", this.Queue);
+            if (_raw.GetUInt16(4) == 0) print("enqueue", this.Enqueue);
+            if (_raw.GetUInt16(4) == 1) print("ack", this.Ack);
+            if (_raw.GetUInt16(4) == 2) print("nack", this.Nack);
+            if (_raw.GetUInt16(4) == 3) print("extend", this.Extend);
+            if (_raw.GetUInt16(4) == 4) print("revive", this.Revive);
+            if (_raw.GetUInt16(4) == 5) print("drop", this.Drop);
+            if (_raw.GetUInt16(4) == 6) print("expect", this.Expect);
+            if (_raw.GetUInt16(4) == 7) print("put", this.Put);
+            if (_raw.GetUInt16(4) == 8) print("delete", this.Delete);
+            if (_raw.GetUInt16(4) == 9) print("pace", this.Pace);
+            if (_raw.GetUInt16(4) == 10) print("expectOffset", this.ExpectOffset);
+            if (_raw.GetUInt16(4) == 11) print("run", this.Run);
+            if (_raw.GetUInt16(4) == 12) print("ackRange", this.AckRange);
+            if (_raw.GetUInt16(4) == 13) print("markDead", this.MarkDead);
+            print("isRequired", this.IsRequired);
+            print("isTied", this.IsTied);
+            print("checksum", this.Checksum);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3364,6 +3719,9 @@ internal static class Operation
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Operation.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 3);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3378,7 +3736,7 @@ internal static class Operation
         public const ulong TypeId = 0x8ddcde59d13f6be2UL;
 
         /// <summary>Reads Enqueue. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3429,6 +3787,23 @@ internal static class Operation
 
             /// <summary>In a packed queue with lanes: its lane keeps one more message back until all messages of the queue are held. Other queues ignore it.</summary>
             public bool IsHeld => _raw.GetBool(89);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("delay", this.Delay);
+                if (HasKey) print("key", this.Key);
+                if (HasPayload) print("payload", this.Payload);
+                print("delayHigh", this.DelayHigh);
+                print("timeToLive", this.TimeToLive);
+                print("priority", this.Priority);
+                if (HasHeaders) print("headers", this.Headers);
+                print("group", this.Group);
+                print("isScheduled", this.IsScheduled);
+                print("isHeld", this.IsHeld);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3555,6 +3930,9 @@ internal static class Operation
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Operation.Enqueue.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3570,7 +3948,7 @@ internal static class Operation
         public const ulong TypeId = 0xf1236b9cb52e858eUL;
 
         /// <summary>Reads Ack. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3585,6 +3963,15 @@ internal static class Operation
 
             /// <summary>The field lease.</summary>
             public uint Lease => _raw.GetUInt32(1);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("offset", this.Offset);
+                print("lease", this.Lease);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3619,6 +4006,9 @@ internal static class Operation
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Operation.Ack.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3634,7 +4024,7 @@ internal static class Operation
         public const ulong TypeId = 0xafea43816a46ad5aUL;
 
         /// <summary>Reads Nack. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3676,6 +4066,22 @@ internal static class Operation
 
             /// <summary>From cluster level 9 on, the offset of the outcome is 1 if the message gets another attempt, and 2 if it has died.</summary>
             public bool ReportsFate => _raw.GetBool(82);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("offset", this.Offset);
+                print("lease", this.Lease);
+                print("delay", this.Delay);
+                print("delayHigh", this.DelayHigh);
+                print("givesBack", this.GivesBack);
+                if (HasError) print("error", this.Error);
+                print("keepsPlace", this.KeepsPlace);
+                if (HasStack) print("stack", this.Stack);
+                print("reportsFate", this.ReportsFate);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3781,6 +4187,9 @@ internal static class Operation
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Operation.Nack.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3796,7 +4205,7 @@ internal static class Operation
         public const ulong TypeId = 0xec0dafd75a58284dUL;
 
         /// <summary>Reads Extend. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3814,6 +4223,16 @@ internal static class Operation
 
             /// <summary>The field visibility.</summary>
             public uint Visibility => _raw.GetUInt32(3);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("offset", this.Offset);
+                print("lease", this.Lease);
+                print("visibility", this.Visibility);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3855,6 +4274,9 @@ internal static class Operation
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Operation.Extend.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3870,7 +4292,7 @@ internal static class Operation
         public const ulong TypeId = 0xb661305fbe807738UL;
 
         /// <summary>Reads Expect. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3888,6 +4310,15 @@ internal static class Operation
 
             /// <summary>The revision of the key's last change; 0 if the key must not exist.</summary>
             public ulong Revision => _raw.GetUInt64(2);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasKey) print("key", this.Key);
+                print("revision", this.Revision);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -3933,6 +4364,9 @@ internal static class Operation
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Operation.Expect.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -3948,7 +4382,7 @@ internal static class Operation
         public const ulong TypeId = 0xeff265f44d497e92UL;
 
         /// <summary>Reads Put. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -3972,6 +4406,16 @@ internal static class Operation
 
             /// <summary>Milliseconds until the key is deleted; 0 for no limit.</summary>
             public ulong TimeToLive => _raw.GetUInt64(2);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasKey) print("key", this.Key);
+                if (HasValue) print("value", this.Value);
+                print("timeToLive", this.TimeToLive);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4035,6 +4479,9 @@ internal static class Operation
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Operation.Put.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -4050,7 +4497,7 @@ internal static class Operation
         public const ulong TypeId = 0xd65e012939b12b4fUL;
 
         /// <summary>Reads Run. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4083,6 +4530,18 @@ internal static class Operation
 
             /// <summary>The messages, without gaps. One with headers has their length in 4 little-endian bytes, the headers, and the payload.</summary>
             public global::Wetware.Capnp.DataReader Bytes => _raw.GetPointer(2).GetData();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("count", this.Count);
+                print("priority", this.Priority);
+                if (HasSizes) print("sizes", this.Sizes);
+                if (HasChecksums) print("checksums", this.Checksums);
+                if (HasBytes) print("bytes", this.Bytes);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4171,6 +4630,9 @@ internal static class Operation
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Operation.Run.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -4186,7 +4648,7 @@ internal static class Operation
         public const ulong TypeId = 0xdf46f62d8499f580UL;
 
         /// <summary>Reads AckRange. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4204,6 +4666,16 @@ internal static class Operation
 
             /// <summary>As in `run`.</summary>
             public ushort Count => _raw.GetUInt16(5);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("offset", this.Offset);
+                print("lease", this.Lease);
+                print("count", this.Count);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4244,6 +4716,9 @@ internal static class Operation
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Operation.AckRange.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 3);
 
@@ -4371,7 +4846,7 @@ internal static class Reply
     }
 
     /// <summary>Reads Reply. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4428,6 +4903,24 @@ internal static class Reply
 
         /// <summary>The field batch.</summary>
         public global::Wetware.Protocol.Queues.Generated.Reply.BatchReply.Reader Batch => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Reply.BatchReply.Reader>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("status", this.Status);
+            print("failed", this.Failed);
+            print("clock", this.Clock);
+            if (_raw.GetUInt16(1) == 0) print("none", null);
+            if (_raw.GetUInt16(1) == 1) print("session", this.Session);
+            if (_raw.GetUInt16(1) == 2) print("queue", this.Queue);
+            if (_raw.GetUInt16(1) == 3) print("outcomes", this.Outcomes);
+            if (_raw.GetUInt16(1) == 4) print("messages", this.Messages);
+            if (_raw.GetUInt16(1) == 5) print("purged", this.Purged);
+            if (_raw.GetUInt16(1) == 6) print("record", this.Record);
+            if (_raw.GetUInt16(1) == 7) print("batch", this.Batch);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4631,6 +5124,9 @@ internal static class Reply
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Reply.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -4645,7 +5141,7 @@ internal static class Reply
         public const ulong TypeId = 0x9ef8f1a5ee9cf33bUL;
 
         /// <summary>Reads BatchReply. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4666,6 +5162,15 @@ internal static class Reply
 
             /// <summary>The encoded reply to the lease.</summary>
             public global::Wetware.Capnp.DataReader Lease => _raw.GetPointer(1).GetData();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasOutcomes) print("outcomes", this.Outcomes);
+                if (HasLease) print("lease", this.Lease);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4722,6 +5227,9 @@ internal static class Reply
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Reply.BatchReply.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -4737,7 +5245,7 @@ internal static class Reply
         public const ulong TypeId = 0xdd334d87105f996dUL;
 
         /// <summary>Reads Outcome. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4761,6 +5269,18 @@ internal static class Reply
 
             /// <summary>In a batch, if not ok: this outcome stands for all `count` operations of a refused command, and `offset` is its `failed`.</summary>
             public global::Wetware.Protocol.Queues.Generated.Status Status => (global::Wetware.Protocol.Queues.Generated.Status)_raw.GetUInt16(7);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("offset", this.Offset);
+                print("kind", this.Kind);
+                print("count", this.Count);
+                print("stored", this.Stored);
+                print("status", this.Status);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4816,6 +5336,9 @@ internal static class Reply
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Reply.Outcome.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -4847,7 +5370,7 @@ internal static class Reply
         public const ulong TypeId = 0xcd624398243bba9eUL;
 
         /// <summary>Reads Message. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -4889,6 +5412,22 @@ internal static class Reply
 
             /// <summary>An earlier lease has expired. The consumer should take no other message while it holds this one.</summary>
             public bool Alone => _raw.GetBool(201);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("offset", this.Offset);
+                print("lease", this.Lease);
+                print("attempts", this.Attempts);
+                print("deadline", this.Deadline);
+                if (HasPayload) print("payload", this.Payload);
+                if (HasHeaders) print("headers", this.Headers);
+                print("priority", this.Priority);
+                print("large", this.Large);
+                print("alone", this.Alone);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -4994,6 +5533,9 @@ internal static class Reply
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Reply.Message.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -5010,7 +5552,7 @@ internal static class Headers
     public const ulong TypeId = 0xbaf640a6563a400dUL;
 
     /// <summary>Reads Headers. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -5025,6 +5567,14 @@ internal static class Headers
 
         /// <summary>The field list.</summary>
         public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Headers.Header.Reader> List => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Headers.Header.Reader>>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasList) print("list", this.List);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -5063,6 +5613,9 @@ internal static class Headers
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Headers.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -5077,7 +5630,7 @@ internal static class Headers
         public const ulong TypeId = 0xff5ba57c98d611f1UL;
 
         /// <summary>Reads Header. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -5098,6 +5651,15 @@ internal static class Headers
 
             /// <summary>The field value.</summary>
             public global::Wetware.Capnp.TextReader Value => _raw.GetPointer(1).GetText();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasName) print("name", this.Name);
+                if (HasValue) print("value", this.Value);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -5154,6 +5716,9 @@ internal static class Headers
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Headers.Header.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -5201,7 +5766,7 @@ internal static class Query
     }
 
     /// <summary>Reads Query. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -5252,6 +5817,23 @@ internal static class Query
 
         /// <summary>For `queues`: the keys whose bytes are counted. Each is a whole key, or the start of keys and a star. Only nodes can ask that.</summary>
         public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> KeyPatterns => _raw.GetPointer(2).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (_raw.GetUInt16(0) == 0) print("find", this.Find);
+            if (_raw.GetUInt16(0) == 1) print("stats", this.Stats);
+            if (_raw.GetUInt16(0) == 2) print("scan", this.Scan);
+            if (_raw.GetUInt16(0) == 3) print("queues", null);
+            if (_raw.GetUInt16(0) == 4) print("get", this.Get);
+            if (_raw.GetUInt16(0) == 5) print("list", this.List);
+            if (_raw.GetUInt16(0) == 6) print("changes", this.Changes);
+            if (_raw.GetUInt16(0) == 7) print("lanes", this.Lanes);
+            if (_raw.GetUInt16(0) == 8) print("transfer", this.Transfer);
+            if (HasKeyPatterns) print("keyPatterns", this.KeyPatterns);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -5460,6 +6042,9 @@ internal static class Query
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Query.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 3);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -5474,7 +6059,7 @@ internal static class Query
         public const ulong TypeId = 0x8f7623c795f602a9UL;
 
         /// <summary>Reads Scan. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -5519,6 +6104,22 @@ internal static class Query
 
             /// <summary>The field source.</summary>
             public global::Wetware.Capnp.TextReader Source => _raw.GetPointer(0).GetText();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("queue", this.Queue);
+                print("from", this.From);
+                print("count", this.Count);
+                print("bytes", this.Bytes);
+                print("deadOnly", this.DeadOnly);
+                print("letters", this.Letters);
+                print("since", this.Since);
+                print("index", this.Index);
+                if (HasSource) print("source", this.Source);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -5619,6 +6220,9 @@ internal static class Query
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Query.Scan.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -5634,7 +6238,7 @@ internal static class Query
         public const ulong TypeId = 0x820f0fa8b815dc5dUL;
 
         /// <summary>Reads List. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -5670,6 +6274,19 @@ internal static class Query
             /// have only those, in any order.
             /// </summary>
             public ushort Ahead => _raw.GetUInt16(8);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasPrefix) print("prefix", this.Prefix);
+                if (HasAfter) print("after", this.After);
+                print("bytes", this.Bytes);
+                print("reserved", this.Reserved);
+                print("token", this.Token);
+                print("ahead", this.Ahead);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -5757,6 +6374,9 @@ internal static class Query
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Query.List.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -5772,7 +6392,7 @@ internal static class Query
         public const ulong TypeId = 0xf407d6449fbabe23UL;
 
         /// <summary>Reads Changes. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -5802,6 +6422,18 @@ internal static class Query
             /// After that, the status can be `compacted`.
             /// </summary>
             public ushort Ahead => _raw.GetUInt16(12);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasPrefix) print("prefix", this.Prefix);
+                print("from", this.From);
+                print("bytes", this.Bytes);
+                print("token", this.Token);
+                print("ahead", this.Ahead);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -5871,6 +6503,9 @@ internal static class Query
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Query.Changes.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -5886,7 +6521,7 @@ internal static class Query
         public const ulong TypeId = 0xe15334f1fcd92cb4UL;
 
         /// <summary>Reads Lanes. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -5907,6 +6542,16 @@ internal static class Query
 
             /// <summary>The field key.</summary>
             public global::Wetware.Capnp.DataReader Key => _raw.GetPointer(0).GetData();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("queue", this.Queue);
+                print("count", this.Count);
+                if (HasKey) print("key", this.Key);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -5959,6 +6604,9 @@ internal static class Query
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Query.Lanes.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -5975,7 +6623,7 @@ internal static class KeyValue
     public const ulong TypeId = 0xb1112872e17230f1UL;
 
     /// <summary>Reads KeyValue. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -6011,6 +6659,20 @@ internal static class KeyValue
 
         /// <summary>How much later than its deadline the grace period has made `expires`. Not in changes.</summary>
         public uint PostponedSeconds => _raw.GetUInt32(5);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasKey) print("key", this.Key);
+            if (HasValue) print("value", this.Value);
+            print("revision", this.Revision);
+            print("expires", this.Expires);
+            print("isDeleted", this.IsDeleted);
+            print("isOverdue", this.IsOverdue);
+            print("postponedSeconds", this.PostponedSeconds);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -6102,6 +6764,9 @@ internal static class KeyValue
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.KeyValue.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 2);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -6142,7 +6807,7 @@ internal static class Answer
     }
 
     /// <summary>Reads Answer. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -6217,6 +6882,29 @@ internal static class Answer
 
         /// <summary>For a scan of an index: whether the index is complete, its length, and the queues to which dead letters of this one have moved.</summary>
         public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Answer.Holder.Reader> Holders => _raw.GetPointer(2).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Answer.Holder.Reader>>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("status", this.Status);
+            print("clock", this.Clock);
+            if (_raw.GetUInt16(1) == 0) print("none", null);
+            if (_raw.GetUInt16(1) == 1) print("queue", this.Queue);
+            if (_raw.GetUInt16(1) == 2) print("stats", this.Stats);
+            if (_raw.GetUInt16(1) == 3) print("entries", this.Entries);
+            if (_raw.GetUInt16(1) == 4) print("queues", this.Queues);
+            if (_raw.GetUInt16(1) == 5) print("keys", this.Keys);
+            if (_raw.GetUInt16(1) == 6) print("lanes", this.Lanes);
+            print("keyBytes", this.KeyBytes);
+            if (HasMovedLetters) print("movedLetters", this.MovedLetters);
+            print("recoveries", this.Recoveries);
+            print("reusedFrom", this.ReusedFrom);
+            print("isIndexed", this.IsIndexed);
+            print("total", this.Total);
+            if (HasHolders) print("holders", this.Holders);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -6473,6 +7161,9 @@ internal static class Answer
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Answer.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(7, 3);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -6487,7 +7178,7 @@ internal static class Answer
         public const ulong TypeId = 0xb4a2bf44f747ae07UL;
 
         /// <summary>Reads Holder. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -6505,6 +7196,15 @@ internal static class Answer
 
             /// <summary>The field count.</summary>
             public ulong Count => _raw.GetUInt64(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasName) print("name", this.Name);
+                print("count", this.Count);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -6550,6 +7250,9 @@ internal static class Answer
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Answer.Holder.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -6565,7 +7268,7 @@ internal static class Answer
         public const ulong TypeId = 0xa7ba90dcda74ea79UL;
 
         /// <summary>Reads MovedLetters. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -6589,6 +7292,16 @@ internal static class Answer
 
             /// <summary>The field bytes.</summary>
             public ulong Bytes => _raw.GetUInt64(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasSource) print("source", this.Source);
+                if (HasHolder) print("holder", this.Holder);
+                print("bytes", this.Bytes);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -6652,6 +7365,9 @@ internal static class Answer
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Answer.MovedLetters.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -6667,7 +7383,7 @@ internal static class Answer
         public const ulong TypeId = 0xb92581393f191950UL;
 
         /// <summary>Reads Entry. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -6715,6 +7431,22 @@ internal static class Answer
 
             /// <summary>With `lastFailure`: the date at which the delay ends; 0 if it has ended.</summary>
             public ulong Due => _raw.GetUInt64(2);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("offset", this.Offset);
+                print("state", this.State);
+                print("attempts", this.Attempts);
+                if (HasPayload) print("payload", this.Payload);
+                if (HasHeaders) print("headers", this.Headers);
+                print("priority", this.Priority);
+                if (HasDeadLetter) print("deadLetter", this.DeadLetter);
+                if (HasLastFailure) print("lastFailure", this.LastFailure);
+                print("due", this.Due);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -6842,6 +7574,9 @@ internal static class Answer
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Answer.Entry.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 4);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -6857,7 +7592,7 @@ internal static class Answer
         public const ulong TypeId = 0x8a3cc6385b262f2cUL;
 
         /// <summary>Reads QueueInfo. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -6920,6 +7655,28 @@ internal static class Answer
 
             /// <summary>The cluster level of its group; 0 from releases up to 0.7.0.</summary>
             public ushort Level => _raw.GetUInt16(3);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("id", this.Id);
+                if (HasName) print("name", this.Name);
+                if (HasStats) print("stats", this.Stats);
+                print("dedupe", this.Dedupe);
+                print("attemptsMax", this.AttemptsMax);
+                print("acceptedMax", this.AcceptedMax);
+                print("messagesMax", this.MessagesMax);
+                if (HasRetention) print("retention", this.Retention);
+                print("isUsedWithKeys", this.IsUsedWithKeys);
+                print("dedupeKeys", this.DedupeKeys);
+                print("isPaused", this.IsPaused);
+                print("movedDead", this.MovedDead);
+                print("retrying", this.Retrying);
+                print("received", this.Received);
+                print("level", this.Level);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -7078,6 +7835,9 @@ internal static class Answer
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Answer.QueueInfo.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(7, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -7093,7 +7853,7 @@ internal static class Answer
         public const ulong TypeId = 0xc27be2d61daf6c30UL;
 
         /// <summary>Reads Entries. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -7111,6 +7871,15 @@ internal static class Answer
 
             /// <summary>The start of the next scan.</summary>
             public ulong Next => _raw.GetUInt64(2);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasList) print("list", this.List);
+                print("next", this.Next);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -7156,6 +7925,9 @@ internal static class Answer
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Answer.Entries.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(7, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -7171,7 +7943,7 @@ internal static class Answer
         public const ulong TypeId = 0x8ec3a0eddcc6d174UL;
 
         /// <summary>Reads Keys. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -7192,6 +7964,16 @@ internal static class Answer
 
             /// <summary>Whether there are no more keys.</summary>
             public bool IsLast => _raw.GetBool(32);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasList) print("list", this.List);
+                print("revision", this.Revision);
+                print("isLast", this.IsLast);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -7244,6 +8026,9 @@ internal static class Answer
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Answer.Keys.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(7, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -7260,7 +8045,7 @@ internal static class Stats
     public const ulong TypeId = 0xb67b7c497db5fb6bUL;
 
     /// <summary>Reads Stats. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -7311,6 +8096,27 @@ internal static class Stats
 
         /// <summary>The field waiting.</summary>
         public ulong Waiting => _raw.GetUInt64(13);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("ready", this.Ready);
+            print("delayed", this.Delayed);
+            print("leased", this.Leased);
+            print("dead", this.Dead);
+            print("accepted", this.Accepted);
+            print("acked", this.Acked);
+            print("dropped", this.Dropped);
+            print("duplicates", this.Duplicates);
+            print("refused", this.Refused);
+            print("expired", this.Expired);
+            print("nacked", this.Nacked);
+            print("bytes", this.Bytes);
+            print("oldest", this.Oldest);
+            print("waiting", this.Waiting);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -7428,6 +8234,9 @@ internal static class Stats
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Stats.Reader AsReader() => new(_raw.AsReader());
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
 
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(14, 0);
 

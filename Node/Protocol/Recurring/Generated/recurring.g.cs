@@ -10,7 +10,7 @@ internal static class Definition
     public const ulong TypeId = 0x98f344ee2e5e5bbcUL;
 
     /// <summary>Reads Definition. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -70,6 +70,23 @@ internal static class Definition
 
         /// <summary>From cluster level 9 on.</summary>
         public bool SkipWhileUnfinished => _raw.GetBool(80);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasName) print("name", this.Name);
+            if (HasQueue) print("queue", this.Queue);
+            if (HasCron) print("cron", this.Cron);
+            print("intervalMilliseconds", this.IntervalMilliseconds);
+            if (HasTimeZone) print("timeZone", this.TimeZone);
+            print("missed", this.Missed);
+            if (HasPayload) print("payload", this.Payload);
+            if (HasHeaders) print("headers", this.Headers);
+            if (HasGroup) print("group", this.Group);
+            print("skipWhileUnfinished", this.SkipWhileUnfinished);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -237,6 +254,9 @@ internal static class Definition
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Recurring.Generated.Definition.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 7);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -265,7 +285,7 @@ internal static class Status
     public const ulong TypeId = 0x83752e198b4c7ab6UL;
 
     /// <summary>Reads Status. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -313,6 +333,23 @@ internal static class Status
 
         /// <summary>The occurrences that `skipWhileUnfinished` has left out.</summary>
         public uint Skipped => _raw.GetUInt32(1);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasDefinition) print("definition", this.Definition);
+            print("isPaused", this.IsPaused);
+            print("cursor", this.Cursor);
+            print("last", this.Last);
+            print("published", this.Published);
+            if (HasProblem) print("problem", this.Problem);
+            print("quota", this.Quota);
+            print("next", this.Next);
+            if (HasOwner) print("owner", this.Owner);
+            print("skipped", this.Skipped);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -436,6 +473,9 @@ internal static class Status
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Recurring.Generated.Status.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(6, 3);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -467,7 +507,7 @@ internal static class Change
     }
 
     /// <summary>Reads Change. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -491,6 +531,18 @@ internal static class Change
 
         /// <summary>The field set.</summary>
         public global::Wetware.Protocol.Recurring.Generated.Definition.Reader Set => _raw.GetPointer(1).Get<global::Wetware.Protocol.Recurring.Generated.Definition.Reader>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasName) print("name", this.Name);
+            if (_raw.GetUInt16(0) == 0) print("set", this.Set);
+            if (_raw.GetUInt16(0) == 1) print("pause", null);
+            if (_raw.GetUInt16(0) == 2) print("resume", null);
+            if (_raw.GetUInt16(0) == 3) print("remove", null);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -570,6 +622,9 @@ internal static class Change
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Recurring.Generated.Change.Reader AsReader() => new(_raw.AsReader());
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
 
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
 

@@ -26,7 +26,7 @@ public static class RpcMessage
     }
 
     /// <summary>Reads RpcMessage. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -74,6 +74,20 @@ public static class RpcMessage
 
         /// <summary>The field error.</summary>
         public global::Wetware.Capnp.Standard.Generated.RpcMessage.Error.Reader Error => _raw.GetPointer(3).Get<global::Wetware.Capnp.Standard.Generated.RpcMessage.Error.Reader>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasJsonrpc) print("jsonrpc", this.Jsonrpc);
+            if (HasId) print("id", this.Id);
+            if (HasMethod) print("method", this.Method);
+            if (_raw.GetUInt16(0) == 0) print("none", null);
+            if (_raw.GetUInt16(0) == 1) print("params", this.Params);
+            if (_raw.GetUInt16(0) == 2) print("result", this.Result);
+            if (_raw.GetUInt16(0) == 3) print("error", this.Error);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -244,6 +258,9 @@ public static class RpcMessage
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Capnp.Standard.Generated.RpcMessage.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 4);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -258,7 +275,7 @@ public static class RpcMessage
         public const ulong TypeId = 0xd0dd80fa25c37644UL;
 
         /// <summary>Reads Error. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -282,6 +299,16 @@ public static class RpcMessage
 
             /// <summary>The field data.</summary>
             public global::Wetware.Capnp.Standard.Generated.Value.Reader Data => _raw.GetPointer(1).Get<global::Wetware.Capnp.Standard.Generated.Value.Reader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("code", this.Code);
+                if (HasMessage) print("message", this.Message);
+                if (HasData) print("data", this.Data);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -344,6 +371,9 @@ public static class RpcMessage
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Capnp.Standard.Generated.RpcMessage.Error.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
 

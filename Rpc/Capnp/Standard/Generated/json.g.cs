@@ -38,7 +38,7 @@ public static class Value
     }
 
     /// <summary>Reads Value. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -86,6 +86,21 @@ public static class Value
 
         /// <summary>The field raw.</summary>
         public global::Wetware.Capnp.TextReader Raw_ => _raw.GetPointer(0).GetText();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (_raw.GetUInt16(0) == 0) print("null", null);
+            if (_raw.GetUInt16(0) == 1) print("boolean", this.Boolean);
+            if (_raw.GetUInt16(0) == 2) print("number", this.Number);
+            if (_raw.GetUInt16(0) == 3) print("string", this.String);
+            if (_raw.GetUInt16(0) == 4) print("array", this.Array);
+            if (_raw.GetUInt16(0) == 5) print("object", this.Object);
+            if (_raw.GetUInt16(0) == 6) print("call", this.Call);
+            if (_raw.GetUInt16(0) == 7) print("raw", this.Raw_);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -284,6 +299,9 @@ public static class Value
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Capnp.Standard.Generated.Value.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -298,7 +316,7 @@ public static class Value
         public const ulong TypeId = 0xe31026e735d69ddfUL;
 
         /// <summary>Reads Field. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -319,6 +337,15 @@ public static class Value
 
             /// <summary>The field value.</summary>
             public global::Wetware.Capnp.Standard.Generated.Value.Reader Value => _raw.GetPointer(1).Get<global::Wetware.Capnp.Standard.Generated.Value.Reader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasName) print("name", this.Name);
+                if (HasValue) print("value", this.Value);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -375,6 +402,9 @@ public static class Value
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Capnp.Standard.Generated.Value.Field.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -390,7 +420,7 @@ public static class Value
         public const ulong TypeId = 0xa0d9f6eca1c93d48UL;
 
         /// <summary>Reads Call. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -411,6 +441,15 @@ public static class Value
 
             /// <summary>The field params.</summary>
             public global::Wetware.Capnp.StructListReader<global::Wetware.Capnp.Standard.Generated.Value.Reader> Params => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Capnp.Standard.Generated.Value.Reader>>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasFunction) print("function", this.Function);
+                if (HasParams) print("params", this.Params);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -467,6 +506,9 @@ public static class Value
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Capnp.Standard.Generated.Value.Call.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -483,7 +525,7 @@ public static class FlattenOptions
     public const ulong TypeId = 0xc4df13257bc2ea61UL;
 
     /// <summary>Reads FlattenOptions. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -498,6 +540,14 @@ public static class FlattenOptions
 
         /// <summary>The field prefix.</summary>
         public global::Wetware.Capnp.TextReader Prefix => _raw.GetPointer(0).GetText();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasPrefix) print("prefix", this.Prefix);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -536,6 +586,9 @@ public static class FlattenOptions
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Capnp.Standard.Generated.FlattenOptions.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -551,7 +604,7 @@ public static class DiscriminatorOptions
     public const ulong TypeId = 0xc2f8c20c293e5319UL;
 
     /// <summary>Reads DiscriminatorOptions. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -572,6 +625,15 @@ public static class DiscriminatorOptions
 
         /// <summary>The field valueName.</summary>
         public global::Wetware.Capnp.TextReader ValueName => _raw.GetPointer(1).GetText();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasName) print("name", this.Name);
+            if (HasValueName) print("valueName", this.ValueName);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -627,6 +689,9 @@ public static class DiscriminatorOptions
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Capnp.Standard.Generated.DiscriminatorOptions.Reader AsReader() => new(_raw.AsReader());
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
 
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
 

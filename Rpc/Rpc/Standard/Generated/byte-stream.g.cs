@@ -196,7 +196,7 @@ public static class ByteStream
             public const ulong TypeId = 0xccb18eca8acafbe7UL;
 
             /// <summary>Reads EndedParams. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -208,6 +208,14 @@ public static class ByteStream
 
                 /// <summary>The field byteCount.</summary>
                 public ulong ByteCount => _raw.GetUInt64(0);
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    print("byteCount", this.ByteCount);
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -235,6 +243,9 @@ public static class ByteStream
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Rpc.Standard.Generated.ByteStream.SubstreamCallback.EndedParams.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -250,7 +261,7 @@ public static class ByteStream
             public const ulong TypeId = 0xba8feb56b5b6922dUL;
 
             /// <summary>Reads EndedResults. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -259,6 +270,13 @@ public static class ByteStream
 
                 /// <summary>The struct without its type.</summary>
                 public global::Wetware.Capnp.StructReader Raw => _raw;
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -279,6 +297,9 @@ public static class ByteStream
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Rpc.Standard.Generated.ByteStream.SubstreamCallback.EndedResults.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -294,7 +315,7 @@ public static class ByteStream
             public const ulong TypeId = 0xd80bf35671585f44UL;
 
             /// <summary>Reads ReachedLimitParams. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -303,6 +324,13 @@ public static class ByteStream
 
                 /// <summary>The struct without its type.</summary>
                 public global::Wetware.Capnp.StructReader Raw => _raw;
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -323,6 +351,9 @@ public static class ByteStream
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Rpc.Standard.Generated.ByteStream.SubstreamCallback.ReachedLimitParams.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -338,7 +369,7 @@ public static class ByteStream
             public const ulong TypeId = 0xddd06638ed144353UL;
 
             /// <summary>Reads ReachedLimitResults. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -353,6 +384,14 @@ public static class ByteStream
 
                 /// <summary>The field next.</summary>
                 public global::Wetware.Rpc.Standard.Generated.ByteStream.Client Next => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.ByteStream.Client>();
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    if (HasNext) print("next", _raw.GetPointer(0));
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -381,6 +420,9 @@ public static class ByteStream
 
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Rpc.Standard.Generated.ByteStream.SubstreamCallback.ReachedLimitResults.Reader AsReader() => new(_raw.AsReader());
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
 
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
@@ -417,7 +459,7 @@ public static class ByteStream
         public const ulong TypeId = 0xa45d8c4c07bb36d2UL;
 
         /// <summary>Reads WriteParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -432,6 +474,14 @@ public static class ByteStream
 
             /// <summary>The field bytes.</summary>
             public global::Wetware.Capnp.DataReader Bytes => _raw.GetPointer(0).GetData();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasBytes) print("bytes", this.Bytes);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -470,6 +520,9 @@ public static class ByteStream
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Rpc.Standard.Generated.ByteStream.WriteParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -485,7 +538,7 @@ public static class ByteStream
         public const ulong TypeId = 0xcbd32047945c0144UL;
 
         /// <summary>Reads EndParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -494,6 +547,13 @@ public static class ByteStream
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -514,6 +574,9 @@ public static class ByteStream
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Rpc.Standard.Generated.ByteStream.EndParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -529,7 +592,7 @@ public static class ByteStream
         public const ulong TypeId = 0xe7e2ddbc3c63d594UL;
 
         /// <summary>Reads EndResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -538,6 +601,13 @@ public static class ByteStream
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -558,6 +628,9 @@ public static class ByteStream
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Rpc.Standard.Generated.ByteStream.EndResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -573,7 +646,7 @@ public static class ByteStream
         public const ulong TypeId = 0xc5b18e80fc80d9f8UL;
 
         /// <summary>Reads GetSubstreamParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -591,6 +664,15 @@ public static class ByteStream
 
             /// <summary>The field limit.</summary>
             public ulong Limit => _raw.GetUInt64(0, 18446744073709551615UL);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasCallback) print("callback", _raw.GetPointer(0));
+                print("limit", this.Limit);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -627,6 +709,9 @@ public static class ByteStream
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Rpc.Standard.Generated.ByteStream.GetSubstreamParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -661,7 +746,7 @@ public static class ByteStream
         public const ulong TypeId = 0x8d198ede6d27756aUL;
 
         /// <summary>Reads GetSubstreamResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -676,6 +761,14 @@ public static class ByteStream
 
             /// <summary>The field substream.</summary>
             public global::Wetware.Rpc.Standard.Generated.ByteStream.Client Substream => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.ByteStream.Client>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasSubstream) print("substream", _raw.GetPointer(0));
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -704,6 +797,9 @@ public static class ByteStream
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Rpc.Standard.Generated.ByteStream.GetSubstreamResults.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
@@ -739,7 +835,7 @@ public static class ByteStream
         public const ulong TypeId = 0xea8253a695da1ab8UL;
 
         /// <summary>Reads StartTlsParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -754,6 +850,14 @@ public static class ByteStream
 
             /// <summary>The field expectedServerHostname.</summary>
             public global::Wetware.Capnp.TextReader ExpectedServerHostname => _raw.GetPointer(0).GetText();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasExpectedServerHostname) print("expectedServerHostname", this.ExpectedServerHostname);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -791,6 +895,9 @@ public static class ByteStream
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Rpc.Standard.Generated.ByteStream.StartTlsParams.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 

@@ -152,7 +152,7 @@ public static class HttpService
             public const ulong TypeId = 0x81e666258a901e30UL;
 
             /// <summary>Reads StartResponseParams. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -167,6 +167,14 @@ public static class HttpService
 
                 /// <summary>The field response.</summary>
                 public global::Wetware.Rpc.Standard.Generated.HttpResponse.Reader Response => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.HttpResponse.Reader>();
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    if (HasResponse) print("response", this.Response);
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -205,6 +213,9 @@ public static class HttpService
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.StartResponseParams.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -220,7 +231,7 @@ public static class HttpService
             public const ulong TypeId = 0x955c85d7a557d8e9UL;
 
             /// <summary>Reads StartResponseResults. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -235,6 +246,14 @@ public static class HttpService
 
                 /// <summary>The field body.</summary>
                 public global::Wetware.Rpc.Standard.Generated.ByteStream.Client Body => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.ByteStream.Client>();
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    if (HasBody) print("body", _raw.GetPointer(0));
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -263,6 +282,9 @@ public static class HttpService
 
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.StartResponseResults.Reader AsReader() => new(_raw.AsReader());
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
 
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
@@ -298,7 +320,7 @@ public static class HttpService
             public const ulong TypeId = 0xf6850b405e21d2c1UL;
 
             /// <summary>Reads StartWebSocketParams. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -319,6 +341,15 @@ public static class HttpService
 
                 /// <summary>The field upSocket.</summary>
                 public global::Wetware.Rpc.Standard.Generated.WebSocket.Client UpSocket => _raw.GetPointer(1).Get<global::Wetware.Rpc.Standard.Generated.WebSocket.Client>();
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    if (HasHeaders) print("headers", this.Headers);
+                    if (HasUpSocket) print("upSocket", _raw.GetPointer(1));
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -366,6 +397,9 @@ public static class HttpService
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.StartWebSocketParams.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -400,7 +434,7 @@ public static class HttpService
             public const ulong TypeId = 0xbd146efdadd86c3dUL;
 
             /// <summary>Reads StartWebSocketResults. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -415,6 +449,14 @@ public static class HttpService
 
                 /// <summary>The field downSocket.</summary>
                 public global::Wetware.Rpc.Standard.Generated.WebSocket.Client DownSocket => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.WebSocket.Client>();
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    if (HasDownSocket) print("downSocket", _raw.GetPointer(0));
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -443,6 +485,9 @@ public static class HttpService
 
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.StartWebSocketResults.Reader AsReader() => new(_raw.AsReader());
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
 
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
@@ -544,7 +589,7 @@ public static class HttpService
             public const ulong TypeId = 0xd0eab1ea093a6673UL;
 
             /// <summary>Reads StartConnectParams. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -559,6 +604,14 @@ public static class HttpService
 
                 /// <summary>The field response.</summary>
                 public global::Wetware.Rpc.Standard.Generated.HttpResponse.Reader Response => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.HttpResponse.Reader>();
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    if (HasResponse) print("response", this.Response);
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -597,6 +650,9 @@ public static class HttpService
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Rpc.Standard.Generated.HttpService.ConnectClientRequestContext.StartConnectParams.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -612,7 +668,7 @@ public static class HttpService
             public const ulong TypeId = 0xfa73959a9a2b477dUL;
 
             /// <summary>Reads StartConnectResults. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -621,6 +677,13 @@ public static class HttpService
 
                 /// <summary>The struct without its type.</summary>
                 public global::Wetware.Capnp.StructReader Raw => _raw;
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -641,6 +704,9 @@ public static class HttpService
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Rpc.Standard.Generated.HttpService.ConnectClientRequestContext.StartConnectResults.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -656,7 +722,7 @@ public static class HttpService
             public const ulong TypeId = 0xfe0ea4cde5df8164UL;
 
             /// <summary>Reads StartErrorParams. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -671,6 +737,14 @@ public static class HttpService
 
                 /// <summary>The field response.</summary>
                 public global::Wetware.Rpc.Standard.Generated.HttpResponse.Reader Response => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.HttpResponse.Reader>();
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    if (HasResponse) print("response", this.Response);
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -709,6 +783,9 @@ public static class HttpService
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Rpc.Standard.Generated.HttpService.ConnectClientRequestContext.StartErrorParams.Reader AsReader() => new(_raw.AsReader());
 
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
+
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
                 static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -724,7 +801,7 @@ public static class HttpService
             public const ulong TypeId = 0xb92efa728643f0edUL;
 
             /// <summary>Reads StartErrorResults. Valid while its message is open.</summary>
-            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+            public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
             {
                 private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -739,6 +816,14 @@ public static class HttpService
 
                 /// <summary>The field body.</summary>
                 public global::Wetware.Rpc.Standard.Generated.ByteStream.Client Body => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.ByteStream.Client>();
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+                void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+                {
+                    if (HasBody) print("body", _raw.GetPointer(0));
+                }
 
                 static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -767,6 +852,9 @@ public static class HttpService
 
                 /// <summary>A reader of the current content.</summary>
                 public global::Wetware.Rpc.Standard.Generated.HttpService.ConnectClientRequestContext.StartErrorResults.Reader AsReader() => new(_raw.AsReader());
+
+                /// <summary>The content, for logs and debuggers.</summary>
+                public override string ToString() => AsReader().ToString();
 
                 static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
@@ -855,7 +943,7 @@ public static class HttpService
         public const ulong TypeId = 0xccc73319af8d2a1bUL;
 
         /// <summary>Reads RequestParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -876,6 +964,15 @@ public static class HttpService
 
             /// <summary>The field context.</summary>
             public global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.Client Context => _raw.GetPointer(1).Get<global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.Client>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasRequest) print("request", this.Request);
+                if (HasContext) print("context", _raw.GetPointer(1));
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -923,6 +1020,9 @@ public static class HttpService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Rpc.Standard.Generated.HttpService.RequestParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -957,7 +1057,7 @@ public static class HttpService
         public const ulong TypeId = 0xfd030bd777152c43UL;
 
         /// <summary>Reads RequestResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -972,6 +1072,14 @@ public static class HttpService
 
             /// <summary>The field requestBody.</summary>
             public global::Wetware.Rpc.Standard.Generated.ByteStream.Client RequestBody => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.ByteStream.Client>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasRequestBody) print("requestBody", _raw.GetPointer(0));
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1000,6 +1108,9 @@ public static class HttpService
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Rpc.Standard.Generated.HttpService.RequestResults.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
@@ -1035,7 +1146,7 @@ public static class HttpService
         public const ulong TypeId = 0xccefbf23794af7b3UL;
 
         /// <summary>Reads StartRequestParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1056,6 +1167,15 @@ public static class HttpService
 
             /// <summary>The field context.</summary>
             public global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.Client Context => _raw.GetPointer(1).Get<global::Wetware.Rpc.Standard.Generated.HttpService.ClientRequestContext.Client>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasRequest) print("request", this.Request);
+                if (HasContext) print("context", _raw.GetPointer(1));
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1103,6 +1223,9 @@ public static class HttpService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Rpc.Standard.Generated.HttpService.StartRequestParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1137,7 +1260,7 @@ public static class HttpService
         public const ulong TypeId = 0xa9da072c30fec5deUL;
 
         /// <summary>Reads StartRequestResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1158,6 +1281,15 @@ public static class HttpService
 
             /// <summary>The field context.</summary>
             public global::Wetware.Rpc.Standard.Generated.HttpService.ServerRequestContext.Client Context => _raw.GetPointer(1).Get<global::Wetware.Rpc.Standard.Generated.HttpService.ServerRequestContext.Client>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasRequestBody) print("requestBody", _raw.GetPointer(0));
+                if (HasContext) print("context", _raw.GetPointer(1));
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1196,6 +1328,9 @@ public static class HttpService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Rpc.Standard.Generated.HttpService.StartRequestResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1233,7 +1368,7 @@ public static class HttpService
         public const ulong TypeId = 0xa8d63d909cead201UL;
 
         /// <summary>Reads ConnectParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1272,6 +1407,18 @@ public static class HttpService
 
             /// <summary>The field settings.</summary>
             public global::Wetware.Rpc.Standard.Generated.ConnectSettings.Reader Settings => _raw.GetPointer(4).Get<global::Wetware.Rpc.Standard.Generated.ConnectSettings.Reader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasHost) print("host", this.Host);
+                if (HasHeaders) print("headers", this.Headers);
+                if (HasDown) print("down", _raw.GetPointer(2));
+                if (HasContext) print("context", _raw.GetPointer(3));
+                if (HasSettings) print("settings", this.Settings);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1364,6 +1511,9 @@ public static class HttpService
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Rpc.Standard.Generated.HttpService.ConnectParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 5);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1401,7 +1551,7 @@ public static class HttpService
         public const ulong TypeId = 0xbf2721059c3d9248UL;
 
         /// <summary>Reads ConnectResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1416,6 +1566,14 @@ public static class HttpService
 
             /// <summary>The field up.</summary>
             public global::Wetware.Rpc.Standard.Generated.ByteStream.Client Up => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.ByteStream.Client>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasUp) print("up", _raw.GetPointer(0));
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1444,6 +1602,9 @@ public static class HttpService
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Rpc.Standard.Generated.HttpService.ConnectResults.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
@@ -1480,7 +1641,7 @@ public static class ConnectSettings
     public const ulong TypeId = 0xf981e8428b86f885UL;
 
     /// <summary>Reads ConnectSettings. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1492,6 +1653,14 @@ public static class ConnectSettings
 
         /// <summary>The field useTls.</summary>
         public bool UseTls => _raw.GetBool(0);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("useTls", this.UseTls);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1518,6 +1687,9 @@ public static class ConnectSettings
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Rpc.Standard.Generated.ConnectSettings.Reader AsReader() => new(_raw.AsReader());
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
 
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
@@ -1631,7 +1803,7 @@ public static class WebSocket
         public const ulong TypeId = 0xdcf946892e5778c3UL;
 
         /// <summary>Reads SendTextParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1646,6 +1818,14 @@ public static class WebSocket
 
             /// <summary>The field text.</summary>
             public global::Wetware.Capnp.TextReader Text => _raw.GetPointer(0).GetText();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasText) print("text", this.Text);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1684,6 +1864,9 @@ public static class WebSocket
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Rpc.Standard.Generated.WebSocket.SendTextParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1699,7 +1882,7 @@ public static class WebSocket
         public const ulong TypeId = 0xa9b84fb6432f030fUL;
 
         /// <summary>Reads SendDataParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1714,6 +1897,14 @@ public static class WebSocket
 
             /// <summary>The field data.</summary>
             public global::Wetware.Capnp.DataReader Data => _raw.GetPointer(0).GetData();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasData) print("data", this.Data);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1752,6 +1943,9 @@ public static class WebSocket
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Rpc.Standard.Generated.WebSocket.SendDataParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1767,7 +1961,7 @@ public static class WebSocket
         public const ulong TypeId = 0xba1fca454f465e9aUL;
 
         /// <summary>Reads CloseParams. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1785,6 +1979,15 @@ public static class WebSocket
 
             /// <summary>The field reason.</summary>
             public global::Wetware.Capnp.TextReader Reason => _raw.GetPointer(0).GetText();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("code", this.Code);
+                if (HasReason) print("reason", this.Reason);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1830,6 +2033,9 @@ public static class WebSocket
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Rpc.Standard.Generated.WebSocket.CloseParams.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1845,7 +2051,7 @@ public static class WebSocket
         public const ulong TypeId = 0x913fe85057da9522UL;
 
         /// <summary>Reads CloseResults. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1854,6 +2060,13 @@ public static class WebSocket
 
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1874,6 +2087,9 @@ public static class WebSocket
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Rpc.Standard.Generated.WebSocket.CloseResults.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1890,7 +2106,7 @@ public static class HttpRequest
     public const ulong TypeId = 0xdeb08db1052a4866UL;
 
     /// <summary>Reads HttpRequest. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1917,6 +2133,17 @@ public static class HttpRequest
 
         /// <summary>The group bodySize.</summary>
         public global::Wetware.Rpc.Standard.Generated.HttpRequest.BodySize.Reader BodySize => new(_raw);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("method", this.Method);
+            if (HasUrl) print("url", this.Url);
+            if (HasHeaders) print("headers", this.Headers);
+            print("bodySize", this.BodySize);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1983,6 +2210,9 @@ public static class HttpRequest
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Rpc.Standard.Generated.HttpRequest.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 2);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2007,7 +2237,7 @@ public static class HttpRequest
         }
 
         /// <summary>Reads BodySize. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2022,6 +2252,15 @@ public static class HttpRequest
 
             /// <summary>The field fixed.</summary>
             public ulong Fixed => _raw.GetUInt64(1);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (_raw.GetUInt16(1) == 0) print("unknown", null);
+                if (_raw.GetUInt16(1) == 1) print("fixed", this.Fixed);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2059,6 +2298,9 @@ public static class HttpRequest
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Rpc.Standard.Generated.HttpRequest.BodySize.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2075,7 +2317,7 @@ public static class HttpResponse
     public const ulong TypeId = 0xf235351cf1531299UL;
 
     /// <summary>Reads HttpResponse. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2102,6 +2344,17 @@ public static class HttpResponse
 
         /// <summary>The group bodySize.</summary>
         public global::Wetware.Rpc.Standard.Generated.HttpResponse.BodySize.Reader BodySize => new(_raw);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("statusCode", this.StatusCode);
+            if (HasStatusText) print("statusText", this.StatusText);
+            if (HasHeaders) print("headers", this.Headers);
+            print("bodySize", this.BodySize);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2168,6 +2421,9 @@ public static class HttpResponse
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Rpc.Standard.Generated.HttpResponse.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 2);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2192,7 +2448,7 @@ public static class HttpResponse
         }
 
         /// <summary>Reads BodySize. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2207,6 +2463,15 @@ public static class HttpResponse
 
             /// <summary>The field fixed.</summary>
             public ulong Fixed => _raw.GetUInt64(1);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (_raw.GetUInt16(1) == 0) print("unknown", null);
+                if (_raw.GetUInt16(1) == 1) print("fixed", this.Fixed);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2243,6 +2508,9 @@ public static class HttpResponse
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Rpc.Standard.Generated.HttpResponse.BodySize.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 2);
 
@@ -2516,7 +2784,7 @@ public static class HttpHeader
     }
 
     /// <summary>Reads HttpHeader. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2537,6 +2805,15 @@ public static class HttpHeader
 
         /// <summary>The field uncommon.</summary>
         public global::Wetware.Rpc.Standard.Generated.HttpHeader.NameValue.Reader Uncommon => _raw.GetPointer(0).Get<global::Wetware.Rpc.Standard.Generated.HttpHeader.NameValue.Reader>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (_raw.GetUInt16(4) == 0) print("common", this.Common);
+            if (_raw.GetUInt16(4) == 1) print("uncommon", this.Uncommon);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2604,6 +2881,9 @@ public static class HttpHeader
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Rpc.Standard.Generated.HttpHeader.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2618,7 +2898,7 @@ public static class HttpHeader
         public const ulong TypeId = 0xed5334c41abc0375UL;
 
         /// <summary>Reads NameValue. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2639,6 +2919,15 @@ public static class HttpHeader
 
             /// <summary>The field value.</summary>
             public global::Wetware.Capnp.TextReader Value => _raw.GetPointer(1).GetText();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasName) print("name", this.Name);
+                if (HasValue) print("value", this.Value);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2695,6 +2984,9 @@ public static class HttpHeader
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Rpc.Standard.Generated.HttpHeader.NameValue.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2720,7 +3012,7 @@ public static class HttpHeader
         }
 
         /// <summary>Reads Common. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2744,6 +3036,16 @@ public static class HttpHeader
 
             /// <summary>The field value.</summary>
             public global::Wetware.Capnp.TextReader Value => _raw.GetPointer(0).GetText();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("name", this.Name);
+                if (_raw.GetUInt16(2) == 0) print("commonValue", this.CommonValue);
+                if (_raw.GetUInt16(2) == 1) print("value", this.Value);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2814,6 +3116,9 @@ public static class HttpHeader
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Rpc.Standard.Generated.HttpHeader.Common.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 1);
 

@@ -78,7 +78,7 @@ public static class Persistent
         public const ulong TypeId = 0xf76fba59183073a5UL;
 
         /// <summary>Reads SaveParams. Valid while its message is open.</summary>
-        public readonly struct Reader<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder> : global::Wetware.Capnp.IStructReader<Reader<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder>>
+        public readonly struct Reader<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder> : global::Wetware.Capnp.IStructReader<Reader<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder>>, global::Wetware.Capnp.IPrintable
             where TSturdyRefReader : global::Wetware.Capnp.IPointerReader<TSturdyRefReader>
             where TSturdyRefBuilder : global::Wetware.Capnp.IPointerBuilder<TSturdyRefBuilder>
             where TOwnerReader : global::Wetware.Capnp.IPointerReader<TOwnerReader>
@@ -97,6 +97,14 @@ public static class Persistent
 
             /// <summary>The field sealFor.</summary>
             public TOwnerReader SealFor => _raw.GetPointer(0).Get<TOwnerReader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasSealFor) print("sealFor", this.SealFor);
+            }
 
             static Reader<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder> global::Wetware.Capnp.IStructReader<Reader<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -141,6 +149,9 @@ public static class Persistent
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Rpc.Standard.Generated.Persistent.SaveParams.Reader<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder> AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder>>.Size => new(0, 1);
 
             static Builder<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder> global::Wetware.Capnp.IStructBuilder<Builder<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder>>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -156,7 +167,7 @@ public static class Persistent
         public const ulong TypeId = 0xb76848c18c40efbfUL;
 
         /// <summary>Reads SaveResults. Valid while its message is open.</summary>
-        public readonly struct Reader<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder> : global::Wetware.Capnp.IStructReader<Reader<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder>>
+        public readonly struct Reader<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder> : global::Wetware.Capnp.IStructReader<Reader<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder>>, global::Wetware.Capnp.IPrintable
             where TSturdyRefReader : global::Wetware.Capnp.IPointerReader<TSturdyRefReader>
             where TSturdyRefBuilder : global::Wetware.Capnp.IPointerBuilder<TSturdyRefBuilder>
             where TOwnerReader : global::Wetware.Capnp.IPointerReader<TOwnerReader>
@@ -175,6 +186,14 @@ public static class Persistent
 
             /// <summary>The field sturdyRef.</summary>
             public TSturdyRefReader SturdyRef => _raw.GetPointer(0).Get<TSturdyRefReader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasSturdyRef) print("sturdyRef", this.SturdyRef);
+            }
 
             static Reader<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder> global::Wetware.Capnp.IStructReader<Reader<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -218,6 +237,9 @@ public static class Persistent
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Rpc.Standard.Generated.Persistent.SaveResults.Reader<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder> AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
 
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TSturdyRefReader, TSturdyRefBuilder, TOwnerReader, TOwnerBuilder>>.Size => new(0, 1);
 

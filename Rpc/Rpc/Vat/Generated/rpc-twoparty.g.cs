@@ -20,7 +20,7 @@ public static class VatId
     public const ulong TypeId = 0xd20b909fee733a8eUL;
 
     /// <summary>Reads VatId. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -32,6 +32,14 @@ public static class VatId
 
         /// <summary>The field side.</summary>
         public global::Wetware.Rpc.Vat.Generated.TwoParty.Side Side => (global::Wetware.Rpc.Vat.Generated.TwoParty.Side)_raw.GetUInt16(0);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("side", this.Side);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -59,6 +67,9 @@ public static class VatId
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Rpc.Vat.Generated.TwoParty.VatId.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -74,7 +85,7 @@ public static class ProvisionId
     public const ulong TypeId = 0xb88d09a9c5f39817UL;
 
     /// <summary>Reads ProvisionId. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -86,6 +97,14 @@ public static class ProvisionId
 
         /// <summary>The join.</summary>
         public uint JoinId => _raw.GetUInt32(0);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("joinId", this.JoinId);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -113,6 +132,9 @@ public static class ProvisionId
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Rpc.Vat.Generated.TwoParty.ProvisionId.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -128,7 +150,7 @@ public static class RecipientId
     public const ulong TypeId = 0x89f389b6fd4082c1UL;
 
     /// <summary>Reads RecipientId. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -137,6 +159,13 @@ public static class RecipientId
 
         /// <summary>The struct without its type.</summary>
         public global::Wetware.Capnp.StructReader Raw => _raw;
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -157,6 +186,9 @@ public static class RecipientId
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Rpc.Vat.Generated.TwoParty.RecipientId.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -172,7 +204,7 @@ public static class ThirdPartyCapId
     public const ulong TypeId = 0xb47f4979672cb59dUL;
 
     /// <summary>Reads ThirdPartyCapId. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -181,6 +213,13 @@ public static class ThirdPartyCapId
 
         /// <summary>The struct without its type.</summary>
         public global::Wetware.Capnp.StructReader Raw => _raw;
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -201,6 +240,9 @@ public static class ThirdPartyCapId
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Rpc.Vat.Generated.TwoParty.ThirdPartyCapId.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -216,7 +258,7 @@ public static class JoinKeyPart
     public const ulong TypeId = 0x95b29059097fca83UL;
 
     /// <summary>Reads JoinKeyPart. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -234,6 +276,16 @@ public static class JoinKeyPart
 
         /// <summary>The number of this part, from zero.</summary>
         public ushort PartNum => _raw.GetUInt16(3);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("joinId", this.JoinId);
+            print("partCount", this.PartCount);
+            print("partNum", this.PartNum);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -275,6 +327,9 @@ public static class JoinKeyPart
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Rpc.Vat.Generated.TwoParty.JoinKeyPart.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -290,7 +345,7 @@ public static class JoinResult
     public const ulong TypeId = 0x9d263a3630b7ebeeUL;
 
     /// <summary>Reads JoinResult. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -311,6 +366,16 @@ public static class JoinResult
 
         /// <summary>That object.</summary>
         public global::Wetware.Capnp.PointerReader Cap => _raw.GetPointer(0);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("joinId", this.JoinId);
+            print("succeeded", this.Succeeded);
+            if (HasCap) print("cap", this.Cap);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -364,6 +429,9 @@ public static class JoinResult
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Rpc.Vat.Generated.TwoParty.JoinResult.Reader AsReader() => new(_raw.AsReader());
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
 
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 

@@ -56,7 +56,7 @@ public static class Message
     }
 
     /// <summary>Reads Message. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -152,6 +152,27 @@ public static class Message
 
         /// <summary>Level 4: finds out whether several capabilities are the same object.</summary>
         public global::Wetware.Rpc.Vat.Generated.Join.Reader Join => _raw.GetPointer(0).Get<global::Wetware.Rpc.Vat.Generated.Join.Reader>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (_raw.GetUInt16(0) == 0) print("unimplemented", this.Unimplemented);
+            if (_raw.GetUInt16(0) == 1) print("abort", this.Abort);
+            if (_raw.GetUInt16(0) == 8) print("bootstrap", this.Bootstrap);
+            if (_raw.GetUInt16(0) == 2) print("call", this.Call);
+            if (_raw.GetUInt16(0) == 3) print("return", this.Return);
+            if (_raw.GetUInt16(0) == 4) print("finish", this.Finish);
+            if (_raw.GetUInt16(0) == 5) print("resolve", this.Resolve);
+            if (_raw.GetUInt16(0) == 6) print("release", this.Release);
+            if (_raw.GetUInt16(0) == 13) print("disembargo", this.Disembargo);
+            if (_raw.GetUInt16(0) == 7) print("obsoleteSave", this.ObsoleteSave);
+            if (_raw.GetUInt16(0) == 9) print("obsoleteDelete", this.ObsoleteDelete);
+            if (_raw.GetUInt16(0) == 10) print("provide", this.Provide);
+            if (_raw.GetUInt16(0) == 11) print("accept", this.Accept);
+            if (_raw.GetUInt16(0) == 12) print("join", this.Join);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -585,6 +606,9 @@ public static class Message
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Rpc.Vat.Generated.Message.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -600,7 +624,7 @@ public static class Bootstrap
     public const ulong TypeId = 0xe94ccf8031176ec4UL;
 
     /// <summary>Reads Bootstrap. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -618,6 +642,15 @@ public static class Bootstrap
 
         /// <summary>The name of the requested object in old versions. Must be null.</summary>
         public global::Wetware.Capnp.PointerReader DeprecatedObjectId => _raw.GetPointer(0);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("questionId", this.QuestionId);
+            if (HasDeprecatedObjectId) print("deprecatedObjectId", this.DeprecatedObjectId);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -665,6 +698,9 @@ public static class Bootstrap
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Rpc.Vat.Generated.Bootstrap.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -680,7 +716,7 @@ public static class Call
     public const ulong TypeId = 0x836a53ce789d4cd4UL;
 
     /// <summary>Reads Call. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -731,6 +767,23 @@ public static class Call
         /// field, so everything except a struct that starts with TraceContext's magic number is ignored.
         /// </summary>
         public global::Wetware.Capnp.PointerReader Trace => _raw.GetPointer(3);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("questionId", this.QuestionId);
+            if (HasTarget) print("target", this.Target);
+            print("interfaceId", this.InterfaceId);
+            print("methodId", this.MethodId);
+            print("allowThirdPartyTailCall", this.AllowThirdPartyTailCall);
+            print("noPromisePipelining", this.NoPromisePipelining);
+            print("onlyPromisePipeline", this.OnlyPromisePipeline);
+            if (HasParams) print("params", this.Params);
+            print("sendResultsTo", this.SendResultsTo);
+            if (HasTrace) print("trace", this.Trace);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -855,6 +908,9 @@ public static class Call
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Rpc.Vat.Generated.Call.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 4);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -882,7 +938,7 @@ public static class Call
         }
 
         /// <summary>Reads SendResultsTo. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -900,6 +956,16 @@ public static class Call
 
             /// <summary>Level 3: another vat.</summary>
             public global::Wetware.Capnp.PointerReader ThirdParty => _raw.GetPointer(2);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (_raw.GetUInt16(3) == 0) print("caller", null);
+                if (_raw.GetUInt16(3) == 1) print("yourself", null);
+                if (_raw.GetUInt16(3) == 2) print("thirdParty", this.ThirdParty);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -954,6 +1020,9 @@ public static class Call
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Rpc.Vat.Generated.Call.SendResultsTo.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 4);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -970,7 +1039,7 @@ public static class TraceContext
     public const ulong TypeId = 0x9c05fb328063a085UL;
 
     /// <summary>Reads TraceContext. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -994,6 +1063,16 @@ public static class TraceContext
 
         /// <summary>At most 512 printable ASCII characters; null if there is none.</summary>
         public global::Wetware.Capnp.TextReader Tracestate => _raw.GetPointer(1).GetText();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("magic", this.Magic);
+            if (HasTraceparent) print("traceparent", this.Traceparent);
+            if (HasTracestate) print("tracestate", this.Tracestate);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1057,6 +1136,9 @@ public static class TraceContext
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Rpc.Vat.Generated.TraceContext.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1097,7 +1179,7 @@ public static class Return
     }
 
     /// <summary>Reads Return. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1139,6 +1221,22 @@ public static class Return
 
         /// <summary>Level 3: the results are at a third vat.</summary>
         public global::Wetware.Capnp.PointerReader AcceptFromThirdParty => _raw.GetPointer(0);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("answerId", this.AnswerId);
+            print("releaseParamCaps", this.ReleaseParamCaps);
+            print("noFinishNeeded", this.NoFinishNeeded);
+            if (_raw.GetUInt16(3) == 0) print("results", this.Results);
+            if (_raw.GetUInt16(3) == 1) print("exception", this.Exception);
+            if (_raw.GetUInt16(3) == 2) print("canceled", null);
+            if (_raw.GetUInt16(3) == 3) print("resultsSentElsewhere", null);
+            if (_raw.GetUInt16(3) == 4) print("takeFromOtherQuestion", this.TakeFromOtherQuestion);
+            if (_raw.GetUInt16(3) == 5) print("acceptFromThirdParty", this.AcceptFromThirdParty);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1285,6 +1383,9 @@ public static class Return
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Rpc.Vat.Generated.Return.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1300,7 +1401,7 @@ public static class Finish
     public const ulong TypeId = 0xd37d2eb2c2f80e63UL;
 
     /// <summary>Reads Finish. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1321,6 +1422,16 @@ public static class Finish
         /// it, so the default is true.
         /// </summary>
         public bool RequireEarlyCancellationWorkaround => _raw.GetBool(33, true);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("questionId", this.QuestionId);
+            print("releaseResultCaps", this.ReleaseResultCaps);
+            print("requireEarlyCancellationWorkaround", this.RequireEarlyCancellationWorkaround);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1365,6 +1476,9 @@ public static class Finish
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Rpc.Vat.Generated.Finish.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1390,7 +1504,7 @@ public static class Resolve
     }
 
     /// <summary>Reads Resolve. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1417,6 +1531,16 @@ public static class Resolve
 
         /// <summary>Why the promise is broken.</summary>
         public global::Wetware.Rpc.Vat.Generated.Exception.Reader Exception => _raw.GetPointer(0).Get<global::Wetware.Rpc.Vat.Generated.Exception.Reader>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("promiseId", this.PromiseId);
+            if (_raw.GetUInt16(2) == 0) print("cap", this.Cap);
+            if (_raw.GetUInt16(2) == 1) print("exception", this.Exception);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1507,6 +1631,9 @@ public static class Resolve
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Rpc.Vat.Generated.Resolve.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1522,7 +1649,7 @@ public static class Release
     public const ulong TypeId = 0xad1a6c0d7dd07497UL;
 
     /// <summary>Reads Release. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1537,6 +1664,15 @@ public static class Release
 
         /// <summary>The number of references.</summary>
         public uint ReferenceCount => _raw.GetUInt32(1);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("id", this.Id);
+            print("referenceCount", this.ReferenceCount);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1571,6 +1707,9 @@ public static class Release
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Rpc.Vat.Generated.Release.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1586,7 +1725,7 @@ public static class Disembargo
     public const ulong TypeId = 0xf964368b0fbd3711UL;
 
     /// <summary>Reads Disembargo. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1604,6 +1743,15 @@ public static class Disembargo
 
         /// <summary>The group context.</summary>
         public global::Wetware.Rpc.Vat.Generated.Disembargo.Context.Reader Context => new(_raw);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasTarget) print("target", this.Target);
+            print("context", this.Context);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1645,6 +1793,9 @@ public static class Disembargo
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Rpc.Vat.Generated.Disembargo.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1675,7 +1826,7 @@ public static class Disembargo
         }
 
         /// <summary>Reads Context. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1696,6 +1847,17 @@ public static class Disembargo
 
             /// <summary>Level 3: from the vat that provided the capability to the one that hosts it.</summary>
             public uint Provide => _raw.GetUInt32(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (_raw.GetUInt16(2) == 0) print("senderLoopback", this.SenderLoopback);
+                if (_raw.GetUInt16(2) == 1) print("receiverLoopback", this.ReceiverLoopback);
+                if (_raw.GetUInt16(2) == 2) print("accept", null);
+                if (_raw.GetUInt16(2) == 3) print("provide", this.Provide);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1755,6 +1917,9 @@ public static class Disembargo
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Rpc.Vat.Generated.Disembargo.Context.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1771,7 +1936,7 @@ public static class Provide
     public const ulong TypeId = 0x9c6a046bfbc1ac5aUL;
 
     /// <summary>Reads Provide. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1795,6 +1960,16 @@ public static class Provide
 
         /// <summary>The vat that will request it.</summary>
         public global::Wetware.Capnp.PointerReader Recipient => _raw.GetPointer(1);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("questionId", this.QuestionId);
+            if (HasTarget) print("target", this.Target);
+            if (HasRecipient) print("recipient", this.Recipient);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1860,6 +2035,9 @@ public static class Provide
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Rpc.Vat.Generated.Provide.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1875,7 +2053,7 @@ public static class Accept
     public const ulong TypeId = 0xd4c9b56290554016UL;
 
     /// <summary>Reads Accept. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1896,6 +2074,16 @@ public static class Accept
 
         /// <summary>Whether calls have to wait for a Disembargo with context provide.</summary>
         public bool Embargo => _raw.GetBool(32);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("questionId", this.QuestionId);
+            if (HasProvision) print("provision", this.Provision);
+            print("embargo", this.Embargo);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -1950,6 +2138,9 @@ public static class Accept
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Rpc.Vat.Generated.Accept.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -1965,7 +2156,7 @@ public static class Join
     public const ulong TypeId = 0xfbe1980490e001afUL;
 
     /// <summary>Reads Join. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -1989,6 +2180,16 @@ public static class Join
 
         /// <summary>One part of the key. A vat that receives all parts hosts all the capabilities.</summary>
         public global::Wetware.Capnp.PointerReader KeyPart => _raw.GetPointer(1);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("questionId", this.QuestionId);
+            if (HasTarget) print("target", this.Target);
+            if (HasKeyPart) print("keyPart", this.KeyPart);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2054,6 +2255,9 @@ public static class Join
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Rpc.Vat.Generated.Join.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2079,7 +2283,7 @@ public static class MessageTarget
     }
 
     /// <summary>Reads MessageTarget. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2100,6 +2304,15 @@ public static class MessageTarget
 
         /// <summary>A capability in the answer to a question, which may not have arrived.</summary>
         public global::Wetware.Rpc.Vat.Generated.PromisedAnswer.Reader PromisedAnswer => _raw.GetPointer(0).Get<global::Wetware.Rpc.Vat.Generated.PromisedAnswer.Reader>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (_raw.GetUInt16(2) == 0) print("importedCap", this.ImportedCap);
+            if (_raw.GetUInt16(2) == 1) print("promisedAnswer", this.PromisedAnswer);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2164,6 +2377,9 @@ public static class MessageTarget
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Rpc.Vat.Generated.MessageTarget.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2179,7 +2395,7 @@ public static class Payload
     public const ulong TypeId = 0x9a0e61223d96743bUL;
 
     /// <summary>Reads Payload. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2200,6 +2416,15 @@ public static class Payload
 
         /// <summary>The capabilities.</summary>
         public global::Wetware.Capnp.StructListReader<global::Wetware.Rpc.Vat.Generated.CapDescriptor.Reader> CapTable => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Rpc.Vat.Generated.CapDescriptor.Reader>>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasContent) print("content", this.Content);
+            if (HasCapTable) print("capTable", this.CapTable);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2258,6 +2483,9 @@ public static class Payload
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Rpc.Vat.Generated.Payload.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 2);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2295,7 +2523,7 @@ public static class CapDescriptor
     }
 
     /// <summary>Reads CapDescriptor. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2331,6 +2559,20 @@ public static class CapDescriptor
 
         /// <summary>The position of a file descriptor sent along with the message, or 255 for none.</summary>
         public byte AttachedFd => _raw.GetUInt8(2, 255);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (_raw.GetUInt16(0) == 0) print("none", null);
+            if (_raw.GetUInt16(0) == 1) print("senderHosted", this.SenderHosted);
+            if (_raw.GetUInt16(0) == 2) print("senderPromise", this.SenderPromise);
+            if (_raw.GetUInt16(0) == 3) print("receiverHosted", this.ReceiverHosted);
+            if (_raw.GetUInt16(0) == 4) print("receiverAnswer", this.ReceiverAnswer);
+            if (_raw.GetUInt16(0) == 5) print("thirdPartyHosted", this.ThirdPartyHosted);
+            print("attachedFd", this.AttachedFd);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2457,6 +2699,9 @@ public static class CapDescriptor
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Rpc.Vat.Generated.CapDescriptor.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2472,7 +2717,7 @@ public static class PromisedAnswer
     public const ulong TypeId = 0xd800b1d6cd6f1ca0UL;
 
     /// <summary>Reads PromisedAnswer. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2490,6 +2735,15 @@ public static class PromisedAnswer
 
         /// <summary>The path from the root of the answer to the capability.</summary>
         public global::Wetware.Capnp.StructListReader<global::Wetware.Rpc.Vat.Generated.PromisedAnswer.Op.Reader> Transform => _raw.GetPointer(0).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Rpc.Vat.Generated.PromisedAnswer.Op.Reader>>();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("questionId", this.QuestionId);
+            if (HasTransform) print("transform", this.Transform);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2535,6 +2789,9 @@ public static class PromisedAnswer
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Rpc.Vat.Generated.PromisedAnswer.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2559,7 +2816,7 @@ public static class PromisedAnswer
         }
 
         /// <summary>Reads Op. Valid while its message is open.</summary>
-        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
         {
             private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2574,6 +2831,15 @@ public static class PromisedAnswer
 
             /// <summary>Follows the pointer with this index.</summary>
             public ushort GetPointerField => _raw.GetUInt16(1);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (_raw.GetUInt16(0) == 0) print("noop", null);
+                if (_raw.GetUInt16(0) == 1) print("getPointerField", this.GetPointerField);
+            }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2611,6 +2877,9 @@ public static class PromisedAnswer
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Rpc.Vat.Generated.PromisedAnswer.Op.Reader AsReader() => new(_raw.AsReader());
 
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
             static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2627,7 +2896,7 @@ public static class ThirdPartyCapDescriptor
     public const ulong TypeId = 0xd37007fde1f0027dUL;
 
     /// <summary>Reads ThirdPartyCapDescriptor. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2648,6 +2917,15 @@ public static class ThirdPartyCapDescriptor
         /// alive.
         /// </summary>
         public uint VineId => _raw.GetUInt32(0);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasId) print("id", this.Id);
+            print("vineId", this.VineId);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2698,6 +2976,9 @@ public static class ThirdPartyCapDescriptor
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Rpc.Vat.Generated.ThirdPartyCapDescriptor.Reader AsReader() => new(_raw.AsReader());
 
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
@@ -2713,7 +2994,7 @@ public static class Exception
     public const ulong TypeId = 0xd625b7063acf691aUL;
 
     /// <summary>Reads Exception. Valid while its message is open.</summary>
-    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
     {
         private readonly global::Wetware.Capnp.StructReader _raw;
 
@@ -2743,6 +3024,18 @@ public static class Exception
 
         /// <summary>The stack trace, if the other side sends it.</summary>
         public global::Wetware.Capnp.TextReader Trace => _raw.GetPointer(1).GetText();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasReason) print("reason", this.Reason);
+            print("type", this.Type);
+            print("obsoleteIsCallersFault", this.ObsoleteIsCallersFault);
+            print("obsoleteDurability", this.ObsoleteDurability);
+            if (HasTrace) print("trace", this.Trace);
+        }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
 
@@ -2819,6 +3112,9 @@ public static class Exception
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Rpc.Vat.Generated.Exception.Reader AsReader() => new(_raw.AsReader());
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
 
         static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
 
