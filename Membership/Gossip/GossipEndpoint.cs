@@ -19,6 +19,7 @@ public sealed class GossipEndpoint : ISelf, IDisposable
     private readonly PeerKey _key;
     private readonly ServerId _server;
     private readonly uint _ttlMs;
+    private readonly bool _isTtlSet;
     private readonly GossipOptions _options;
     private readonly HeartbeatCodec _heartbeats;
     private readonly MessageCodec _topics;
@@ -47,6 +48,7 @@ public sealed class GossipEndpoint : ISelf, IDisposable
         _key = identity.Key;
         _server = identity.Server;
         _ttlMs = identity.TtlMs;
+        _isTtlSet = identity.IsTtlSet;
         _profile = identity.Profile;
         _options = options;
         _heartbeats = new HeartbeatCodec(identity.Namespace, identity.Admission);
@@ -58,7 +60,7 @@ public sealed class GossipEndpoint : ISelf, IDisposable
         Table = new RoutingTable(now);
         Node = new GossipNode(options, this, identity.FirstSeq, seed, now);
         _gate = new FrameGate(Node, _heartbeats, _topics, _seal, identity.Admission, now);
-        _feed = new TableFeed(Node, Table, now);
+        _feed = new TableFeed(Node, Table, options, now);
     }
 
     /// <summary>The protocol's state machine. Read its state, but do not call its methods.</summary>
@@ -288,6 +290,6 @@ public sealed class GossipEndpoint : ISelf, IDisposable
     SignedRecord ISelf.Seal(ulong seq, bool leave)
     {
         _certificate = _key.Certificate;
-        return _heartbeats.Seal(_key, new PeerRecord(_profile, _server, seq, _ttlMs), leave, _seal.Session);
+        return _heartbeats.Seal(_key, new PeerRecord(_profile, _server, seq, _ttlMs), leave, _seal.Session, _isTtlSet);
     }
 }

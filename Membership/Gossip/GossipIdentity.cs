@@ -8,6 +8,8 @@ namespace Wetware.Membership.Gossip;
 /// <summary>The identity of a node and the data that it publishes.</summary>
 public sealed record GossipIdentity
 {
+    private readonly uint? _ttlMs;
+
     /// <summary>The node's private key. The caller disposes it.</summary>
     public required PeerKey Key { get; init; }
 
@@ -23,8 +25,17 @@ public sealed record GossipIdentity
     /// <summary>Decides which nodes may be members. Called for every gossip packet.</summary>
     public IAdmission Admission { get; init; } = IAdmission.Open;
 
-    /// <summary>The TTL of the node's heartbeats (the signed records in which it describes itself), in milliseconds.</summary>
-    public uint TtlMs { get; init; } = Limits.TtlMsDefault;
+    /// <summary>
+    /// The TTL of the node's heartbeats, in milliseconds. If you set it, routing tables keep the node for this long after it falls silent.
+    /// Otherwise they drop it as soon as it is declared dead.
+    /// </summary>
+    public uint TtlMs
+    {
+        get => _ttlMs ?? Limits.TtlMsDefault;
+        init => _ttlMs = value;
+    }
+
+    internal bool IsTtlSet => _ttlMs is not null;
 
     /// <summary>
     /// The sequence number of the first heartbeat. Microseconds of the wall clock are suitable, because a restart with the same key must

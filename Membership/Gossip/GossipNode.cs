@@ -141,6 +141,9 @@ public sealed class GossipNode
         }
     }
 
+    /// <summary>Whether a failure detector has removed a member, which has neither left nor outlived its TTL.</summary>
+    internal bool IsDeclaredDead(ulong tail) => _state.Tombstones.HasDied(tail);
+
     /// <summary>Signs a new record after a change of the profile, and sends it to all members.</summary>
     public void Refresh(ulong now)
     {

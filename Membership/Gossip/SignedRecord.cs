@@ -18,6 +18,9 @@ public sealed record SignedRecord(PeerRecord Record, ReadOnlyMemory<byte> Envelo
     /// <summary>The public key for key agreement with a peer whose identity key is not a P-256 key; empty for other peers.</summary>
     internal ReadOnlyMemory<byte> Exchange { get; init; }
 
+    /// <summary>Whether the user has chosen the TTL, which then decides how long the silent peer stays in routing tables.</summary>
+    internal bool IsTtlSet { get; init; }
+
     /// <summary>Whether the peer may be a member of the cluster. If not, the record is ignored.</summary>
     internal bool IsAdmitted { get; init; } = true;
 

@@ -6,7 +6,7 @@ namespace Wetware.Membership.Gossip;
 /// <summary>
 /// Keeps a routing table equal to the gossip protocol's view (its list of live members). The table drops a record when its TTL ends, so
 /// each tick restarts the TTL for a slice of the view, and all are renewed well in time. Members that are removed from the view are removed
-/// from the table at once.
+/// from the table at once, except that a dead member whose user has set a TTL stays for the rest of that TTL.
 /// </summary>
 internal sealed class TableFeed
 {
@@ -16,13 +16,17 @@ internal sealed class TableFeed
     private readonly GossipNode _node;
     private readonly RoutingTable _table;
     private readonly Queue<MemberChange> _changes = new();
+
+    // A member that is declared dead has been silent for at least this long. Only its observers know the exact time.
+    private readonly ulong _silenceMs;
     private ulong _renewedAt;
     private int _next;
 
-    internal TableFeed(GossipNode node, RoutingTable table, ulong now)
+    internal TableFeed(GossipNode node, RoutingTable table, GossipOptions options, ulong now)
     {
         _node = node;
         _table = table;
+        _silenceMs = (ulong)Math.Min(options.UnanimousMs, options.VerifyMs);
         _renewedAt = now;
         _table.Upsert(node.Own.Record, now);
     }
@@ -34,13 +38,23 @@ internal sealed class TableFeed
     {
         while (_node.TryTakeChange(out var change))
         {
-            if (change.Kind is MemberChangeKind.Joined or MemberChangeKind.Updated)
+            var record = change.Record.Record;
+            switch (change.Kind)
             {
-                _table.Upsert(change.Record.Record, now);
-            }
-            else
-            {
-                _table.Remove(change.Record.Record.Peer, out _);
+                case MemberChangeKind.Joined:
+                    // A record that has stayed after its member's death has the higher number if the member's clock went back.
+                    _table.Remove(record.Peer, out _);
+                    _table.Upsert(record, now);
+                    break;
+                case MemberChangeKind.Updated:
+                    _table.Upsert(record, now);
+                    break;
+                case MemberChangeKind.Died when Stays(change.Record):
+                    _table.Renew(record.Peer, now - Math.Min(now, _silenceMs));
+                    break;
+                default:
+                    _table.Remove(record.Peer, out _);
+                    break;
             }
 
             // If the application does not take the changes, the oldest are dropped.
@@ -75,4 +89,6 @@ internal sealed class TableFeed
             }
         }
     }
+
+    private bool Stays(SignedRecord dead) => dead.IsTtlSet && dead.Record.TtlMs > _silenceMs && _node.IsDeclaredDead(dead.Tail);
 }

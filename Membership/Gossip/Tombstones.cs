@@ -45,6 +45,8 @@ internal sealed class Tombstones(int countMax, ulong keepMs)
         return known;
     }
 
+    internal bool HasDied(ulong tail) => _graves.TryGetValue(tail, out var grave) && grave.Fate == Fate.Died;
+
     /// <summary>Whether a record is outdated, because the member died or left after it.</summary>
     internal bool Blocks(SignedRecord record) =>
         _graves.TryGetValue(record.Tail, out var grave)

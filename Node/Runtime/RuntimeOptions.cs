@@ -234,15 +234,22 @@ public record RuntimeOptions
     public IReadOnlyDictionary<string, string> Meta { get; init; } = new Dictionary<string, string>(StringComparer.Ordinal);
 
     /// <summary>
-    /// How long a gossip heartbeat of this node is valid. The node renews it well before it expires. If it expires, other nodes drop this
-    /// node from their routing tables.
+    /// If you set it, other nodes keep this node in their routing tables for this long after it falls silent, and at least until they
+    /// detect its failure, in about 3 s. Otherwise they drop it at that detection, or after 10 s if they hear from no node at all.
     /// </summary>
     [Setting(
-        "How long a heartbeat of this node is valid. A dead node is removed from the routing table after this time.",
+        "If set, how long this node stays in routing tables after it falls silent. Otherwise it leaves them within seconds.",
         Min = "1s",
         Max = "1h"
     )]
-    public TimeSpan HeartbeatTtl { get; init; } = TimeSpan.FromSeconds(10);
+    public TimeSpan HeartbeatTtl
+    {
+        get => ChosenHeartbeatTtl ?? TimeSpan.FromSeconds(10);
+        init => ChosenHeartbeatTtl = value;
+    }
+
+    /// <summary>Null unless the user has set <see cref="HeartbeatTtl"/>.</summary>
+    internal TimeSpan? ChosenHeartbeatTtl { get; private init; }
 
     /// <summary>Duration of one Raft tick.</summary>
     [Setting("Duration of one Raft tick.", Min = "1ms", Max = "10s")]

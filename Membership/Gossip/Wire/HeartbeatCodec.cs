@@ -31,12 +31,13 @@ internal sealed class HeartbeatCodec(string ns, IAdmission? admission = null) : 
     private static ReadOnlySpan<byte> PayloadType => [0x1f, 0x02];
 
     /// <summary>Seals a record.</summary>
-    internal SignedRecord Seal(PeerKey key, in PeerRecord record, bool leave, ReadOnlyMemory<byte> session = default)
+    internal SignedRecord Seal(PeerKey key, in PeerRecord record, bool leave, ReadOnlyMemory<byte> session = default, bool isTtlSet = false)
     {
         Invariant.Check(key.Peer == record.Peer);
         _builder.Reset();
         var heartbeat = _builder.InitRoot<Heartbeat.Builder>();
         heartbeat.Ttl = record.TtlMs;
+        heartbeat.TtlIsSet = isTtlSet;
         heartbeat.Server = record.Server.Value;
         heartbeat.Seq = record.Seq;
         heartbeat.Leaving = leave;
@@ -66,6 +67,7 @@ internal sealed class HeartbeatCodec(string ns, IAdmission? admission = null) : 
             Signer = key.Public,
             Exchange = key.Exchange,
             Session = session,
+            IsTtlSet = isTtlSet,
         };
     }
 
@@ -132,6 +134,8 @@ internal sealed class HeartbeatCodec(string ns, IAdmission? admission = null) : 
                 Signer = opened.Signer,
                 Exchange = heartbeat.Exchange.Length == SessionKey.PublicBytes ? heartbeat.Exchange.ToArray() : default,
                 Session = heartbeat.Session.Length == FrameSeal.SessionBytes ? heartbeat.Session.ToArray() : default,
+                // Releases up to 0.7.0 do not send the flag.
+                IsTtlSet = heartbeat.TtlIsSet || ttl != Limits.TtlMsDefault,
                 IsAdmitted = admission?.Refuse(opened.Signer.Peer, heartbeat.Certificate.Span, asNode: true) is null,
             };
             return true;

@@ -35,6 +35,7 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
     private readonly ILogger _logger;
     private readonly GossipSockets _sockets;
     private readonly DatagramWatch _datagrams;
+    private readonly LiveTable _live = new();
     private byte[] _remembered = [];
     private ulong _rememberAt;
     private readonly TaskCompletionSource _yielded = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -55,6 +56,7 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
         _options = options;
         _seed = seed;
         Table = new TableView(OwnTable());
+        Listed = new TableView(Table.Snapshot);
     }
 
     /// <summary>Called on the gossip loop with each message of a topic. It must return quickly.</summary>
@@ -68,8 +70,11 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
     /// </summary>
     public Task Yielded => _yielded.Task;
 
-    /// <summary>The routing table at the last tick. Safe for concurrent use.</summary>
+    /// <summary>The live nodes of the routing table at the last tick. Safe for concurrent use.</summary>
     public TableView Table { get; }
+
+    /// <summary>The table that queries see. It also has the silent nodes whose TTL has not ended.</summary>
+    public TableView Listed { get; }
 
     int ILoopBody<GossipEvent>.TickSpan => Endpoint.Node.PlanTickSpan();
 
@@ -112,6 +117,7 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
 
             _identity = _identity with { Profile = profile, FirstSeq = _identity.FirstSeq + 1 };
             Table.Publish(OwnTable());
+            Listed.Publish(Table.Snapshot);
         }
     }
 
@@ -252,7 +258,9 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
     private void Tick(ulong now)
     {
         Endpoint.Tick(now);
-        Table.Publish(Endpoint.Table.Snapshot());
+        var listed = Endpoint.Table.Snapshot();
+        Table.Publish(_live.Of(listed, Endpoint.Node));
+        Listed.Publish(listed);
         Remember(now);
         LookForTwin();
         News.Report();

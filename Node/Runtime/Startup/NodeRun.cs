@@ -94,7 +94,7 @@ internal sealed class NodeRun : IAsyncDisposable
 
     public IReadOnlyList<Protocol.GroupStatus> Groups => [.. Consensus.Loop.Status];
 
-    public Task MembersChanged => Layers.Membership.Gossip.Table.Changed;
+    public Task MembersChanged => Layers.Membership.Gossip.Listed.Changed;
 
     private NodeEnvironment Env => Layers.Env;
 

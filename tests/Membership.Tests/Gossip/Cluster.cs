@@ -25,6 +25,9 @@ internal sealed class Cluster : IDisposable
 
     internal GossipOptions Options { get; init; } = GossipOptions.Default;
 
+    /// <summary>The TTL of the nodes that start from now on; null for the default.</summary>
+    internal uint? TtlMs { get; set; }
+
     internal double Loss { get; set; }
 
     /// <summary>Receives every sent frame, and returns the delivered one; null to lose it.</summary>
@@ -54,7 +57,7 @@ internal sealed class Cluster : IDisposable
             Profile = profile,
             FirstSeq = Now * 1_000,
         };
-        var node = new GossipEndpoint(identity, Options, _prng.Next(), Now);
+        var node = new GossipEndpoint(TtlMs is { } ttl ? identity with { TtlMs = ttl } : identity, Options, _prng.Next(), Now);
         Nodes[number]?.Dispose();
         Nodes[number] = node;
         if (seed is not null)

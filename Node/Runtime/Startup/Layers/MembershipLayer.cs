@@ -167,9 +167,13 @@ internal sealed class MembershipLayer : IAsyncDisposable
             Server = _env.Server,
             Profile = MakeProfile(),
             Admission = access.Admission,
-            TtlMs = (uint)_options.HeartbeatTtl.TotalMilliseconds,
             FirstSeq = first,
         };
+        if (_options.ChosenHeartbeatTtl is { } ttl)
+        {
+            identity = identity with { TtlMs = (uint)ttl.TotalMilliseconds };
+        }
+
         return new GossipLoop(identity, GossipOptions.Default, _env.Server.Value, access.Pool, _logger);
     }
 

@@ -303,7 +303,7 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
                 ServiceNames.View,
                 static () => new SlowReads(SlowReadsMax),
                 (slow, session) =>
-                    new ViewServer(membership.Gossip.Table, slow, isReverse: false, session.Revoked)
+                    new ViewServer(membership.Gossip.Listed, slow, isReverse: false, session.Revoked)
                     {
                         HasTextPeerIds = session.HasTextPeerIds,
                     }
