@@ -94,7 +94,9 @@ internal static class SharedOptions
     public static Option<double> Timeout() =>
         new("--timeout")
         {
-            Description = "How long to wait for a node to answer. If given, also how long to try other nodes, instead of a minute.",
+            Description =
+                "How long to wait for a node to answer. In an outage, ww tries other nodes for a minute, "
+                + "or for this long if you pass the option.",
             HelpName = "time",
             DefaultValueFactory = static _ => 15,
             CustomParser = static result =>

@@ -17,7 +17,9 @@ internal sealed class RomOptions
 {
     private readonly Argument<FileInfo> _rom = new("rom")
     {
-        Description = "A WebAssembly module or component for WASI: a file, or the id of a blob.",
+        Description =
+            "A WebAssembly module or component for WASI: a file, the id of a blob, "
+            + "or one that is bundled: hello.wasm, raft.wasm, crawler.wasm, pool.wasm, hash.wasm.",
         HelpName = "rom.wasm",
     };
 
@@ -136,7 +138,7 @@ internal sealed class RomOptions
     public Rom Load(ParseResult parsed) =>
         parsed.GetValue(_rom) is { Exists: false } missing && Cid.TryParse(missing.ToString(), out var blob)
             ? new Rom(null, blob)
-            : new Rom(Load(parsed.GetValue(_rom)!), default);
+            : new Rom(Load(BundledRoms.Resolve(parsed.GetValue(_rom)!)), default);
 
     /// <summary>Reads the file of a module.</summary>
     public static byte[] Load(FileInfo file)

@@ -18,7 +18,10 @@ internal static class PublishCommand
             Arity = ArgumentArity.ZeroOrOne,
         };
         var lines = new Option<bool>("--lines") { Description = "Publish each line of standard input as a separate message." };
-        var command = new Command("publish", "Publish a message to a topic. Each subscriber on any node receives it at most once.")
+        var command = new Command(
+            "publish",
+            "Publish a message to a topic. Each subscriber on any node receives it at most once. See also 'ww queue pub'."
+        )
         {
             topic,
             message,
@@ -39,6 +42,7 @@ internal static class PublishCommand
             {
                 var (connector, name, published) = (connect.Read(parsed), parsed.GetValue(topic)!, 0L);
                 await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
+                var hint = QueueHint.WarnAsync(client.Session, name, "pub", cancellationToken);
                 var values = InputLines.ValuesAsync(parsed.GetValue(message), parsed.GetValue(lines), cancellationToken);
                 await foreach (var value in values.ConfigureAwait(false))
                 {
@@ -48,6 +52,7 @@ internal static class PublishCommand
                     published++;
                 }
 
+                await hint.ConfigureAwait(false);
                 line.Print(parsed, new { topic = name, published });
             }
         );

@@ -33,6 +33,7 @@ internal static class SubscribeCommand
         return ConnectOptions.ConnectedWithExitCode(command, async (parsed, client, timeout, cancellationToken) =>
         {
             var (topic, seen) = (parsed.GetValue(name)!, 0ul);
+            Task? hint = null;
             return await Failover.RunAsync(client, PrintAsync, cancellationToken).ConfigureAwait(false);
 
             async Task<int> PrintAsync()
@@ -41,6 +42,8 @@ internal static class SubscribeCommand
                     .WithinAsync(timeout, stop => client.Session.Topics.SubscribeAsync(topic, Room, stop), cancellationToken)
                     .ConfigureAwait(false);
                 await Console.Error.WriteLineAsync($"ww: subscribed to {topic}").ConfigureAwait(false);
+                // Messages must not wait for the look-up.
+                hint ??= QueueHint.WarnAsync(client.Session, topic, "sub", cancellationToken);
                 await foreach (var message in subscription.ReadAsync(cancellationToken).ConfigureAwait(false))
                 {
                     if (message.Lost > 0)

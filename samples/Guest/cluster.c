@@ -6,6 +6,8 @@
 #define BOOT_CONTEXT 0xef622b23fee0980eu
 #define PROGRAM_QUEUES 0xc3f8e1265b7a09d4u
 #define HTTP_SERVICE 0xe5a90c37d41b6f82u
+#define ROUTER 0xde50b3e61b766f3au
+#define TOPIC 0x986ea9282f106bb0u
 #define ANCHOR 0xe41237e4098ed922u
 #define LOADER 0x8a336ac7e2d028c1u
 #define STORER 0xab8d091f98599d27u
@@ -19,11 +21,16 @@
 #define BYTECODE_CACHE 0xe64ce403f6090174u
 #define PROCESS 0xda23f0d3a8250633u
 
-enum { SESSION_EXECUTOR = 6, SESSION_ANCHOR = 8, SESSION_CHANNELS = 9, SESSION_HTTP = 15, SESSION_PROGRAMS = 16, SESSION_POINTERS = 17 };
+enum { SESSION_EXECUTOR = 6, SESSION_PUBSUB = 7, SESSION_ANCHOR = 8, SESSION_CHANNELS = 9, SESSION_HTTP = 15, SESSION_PROGRAMS = 16, SESSION_POINTERS = 17 };
 
 static char error[sizeof ((ww_answer *)0)->reason];
 
 const char *ww_error(void) { return error; }
+
+int ww_fail(const char *what) {
+    fprintf(stderr, "%s: %s\n", what, error);
+    return 1;
+}
 
 /* Sends a call, and frees what the answer held before. After a failure to get the target, the error stays. */
 static int ask(ww_cap target, ww_call *call, ww_answer *answer) {
@@ -177,6 +184,47 @@ int ww_blob_get(const char *id, ww_bytes *content) {
     return 0;
 }
 
+/* ---- Topics ---- */
+
+int ww_topic_publish(const char *name, ww_bytes message) {
+    static ww_answer answer;
+    ww_call call;
+    ww_cap topic = ask_cap(service(SESSION_PUBSUB), ROUTER, 0, name);
+    ww_start(&call, topic, TOPIC, 0, 0, 1);
+    ww_set_data(call.params, 0, message.bytes, message.length);
+    int failed = ask(topic, &call, &answer);
+    ww_release(topic);
+    return failed;
+}
+
+/* The Consumer of a subscription. */
+static void deliver(void *consume, ww_request *request) {
+    if (request) ((void (*)(ww_bytes))consume)(bytes_of(request->params, 0));
+}
+
+int ww_topic_subscribe(const char *name, void (*consume)(ww_bytes message)) {
+    static ww_answer answer;
+    ww_call call;
+    ww_cap topic = ask_cap(service(SESSION_PUBSUB), ROUTER, 0, name);
+    if (topic == WW_NONE) return -1;
+    ww_start(&call, topic, TOPIC, 1, 1, 1);
+    ww_set_cap(&call, call.params, 0, ww_serve(deliver, (void *)consume));
+    if (!ww_post(&call)) {
+        strcpy(error, "the subscription could not be sent");
+        return -1;
+    }
+
+    /* Calls arrive in order: when this one is answered, the subscription is there. */
+    return ask_with(topic, TOPIC, 2, 0, &answer);
+}
+
+int ww_topic_wait(void) {
+    uint32_t ended = 0;
+    if (!ww_turn(&ended) && !ended) return 0;
+    strcpy(error, "the subscription has ended");
+    return -1;
+}
+
 /* ---- Anchors ---- */
 
 enum { CELL_LOADER, CELL_STORER, CELL_SWAPPER };
@@ -283,6 +331,18 @@ int ww_peers(void) { return ask_with(service(SESSION_ANCHOR), ANCHOR, 0, 0, &pee
 
 const char *ww_peer(int index) { return ww_get_text(ww_list_struct(ww_get_list(peers.results, 0), index), 1, 0); }
 
+static uint64_t server_of(ww_view session) { return ww_get_u64(ww_get_struct(session, 0), 0); }
+
+int ww_peer_is_own(const char *peer) {
+    ww_answer answer = {0};
+    if (ask_with(WW_BOOT, BOOT_CONTEXT, 3, 0, &answer)) return -1;
+    uint64_t own = server_of(ww_get_struct(answer.results, 0));
+    if (load(peer, &answer)) return -1;
+    int is_own = server_of(ww_get_struct(ww_get_struct(answer.results, 0), 0)) == own;
+    ww_free(&answer);
+    return is_own;
+}
+
 static int load_bytecode(ww_answer *answer) {
     ww_call call;
     if (ask_with(WW_BOOT, BOOT_CONTEXT, 1, 0, answer)) return -1;
@@ -305,19 +365,23 @@ static void forward(void *stream, ww_request *request) {
 
 int ww_spawn(const char *peer, const char *const *arguments, uint32_t count, ww_cap *process) {
     static ww_answer code;
+    if (!code.results.frame && load_bytecode(&code)) return -1;
+    return ww_exec(peer, bytes_of(code.results, 0), arguments, count, process);
+}
+
+int ww_exec(const char *peer, ww_bytes module, const char *const *arguments, uint32_t count, ww_cap *process) {
     ww_answer answer = {0};
     ww_call call;
-    if ((!code.results.frame && load_bytecode(&code)) || load(peer, &answer)) return -1;
+    if (load(peer, &answer)) return -1;
     ww_view theirs = ww_get_struct(ww_get_struct(answer.results, 0), 0);
     ww_cap services[SESSION_POINTERS], output = ww_serve(forward, stdout), errors = ww_serve(forward, stderr);
     for (unsigned i = 0; i < SESSION_POINTERS; i++) services[i] = ww_get_cap(&answer, theirs, i);
     if (services[SESSION_EXECUTOR] == WW_NONE) strcpy(error, "the node does not grant 'processes'");
 
-    ww_bytes bytecode = bytes_of(code.results, 0);
     ww_start(&call, services[SESSION_EXECUTOR], EXECUTOR, 0, 1, 4);
     ww_struct session = ww_init(call.params, 0, 0, SESSION_POINTERS), streams = ww_init(call.params, 3, 0, 3);
     for (unsigned i = 0; i < SESSION_POINTERS; i++) ww_set_cap(&call, session, i, services[i]);
-    ww_set_data(call.params, 1, bytecode.bytes, bytecode.length);
+    ww_set_data(call.params, 1, module.bytes, module.length);
     ww_set_texts(call.params, 2, arguments, count);
     ww_set_cap(&call, streams, 1, output);
     ww_set_cap(&call, streams, 2, errors);

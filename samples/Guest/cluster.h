@@ -1,5 +1,5 @@
 /*
- * The services of a program as functions: queues, keys, HTTP, blobs, anchors, channels and other programs. Compile cluster.c beside ww.c.
+ * The services of a program as functions: queues, keys, HTTP, blobs, topics, anchors, channels and other programs. Compile cluster.c beside ww.c.
  *
  * Each function returns -1 if it fails; ww_error() then says why. What it returns through a struct is valid until the next call of the same
  * function, except the number of a lease.
@@ -10,6 +10,9 @@
 #include "ww.h"
 
 const char *ww_error(void);
+
+/* Prints ww_error() to standard error, after what has failed, and returns the exit code 1. */
+int ww_fail(const char *what);
 
 /* ---- Queues and keys: --grant queues ---- */
 
@@ -77,6 +80,16 @@ int ww_blob_put(ww_bytes content, uint32_t replicas, const char **id);
 /* Reads a blob of up to 32 MiB. */
 int ww_blob_get(const char *id, ww_bytes *content);
 
+/* ---- Topics: --grant pubsub ---- */
+
+int ww_topic_publish(const char *topic, ww_bytes message);
+
+/* Returns when the subscription exists. `consume` gets its messages while the program is in a function of the kit, such as ww_topic_wait. */
+int ww_topic_subscribe(const char *topic, void (*consume)(ww_bytes message));
+
+/* Waits for the next event, such as a message. Fails if a subscription ends. */
+int ww_topic_wait(void);
+
 /* ---- Anchors: --grant anchors. A path starts with a node: /NODE/some/name ---- */
 
 /* The value of an anchor or in a channel. A capability that a function returns is the caller's (ww_release). */
@@ -115,8 +128,14 @@ int ww_channel_close(ww_cap channel);
 int ww_peers(void);
 const char *ww_peer(int index);
 
+/* 1 if this program has its session with that node, or 0. */
+int ww_peer_is_own(const char *peer);
+
 /* Starts this program on a node, with the same grants. The copy writes to this program's streams, and ends with it. */
 int ww_spawn(const char *peer, const char *const *arguments, uint32_t count, ww_cap *process);
+
+/* The same for another module. */
+int ww_exec(const char *peer, ww_bytes module, const char *const *arguments, uint32_t count, ww_cap *process);
 
 /* Waits for the end of a process, releases it, and returns its exit code. Fails if its node is lost. */
 int64_t ww_wait(ww_cap process);

@@ -13,3 +13,5 @@ for name in shout hear pool; do
     build "samples/Guest/rust/$name.rs" "$name"
 done
 Roms/Raft/build.sh "$out"
+# These ship with ww.
+[ $# -gt 0 ] || mv "$out/pool.wasm" "$out/raft.wasm" Roms

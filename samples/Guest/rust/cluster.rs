@@ -269,6 +269,9 @@ pub fn own_address() -> Result<Option<Address>> {
     Ok(Some(Address { node: answer.results().u64(1), process: answer.results().u32(0) as u64 }).filter(|own| own.node != 0))
 }
 
+/// The process id of this program.
+pub fn own_pid() -> Result<u32> { Ok(ww::boot()?.call(BOOT_CONTEXT, 0, 0, 0).send()?.results().u32(0)) }
+
 /// A call that sends what `write` puts in pointer 0. Like the following ones, it can be sent or posted.
 pub fn send(channel: &Cap, write: impl FnOnce(&mut Builder)) -> Call {
     let mut call = channel.call(SENDER, 0, 0, 1);
@@ -293,6 +296,8 @@ pub fn subscribe(topic: &Cap, consume: impl Fn(Vec<u8>) + 'static) -> Call {
     call.params().set_cap(0, &ww::serve(move |request| Ok(consume(request.params().data(0)))));
     call
 }
+
+pub fn topic_name(topic: &Cap) -> Result<String> { Ok(topic.call(TOPIC, 2, 0, 0).send()?.results().text(0)) }
 
 /// Runs a program with its arguments, and reports its failure in one line.
 pub fn main(name: &str, run: impl FnOnce(&[&str]) -> Result<()>) {

@@ -46,6 +46,53 @@ public sealed class HelloTests : IDisposable
     }
 
     [Fact]
+    public async Task The_bundled_hello_world_runs_on_a_single_node()
+    {
+        using var node = new WwNode("one", _folder.FullPath);
+        await node.StartAsync();
+        foreach (var verb in new[] { "run", "exec" })
+        {
+            var start = Ww.StartInfo([verb, "--join", node.Address, "--grant", "pubsub,anchors,processes", "hello.wasm"]);
+            start.WorkingDirectory = _folder.FullPath;
+            var hello = await Ww.RunAsync(start, verb);
+            Assert.Equal((0, "ww: using the bundled hello.wasm"), (hello.Code, hello.Error.Trim()));
+            Assert.Equal([$"/{node.Peer}/hello exited with 0"], hello.OutputLines);
+        }
+    }
+
+    [Fact]
+    public async Task A_bundled_program_replaces_no_file_and_no_path()
+    {
+        File.Copy(Rom("worker"), Path.Combine(_folder.FullPath, "hello.wasm"));
+        var start = Ww.StartInfo(["run", "hello.wasm", "exit", "7"]);
+        start.WorkingDirectory = _folder.FullPath;
+        Assert.Equal(7, (await Ww.RunAsync(start, "run")).Code);
+        Assert.NotEqual(0, (await Ww.RunAsync("run", Path.Combine(_folder.FullPath, "hash.wasm"))).Code);
+    }
+
+    [Fact]
+    public async Task A_topic_with_the_name_of_a_queue_points_to_the_queue_commands()
+    {
+        using var node = new WwNode("one", _folder.FullPath);
+        await node.StartAsync();
+        string[] join = ["--join", node.Address];
+        Assert.Empty((await Ww.RunAsync(["pub", "jobs", "x", .. join])).Succeeded().Error);
+        (await Ww.RunAsync(["queue", "create", "jobs", .. join])).Succeeded();
+
+        using var subscriber = Ww.Start(Ww.StartInfo(["sub", "jobs", "--count", "1", .. join]));
+        foreach (var part in new[] { "subscribed", "'ww queue sub'" })
+        {
+            var line = await Patience.For(subscriber.StandardError.ReadLineAsync(CancellationToken.None).AsTask(), part);
+            Assert.Contains(part, line, StringComparison.Ordinal);
+        }
+
+        var published = await Ww.RunAsync(["pub", "jobs", "x", .. join]);
+        Assert.Equal(0, published.Code);
+        Assert.Contains("'ww queue pub'", published.Error, StringComparison.Ordinal);
+        Assert.Equal("x", await Patience.For(subscriber.StandardOutput.ReadLineAsync(CancellationToken.None).AsTask(), "the message"));
+    }
+
+    [Fact]
     public async Task Anchors_are_read_and_written_and_a_program_is_started_at_one()
     {
         var (one, two) = await StartAsync();

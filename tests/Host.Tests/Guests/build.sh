@@ -21,3 +21,5 @@ for source in *.c "$kit/inner.c" "$kit/family.c" "$kit/hello.c" "$kit/extract.c"
     clang --target=wasm32-wasi -Wl,--strip-all -o "$out/$name.wasm" "$objects/$name.o" "$objects/ww.o" "$objects/cluster.o"
     if [ "$name" = inner ]; then od -An -v -tx1 "$out/inner.wasm" | sed 's/ \(..\)/0x\1,/g' > "$objects/inner.inc"; fi
 done
+# These ship with ww.
+[ $# -gt 0 ] || mv hello.wasm crawler.wasm hash.wasm ../../../Roms
