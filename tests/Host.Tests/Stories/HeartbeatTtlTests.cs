@@ -1,4 +1,5 @@
 using Wetware.Protocol.Routing;
+using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Stories;
 
@@ -13,8 +14,11 @@ public sealed class HeartbeatTtlTests
     [InlineData(true, 58, 3)]
     public async Task A_paused_node_stays_listed_only_with_a_TTL(bool isSet, int seconds, int listed)
     {
-        var options = isSet ? new WetwareOptions { HeartbeatTtl = TimeSpan.FromMinutes(1) } : new();
-        await using var cluster = await ClusterSteps.MeetAsync(3, options);
+        await using var cluster = await TestCluster.StartAsync(
+            3,
+            (options, _) => isSet ? options with { HeartbeatTtl = TimeSpan.FromMinutes(1) } : options,
+            cancellationToken: Limit
+        );
 
         // In its first seconds, a node reports no failure.
         await Task.Delay(TimeSpan.FromSeconds(10), Limit);
