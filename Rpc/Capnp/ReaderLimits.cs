@@ -19,7 +19,7 @@ public sealed record ReaderLimits
     /// </summary>
     public bool CountsRepeatedReads
     {
-        get => _countsRepeatedReads ?? TraversalWordsMax < Limits.TraversalWordsMax;
+        get => _countsRepeatedReads ?? (TraversalWordsMax < Limits.TraversalWordsMax);
         init => _countsRepeatedReads = value;
     }
 

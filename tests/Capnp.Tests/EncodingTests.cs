@@ -82,7 +82,7 @@ public class EncodingTests
         Assert.False(root.GetBool(65, true));
         Assert.True(root.GetPointer(0).GetText().Equals("grüße"));
         Assert.Equal([1, 2, 3], root.GetPointer(1).GetData().ToArray());
-        Assert.Equal([0, 1, 4, 9, 16], ScalarListReader<int>.Read(root.GetPointer(2)).ToArray());
+        Assert.Equal([0, 1, 4, 9, 16], ScalarListReader<int>.Read(root.GetPointer(2)));
         var structs = StructListReader<StructReader>.Read(root.GetPointer(3));
         Assert.Equal(4, structs.Count);
         var i = 0;

@@ -228,7 +228,6 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
 
     private static List<byte[]> ReadRoms(CrawlService.StartParams.Reader wire)
     {
-        // Read each field once: every read counts against the message's traversal limit.
         var first = wire.Rom.ToArray();
         var filters = wire.Filters;
         Refuse(filters.Count >= Limits.CrawlRomsMax ? $"a crawl has at most {Limits.CrawlRomsMax} programs" : null);
