@@ -51,10 +51,12 @@ public abstract class MessageArena : IDisposable
     protected abstract void Dispose(bool disposing);
 
     /// <summary>Charges words that are about to be read to the traversal limit.</summary>
+    /// <param name="words">Their number.</param>
+    /// <param name="isCovered">Whether the caller has seen that enough are left.</param>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    internal void Charge(int words)
+    internal void Charge(int words, bool isCovered = false)
     {
-        if ((_budgetWords -= words) < 0)
+        if ((_budgetWords -= words) < 0 && !isCovered)
         {
             Exhausted();
         }

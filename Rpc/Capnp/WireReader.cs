@@ -50,31 +50,42 @@ internal static class WireReader
         }
 
         var target = position + 8 + ((long)pointer.Offset << 3);
+
+        // No list is charged more than its count and a tag, except one of empty structs.
+        return pointer.Kind == WirePointer.ListKind && pointer.ListCount < segment.Arena.RemainingWords
+            ? ViewList(segment, bytes, pointer, target, nesting, isCovered: true)
+            : ReadListSlowly(segment, bytes, pointer, target, nesting);
+    }
+
+    // One call handles a far pointer and a low budget, so that the usual path keeps no variable alive across a call.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static ListReader ReadListSlowly(Segment segment, byte[] bytes, WirePointer pointer, long target, int nesting)
+    {
+        pointer = FollowFar(ref segment, ref bytes, pointer, ref target);
         if (pointer.Kind != WirePointer.ListKind)
         {
-            pointer = FollowFar(ref segment, ref bytes, pointer, ref target);
-            if (pointer.Kind != WirePointer.ListKind)
-            {
-                DecodeException.Throw("a list was expected, but the message contains something else");
-            }
+            DecodeException.Throw("a list was expected, but the message contains something else");
         }
 
+        return ViewList(segment, bytes, pointer, target, nesting, isCovered: false);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static ListReader ViewList(Segment segment, byte[] bytes, WirePointer pointer, long target, int nesting, bool isCovered)
+    {
         var size = pointer.ElementSize;
         if (size == ElementSize.InlineComposite)
         {
-            return ReadComposites(segment, bytes, pointer.ListCount, target, nesting);
+            return ReadComposites(segment, bytes, pointer.ListCount, target, nesting, isCovered);
         }
 
         var count = pointer.ListCount;
         var bits = Wire.BitsOf(size);
-        var start = Visit(segment, bytes, target, Wire.WordsOfBits((long)count * bits), nesting);
-        if (bits == 0)
-        {
-            // Charge one word for each Void element. They have no size, so a small message could otherwise make its reader loop for very
-            // long.
-            segment.Arena.Charge(count);
-        }
+        var words = Wire.WordsOfBits((long)count * bits);
+        var start = Locate(segment, bytes, target, words, nesting);
 
+        // Charge one word for each Void element. They have no size, so a small message could otherwise make its reader loop for very long.
+        segment.Arena.Charge(bits == 0 ? count : words, isCovered);
         return size == ElementSize.Pointer
             ? new ListReader(segment, bytes, start, count, 64, 0, 1, (ushort)(nesting - 1), size)
             : new ListReader(segment, bytes, start, count, bits, bits, 0, (ushort)(nesting - 1), size);
@@ -103,17 +114,35 @@ internal static class WireReader
         }
 
         var target = position + 8 + ((long)pointer.Offset << 3);
-        if (!pointer.IsByteList)
+        var words = (int)(((uint)pointer.ListCount + 7) >> 3);
+        if (pointer.IsByteList && words <= segment.Arena.RemainingWords)
         {
-            pointer = FollowFar(ref segment, ref bytes, pointer, ref target);
-            if (!pointer.IsByteList)
-            {
-                DecodeException.Throw("text or data was expected, but the message contains something else");
-            }
+            start = Locate(segment, bytes, target, words, nesting);
+            segment.Arena.Charge(words, isCovered: true);
+            return pointer.ListCount;
         }
 
-        start = Visit(segment, bytes, target, (int)(((uint)pointer.ListCount + 7) >> 3), nesting);
-        return pointer.ListCount;
+        (segment, start, var count) = ReadBytesSlowly(segment, bytes, pointer, target, nesting);
+        bytes = segment.Bytes;
+        return count;
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static (Segment Segment, int Start, int Count) ReadBytesSlowly(
+        Segment segment,
+        byte[] bytes,
+        WirePointer pointer,
+        long target,
+        int nesting
+    )
+    {
+        pointer = FollowFar(ref segment, ref bytes, pointer, ref target);
+        if (!pointer.IsByteList)
+        {
+            DecodeException.Throw("text or data was expected, but the message contains something else");
+        }
+
+        return (segment, Visit(segment, bytes, target, (int)(((uint)pointer.ListCount + 7) >> 3), nesting), pointer.ListCount);
     }
 
     /// <summary>The kind of object that a pointer refers to.</summary>
@@ -208,14 +237,16 @@ internal static class WireReader
         return tag;
     }
 
-    private static ListReader ReadComposites(Segment segment, byte[] bytes, int words, long target, int nesting)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static ListReader ReadComposites(Segment segment, byte[] bytes, int words, long target, int nesting, bool isCovered)
     {
         if (words >= Limits.SegmentWordsMax)
         {
             DecodeException.Throw("a list exceeds its segment");
         }
 
-        var start = Visit(segment, bytes, target, words + 1, nesting);
+        var start = Locate(segment, bytes, target, words + 1, nesting);
+        segment.Arena.Charge(words + 1, isCovered);
         var tag = WirePointer.Load(bytes, start);
         if (tag.Kind != WirePointer.StructKind)
         {
@@ -230,7 +261,7 @@ internal static class WireReader
 
         if (tag.StructWords == 0)
         {
-            segment.Arena.Charge(count);
+            return ReadEmptyStructs(segment, bytes, start + 8, count, nesting);
         }
 
         return new ListReader(
@@ -246,17 +277,30 @@ internal static class WireReader
         );
     }
 
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static ListReader ReadEmptyStructs(Segment segment, byte[] bytes, int start, int count, int nesting)
+    {
+        segment.Arena.Charge(count);
+        return new ListReader(segment, bytes, start, count, 0, 0, 0, (ushort)(nesting - 1), ElementSize.InlineComposite);
+    }
+
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int Visit(Segment segment, byte[] bytes, long target, int words, int nesting)
+    {
+        var start = Locate(segment, bytes, target, words, nesting);
+        segment.Arena.Charge(words);
+        return start;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static int Locate(Segment segment, byte[] bytes, long target, int words, int nesting)
     {
         if (nesting <= 0)
         {
             DecodeException.Throw("the message is nested too deeply");
         }
 
-        var start = Bound(segment, bytes, target, words);
-        segment.Arena.Charge(words);
-        return start;
+        return Bound(segment, bytes, target, words);
     }
 
     // The array's length is checked too, so that a reader which is wrongly used after its message was closed still stays in bounds.
