@@ -23,9 +23,14 @@ public sealed record ExploreOptions
 
     /// <summary>
     /// The maximum number of schedules for each program; 40 by default. A program gets fewer if its schedules average more than 5,000
-    /// steps, such as memory accesses and loop iterations, or if only one schedule is possible.
+    /// steps, such as memory accesses and loop iterations, or if only one schedule is possible. If neither this nor
+    /// <see cref="Programs"/> is set, a test of <see cref="Linearizable"/> spends its budget on more programs with fewer schedules.
     /// </summary>
-    public int Schedules { get; init; } = 40;
+    public int Schedules
+    {
+        get => ExplicitSchedules ?? 40;
+        init => ExplicitSchedules = value;
+    }
 
     /// <inheritdoc cref="FuzzOptions.ClientsMax"/>
     public int ClientsMax { get; init; } = 3;
@@ -45,8 +50,15 @@ public sealed record ExploreOptions
     /// </summary>
     public int StepsMax { get; init; } = 2_000_000;
 
-    /// <summary>The maximum number of schedules that are tried to shrink a failure. 40,000 by default.</summary>
-    public int ShrinkSchedules { get; init; } = 40_000;
+    /// <summary>
+    /// The maximum number of schedules that are tried to shrink a failure. 40,000 by default. If neither this nor <see cref="Programs"/> is
+    /// set, shrinking also has a budget of steps.
+    /// </summary>
+    public int ShrinkSchedules
+    {
+        get => ExplicitShrinkSchedules ?? 40_000;
+        init => ExplicitShrinkSchedules = value;
+    }
 
     /// <summary>
     /// The random seed. The same seed replays a test exactly. By default, the environment variable WW_SEED, or else a random number.
@@ -91,6 +103,10 @@ public sealed record ExploreOptions
     public CheckOptions Check { get; init; } = CheckOptions.Default;
 
     internal int? ExplicitPrograms { get; private init; }
+
+    internal int? ExplicitSchedules { get; private init; }
+
+    internal int? ExplicitShrinkSchedules { get; private init; }
 
     internal TimeSpan? ExplicitTimeJumpMax { get; private init; }
 

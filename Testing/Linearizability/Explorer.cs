@@ -91,17 +91,23 @@ public static class Explorer
                 }
             }
         );
-        using var exploration = new Exploration<string, string>(
+        options ??= ExploreOptions.Default;
+        using var runner = new ProgramRunner<string, string>(
             _ => new Judge<int, string, string>(
                 Model.Create(0, static (int state, string _) => (state, "ok")),
                 CheckOptions.Default,
                 cancellationToken
             ),
             subject,
-            options ?? ExploreOptions.Default,
+            options,
             cancellationToken
-        );
-        return exploration.Run(static (_, _) => new(["scenario"], [], []), shrinker: null).RequireCoverage(0, "");
+        )
+        {
+            IsScenario = true,
+        };
+        return new Exploration<string, string>(runner, options)
+            .Run(static (_, _) => new(["scenario"], [], []), shrinker: null)
+            .RequireCoverage(0, "");
     }
 
     private static Subject SubjectOf<TSystem, TInput, TOutput>(Func<Task<TSystem>> create, Func<TSystem, TInput, Task<TOutput>> execute) =>
@@ -123,14 +129,20 @@ public static class Explorer
         ArgumentNullException.ThrowIfNull(calls);
         options ??= ExploreOptions.Default;
         var programs = new ProgramSource<TState, TInput, TOutput>(model, calls.Generator, options.ClientsMax, options.CallsMax);
-        using var exploration = new Exploration<TInput, TOutput>(
+        using var runner = new ProgramRunner<TInput, TOutput>(
             _ => new Judge<TState, TInput, TOutput>(model, options.Check, cancellationToken),
             subject,
             options,
             cancellationToken
         );
-        return exploration
-            .Run((random, number) => programs.DrawVaried(random, number, options.FillCallsMax), calls.Shrinker)
+        return new Exploration<TInput, TOutput>(runner, options)
+            .Run(
+                (random, number) =>
+                    options.ExplicitPrograms is null
+                        ? programs.DrawGuided(random, number, runner)
+                        : programs.DrawVaried(random, number, options.FillCallsMax),
+                calls.Shrinker
+            )
             .RequireCoverage(options.ClientsMax > 1 ? 1 : 0, "the calls touch no shared memory in code that can be rewritten");
     }
 }

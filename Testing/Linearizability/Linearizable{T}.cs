@@ -85,8 +85,12 @@ public sealed class Linearizable<T>
         Func<T, TArg, TResult> operation,
         [CallerArgumentExpression(nameof(operation))] string? name = null
     ) =>
-        With(operation, name, Arguments.One(values ?? throw new ArgumentNullException(nameof(values))), (system, all) =>
-            ResultReader.Complete(operation((T)system!, (TArg)all[0]!))
+        With(
+            operation,
+            name,
+            Arguments.One(values ?? throw new ArgumentNullException(nameof(values))),
+            (system, all) => ResultReader.Complete(operation((T)system!, (TArg)all[0]!)),
+            hasGenerator: true
         );
 
     /// <inheritdoc cref="Operation{TArg, TResult}(Arbitrary{TArg}, Func{T, TArg, TResult}, string)"/>
@@ -94,11 +98,18 @@ public sealed class Linearizable<T>
         Arbitrary<TArg> values,
         Action<T, TArg> operation,
         [CallerArgumentExpression(nameof(operation))] string? name = null
-    ) => With(operation, name, Arguments.One(values ?? throw new ArgumentNullException(nameof(values))), (system, all) =>
-        {
-            operation((T)system!, (TArg)all[0]!);
-            return ResultReader.Done;
-        });
+    ) =>
+        With(
+            operation,
+            name,
+            Arguments.One(values ?? throw new ArgumentNullException(nameof(values))),
+            (system, all) =>
+            {
+                operation((T)system!, (TArg)all[0]!);
+                return ResultReader.Done;
+            },
+            hasGenerator: true
+        );
 
     /// <summary>Runs the test under controlled schedules, as <see cref="Explorer"/> does. Its seed replays a failure exactly.</summary>
     /// <param name="options">The number and the size of the programs.</param>
@@ -135,10 +146,11 @@ public sealed class Linearizable<T>
         Delegate operation,
         string? name,
         Arbitrary<object?[]> arguments,
-        Func<object?, object?[], object?> execute
+        Func<object?, object?[], object?> execute,
+        bool hasGenerator = false
     )
     {
         ArgumentNullException.ThrowIfNull(operation);
-        return new(_create, [.. _operations, new(operation, new(name, operation), arguments, execute)]);
+        return new(_create, [.. _operations, new(operation, new(name, operation), arguments, execute, hasGenerator)]);
     }
 }

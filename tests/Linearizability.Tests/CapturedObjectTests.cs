@@ -1,3 +1,5 @@
+using System.Linq.Expressions;
+using System.Net;
 using static Wetware.Linearizability.Tests.Scenarios;
 
 namespace Wetware.Linearizability.Tests;
@@ -45,7 +47,42 @@ public sealed class CapturedObjectTests
         Assert.Equal(["id", "log (with a MemoryStream)", "seen"], summary.Unchecked.Where(IsCaptured).Select(static gap => gap.Name));
     }
 
+    [Fact]
+    public void A_static_client_starts_anew_and_other_thread_safe_objects_are_named()
+    {
+        var cookies = new CookieContainer();
+        var summary = Passes(() =>
+            Task.Run(() =>
+            {
+                Assert.Empty(Web.Client.DefaultRequestHeaders);
+                Web.Client.DefaultRequestHeaders.Add("a", "b");
+                Web.Client.BaseAddress = new("http://localhost/");
+                Web.Client.Send(new(), CancellationToken.None);
+                Web.Cookies.Add(cookies.GetAllCookies());
+            })
+        );
+        Assert.Equal(
+            ["Web (with a CookieContainer)", "cookies (with a CookieContainer)"],
+            summary
+                .Unchecked.Where(static gap => gap.Kind is GapKinds.StaticFields or GapKinds.CapturedObject)
+                .Select(static gap => gap.Name)
+        );
+    }
+
+    [Fact]
+    public void A_captured_expression_refers_to_the_rewritten_members()
+    {
+        Expression<Func<Connections, bool>> isNew = one => one.Ports.Add(80) && one.Get() != null;
+        Passes(() => Task.Run(() => Assert.True(isNew.Compile(preferInterpretation: true)(new()))), Small with { Programs = 1 });
+    }
+
     private static bool IsCaptured(Gap gap) => gap.Kind == GapKinds.CapturedObject;
+
+    private static class Web
+    {
+        public static readonly HttpClient Client = new(new Races.EchoHandler());
+        public static readonly CookieContainer Cookies = new();
+    }
 
     private sealed class Connections
     {

@@ -42,6 +42,9 @@ internal sealed class Coverage(Sandbox sandbox, RaceDetector races, CodeGenerato
 
     public LineCoverage Lines => field ??= new(sandbox, TestClass);
 
+    /// <summary>If set, is told of each statement and branch of the user's code.</summary>
+    public Action<SiteId>? Listener { get; set; }
+
     public FailedAssertions Assertions { get; private set; } = new();
 
     public IReadOnlyList<Gap> Gaps =>
@@ -52,7 +55,12 @@ internal sealed class Coverage(Sandbox sandbox, RaceDetector races, CodeGenerato
                 .Concat(races.Unwatched.Select(one => new Gap(GapKinds.SharedObject, $"{one.Name} ({PlaceOf(one.Site)})")))
                 .Concat(sandbox.NotRewritten.Select(static one => new Gap(GapKinds.Assembly, one.GetName().Name!)))
                 .Concat(_generators.Select(site => new Gap(GapKinds.Assembly, $"that is generated at {PlaceOf(site)}")))
-                .Concat((sandbox.Statics?.Kept ?? ["all types"]).Select(static name => new Gap(GapKinds.StaticFields, name)))
+                .Concat(
+                    (sandbox.Statics?.Kept.Concat(sandbox.Statics.KeptInPart) ?? ["all types"]).Select(static name => new Gap(
+                        GapKinds.StaticFields,
+                        name
+                    ))
+                )
                 .Distinct()
                 .OrderBy(static gap => gap.Kind)
                 .ThenBy(static gap => gap.Name, StringComparer.Ordinal)
@@ -99,7 +107,11 @@ internal sealed class Coverage(Sandbox sandbox, RaceDetector races, CodeGenerato
 
     public bool IsUsers(SiteId site) => OwnPlaceOf(site) is not null;
 
-    public void OnStatement(ControlledThread thread, SiteId site) => Lines.OnStatement(thread, site);
+    public void OnStatement(ControlledThread thread, SiteId site)
+    {
+        Lines.OnStatement(thread, site);
+        Listener?.Invoke(site);
+    }
 
     public void OnFirstUseOfThread() => sandbox.Statics?.RestoreThread();
 

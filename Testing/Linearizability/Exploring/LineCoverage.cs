@@ -8,7 +8,7 @@ internal sealed class LineCoverage(Sandbox sandbox, string testClass)
 {
     private readonly Dictionary<SiteId, Statement> _reached = [];
 
-    /// <summary>Grows whenever a statement is reached or overlapped for the first time.</summary>
+    /// <summary>Grows whenever a statement or a branch is reached or overlapped for the first time.</summary>
     public int Progress { get; private set; }
 
     /// <summary>The lines that no run has reached, in the classes that some run has entered.</summary>
@@ -37,14 +37,14 @@ internal sealed class LineCoverage(Sandbox sandbox, string testClass)
                 .Select(static one => one.Site)
         );
 
-    private IEnumerable<Statement> UnderTest => _reached.Values.Where(static one => !one.IsOfTest);
+    private IEnumerable<Statement> UnderTest => _reached.Values.Where(static one => !one.IsOfTest && one.Site.Action == Site.Statement);
 
     public void OnStatement(ControlledThread thread, SiteId id)
     {
         if (!_reached.TryGetValue(id, out var statement))
         {
             var site = sandbox.Find(id)!;
-            _reached[id] = statement = new(site, site.Class == testClass);
+            _reached[id] = statement = new(site, site.Class == testClass && site.Action == Site.Statement);
             Progress++;
         }
 

@@ -11,13 +11,32 @@ internal sealed class StepBudget
     public const int CallSteps = 10;
     public const int ThrowSteps = 150;
 
+    /// <summary>
+    /// The steps that a schedule may take on average; a program with longer schedules gets fewer of them. It is also the number of steps
+    /// without progress after which the model is asked whether the calls may block.
+    /// </summary>
+    public const int UsualSteps = 5_000;
+
+    /// <summary>Shrinking ends after this many steps.</summary>
+    public const long ShrinkStepsMax = 12_000_000;
+
     /// <summary>A test ends after this many steps without new coverage.</summary>
     private const long QuietStepsMax = 16_000_000;
 
-    private const long StepsMax = 2 * QuietStepsMax;
+    private const long StepsMax = 22_000_000;
+    private const long RewritingStepsMax = 13_000_000;
+
+    /// <summary>The steps that the calls which fill an object may take in one run.</summary>
+    private const long FillStepsMax = 100_000;
 
     private long _progressAt;
     private int _progress;
+
+    /// <summary>What it costs to rewrite and compile packages. Even the largest leave a part of the budget for runs.</summary>
+    public static long OfRewriting(long bytes) => Math.Min(2 * bytes, RewritingStepsMax);
+
+    /// <summary>How many calls may fill an object, given the calls so far and their steps.</summary>
+    public static int CallsOfRunMax(long calls, long steps) => (int)Math.Min(FillStepsMax, FillStepsMax * (calls + 1) / (steps + 1));
 
     public bool IsSpent(long steps) => steps >= Math.Min(StepsMax, _progressAt + QuietStepsMax);
 

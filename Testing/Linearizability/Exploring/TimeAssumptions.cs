@@ -24,6 +24,12 @@ internal sealed class TimeAssumptions(ExploreOptions options, Scheduler schedule
     /// <param name="run">Runs the same program under another schedule, and returns its failure, if any.</param>
     public bool Excuses(FailureKind kind, ulong seed, Func<IStrategy, FailureKind?> run)
     {
+        // A pause of the program also passes with one thread, so results and hangs after it are judged. An assertion may not expect it.
+        if (scheduler.Host.Paused > TimeSpan.Zero && !kind.IsCrash && kind.Type.IsAssignableTo(typeof(Exception)))
+        {
+            return true;
+        }
+
         var skipped = scheduler.Skipped;
         var isAskedFor = options.Strict || (options.ExplicitTimeJumpMax is not null && skipped.BetweenCalls == TimeSpan.Zero);
         if (

@@ -12,6 +12,9 @@ internal sealed record ConcurrentProgram<TInput>(TInput[] Before, TInput[][] Cli
     /// <summary>The size parameter that FsCheck's generators reach by the last program of a test, as in FsCheck's own runner.</summary>
     public const int SizeMax = 100;
 
+    /// <summary>How many calls may have taken a branch before the one that is overlapped. More would only make the runs longer.</summary>
+    private const int LaterCallsMax = 6;
+
     public int Count => Before.Length + Clients.Sum(static calls => calls.Length) + After.Length;
 
     public TInput[][] Parts => [Before, .. Clients, After];
@@ -33,6 +36,48 @@ internal sealed record ConcurrentProgram<TInput>(TInput[] Before, TInput[][] Cli
         return new(Some(0), [.. clients.Select(_ => Some(1))], Some(1));
 
         TInput[] Some(int least) => calls.Sample(random.Between(least, callsMax), new Rnd(random.Next()), 2 + (int)(progress * SizeMax));
+    }
+
+    /// <summary>
+    /// A program of this shape that makes a sequence of calls up to one that takes a certain branch, and overlaps the last few. Its other
+    /// calls may give way to calls from the sequence, whose keys exist by then, or to those that take the same branch. For example, few
+    /// random transfers have two valid accounts, and a deadlock needs two that do.
+    /// </summary>
+    /// <param name="boundary">The sequence and the branch.</param>
+    /// <param name="random">The source of all random choices.</param>
+    /// <param name="mayOverlap">Whether a call may be made by a concurrent client.</param>
+    public ConcurrentProgram<TInput> AtBranch(Boundary<TInput> boundary, Prng random, Func<TInput, bool> mayOverlap)
+    {
+        var sequence = boundary.Sequence;
+        var positions = Array.FindAll(boundary.Positions, at => mayOverlap(sequence[at]));
+        if (positions.Length == 0)
+        {
+            return this;
+        }
+
+        var made = sequence[..(1 + positions[random.Chance(0.5) ? 0 : random.Between(0, Math.Min(positions.Length - 1, LaterCallsMax))])];
+        var last = Enumerable.Reverse(made).Take(random.Between(1, Clients.Length)).TakeWhile(mayOverlap).ToArray();
+        var earlier = made.Where(mayOverlap).ToArray();
+        var sameChance = random.Chance(0.3) ? 1 : 0.25;
+        var clients = Array.ConvertAll(Clients, calls => Array.ConvertAll(calls, Vary));
+        foreach (var (client, call) in last.Index())
+        {
+            clients[client][0] = call;
+        }
+
+        // A repeated call shows whether its first effect was lost.
+        return new(made[..^last.Length], clients, [.. After, .. clients.Select(static calls => calls[0])]);
+
+        TInput Vary(TInput own) =>
+            random.Between(0, 3) switch
+            {
+                _ when random.Chance(sameChance) => sequence[positions[random.Between(0, positions.Length - 1)]],
+                0 => last[0],
+
+                // The oldest item is the next to be evicted.
+                1 => earlier[random.Chance(0.4) ? 0 : random.Between(0, earlier.Length - 1)],
+                _ => own,
+            };
     }
 
     /// <summary>Converts each call. The function also gets the index in <c>Parts</c> of the call's part.</summary>

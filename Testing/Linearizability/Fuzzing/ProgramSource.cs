@@ -53,13 +53,7 @@ internal sealed class ProgramSource<TState, TInput, TOutput>(
         // Often fill the object to a power of two or just below, because that is where collections tend to resize.
         var exponent = random.NextDouble() * Math.Log2(fillCallsMax + 1);
         var count = random.Chance(0.5) ? (int)Math.Pow(2, exponent) : (1 << (int)Math.Ceiling(exponent - 0.1)) - random.Between(0, 2);
-        var (first, choices) = (new List<TInput>(), random.Chance(0.8) ? FillChoices : 1);
-        _states.Clear();
-        for (var left = Math.Min(count, fillCallsMax); left > 0; left--)
-        {
-            var call = calls.Sample(choices, new Rnd(random.Next()), ConcurrentProgram<TInput>.SizeMax).MaxBy(Growth)!;
-            first.AddRange(Apply(call) ? [call] : []);
-        }
+        var first = Fill(calls, Math.Min(count, fillCallsMax), ref random);
 
         // An item lost in a resize shows only when it is read, so half of the programs end with calls that empty the object.
         var (clients, last) = (program.Clients.SelectMany(static client => client).ToArray(), new List<TInput>(program.After));
@@ -77,6 +71,33 @@ internal sealed class ProgramSource<TState, TInput, TOutput>(
                 .Sample(200, new Rnd(random.Next()), ConcurrentProgram<TInput>.SizeMax)
                 .Where(other => model.IsReadOnly?.Invoke(other) != false && _states.Comparer.Equals(KeyOf(other), KeyOf(call)))
                 .Take(1);
+    }
+
+    /// <summary>Like <see cref="DrawVaried"/>, but each eighth program overlaps the calls at a boundary of the object's behaviour.</summary>
+    public ConcurrentProgram<TInput> DrawGuided(Prng random, int number, IFeedback<TInput> feedback)
+    {
+        var program = DrawVaried(random.Fork(), number, feedback.FillCallsMax);
+        if (number < SmallPrograms || number % 8 != 2)
+        {
+            return program;
+        }
+
+        var some = calls.Sample(1 << random.Between(0, 7), new Rnd(random.Next()), ConcurrentProgram<TInput>.SizeMax);
+        var sequence = Fill(Gen.Elements(some), feedback.FillCallsMax, ref random).ToArray();
+        return program.AtBranch(feedback.FindBoundary(sequence), random, static _ => true);
+    }
+
+    private List<TInput> Fill(Gen<TInput> source, int count, ref Prng random)
+    {
+        var (first, choices) = (new List<TInput>(), random.Chance(0.8) ? FillChoices : 1);
+        _states.Clear();
+        for (var left = count; left > 0; left--)
+        {
+            var call = source.Sample(choices, new Rnd(random.Next()), ConcurrentProgram<TInput>.SizeMax).MaxBy(Growth)!;
+            first.AddRange(Apply(call) ? [call] : []);
+        }
+
+        return first;
     }
 
     private ConcurrentProgram<TInput> Unblocked(ConcurrentProgram<TInput> program)

@@ -95,7 +95,7 @@ internal static class ClockHooks
     private static TimeSpan? Uptime()
     {
         VirtualHost.Current?.ReadClock();
-        return VirtualHost.Current?.Elapsed + TimeSpan.FromDays(1);
+        return VirtualHost.Current?.Elapsed + VirtualHost.Current?.Paused + TimeSpan.FromDays(1);
     }
 
     /// <summary>

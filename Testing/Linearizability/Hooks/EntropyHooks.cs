@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Wetware.Linearizability.Scheduling;
 using Wetware.Linearizability.Values;
 
@@ -25,6 +26,7 @@ internal static class EntropyHooks
     {
         Span<byte> bytes = stackalloc byte[16];
         Shared().NextBytes(bytes);
+        MemoryMarshal.AsRef<int>(bytes) ^= VirtualHost.Current?.GuidSalt ?? 0;
         bytes[7] = (byte)((bytes[7] & 0x0F) | 0x40);
         bytes[8] = (byte)((bytes[8] & 0x3F) | 0x80);
         return new(bytes);

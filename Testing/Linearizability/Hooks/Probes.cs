@@ -17,7 +17,7 @@ internal static class Probes
         }
     }
 
-    /// <summary>Called before each statement of the user's code. Threads do not switch here.</summary>
+    /// <summary>Called before each statement and branch of the user's code. Threads do not switch here.</summary>
     public static void Statement(int site)
     {
         if (ControlledThread.Current is { Scheduler.IsAborting: false } thread)

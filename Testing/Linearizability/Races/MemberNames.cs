@@ -18,6 +18,9 @@ internal static class MemberNames
     /// <summary>The call reads the argument and the values of its properties, as a serializer does.</summary>
     public const string Serialized = "ToJson";
 
+    /// <summary>The call reads the object as a part of one of its operands. See <see cref="Parts.ExposedBy"/>.</summary>
+    public const string AsPart = "get_Part";
+
     /// <summary>The call invokes a delegate, whose target may be a method of the base library.</summary>
     public const string Invoked = "Invoke";
 

@@ -108,6 +108,11 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
             Visit(thread, source.GetValue(operand), effect.OnSources, accesses);
         }
 
+        foreach (var part in effect.Exposed)
+        {
+            Visit(thread, part.GetValue(operand), MemberNames.AsPart, accesses);
+        }
+
         if (effect.FindParts is not null)
         {
             VisitParts(thread, effect.FindParts, operand, effect.OnParts, accesses);
@@ -162,6 +167,12 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
             return name is MemberNames.Enumerated or MemberNames.Serialized ? new(Use.Read, [], "") : Effect.Nothing;
         }
 
+        // A part of the user's own class may lock in its overrides, and being a part orders no threads.
+        if (name == MemberNames.AsPart && (IsOwn(type.Assembly) || ThreadSafety.Synchronizes(type)))
+        {
+            return Effect.Nothing;
+        }
+
         if (ThreadSafety.Synchronizes(type))
         {
             return new(name.EndsWith("ReadLock", StringComparison.Ordinal) ? Use.Acquire : Use.Synchronize, [], "");
@@ -188,14 +199,21 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
             return name == MemberNames.Serialized ? new(Use.None, PropertiesOf(type), MemberNames.Serialized) : Effect.Nothing;
         }
 
-        return !ThreadSafety.IsBaseLibrary(library.Assembly) ? DescribeForeign(library, name)
-            : ThreadSafety.Synchronizes(library) ? new(Use.Synchronize, [], "")
-            : library.Name == "MatchCollection" ? Effect.Nothing with { IsLazy = true }
-            : ThreadSafety.IsSafe(library) && library.DeclaringType?.Name != "MatchCollection" ? Effect.Nothing
-            : IsView(library) ? DescribeView(library, name, isCopy: isOfBase && library.IsValueType)
-            : library.IsValueType ? Effect.Nothing
-            : DescribeUnsafe(library, name);
+        return ThreadSafety.IsBaseLibrary(library.Assembly) ? DescribeLibrary(library, name, isOfBase) : DescribeForeign(library, name);
     }
+
+    private static Effect DescribeLibrary(Type type, string member, bool isOfBase) =>
+        ThreadSafety.Of(type) switch
+        {
+            _ when ThreadSafety.Synchronizes(type) => new(Use.Synchronize, [], ""),
+            _ when type.Name == "MatchCollection" => Effect.Nothing with { IsLazy = true },
+            Safety.Immutable => Effect.Nothing,
+            Safety.Synchronized => Effect.Nothing with { Exposed = Parts.ExposedBy(type, member) },
+            Safety.Unverified when type.DeclaringType?.Name != "MatchCollection" => DescribeForeign(type, member),
+            _ when IsView(type) => DescribeView(type, member, isCopy: isOfBase && type.IsValueType),
+            _ when type.IsValueType => Effect.Nothing,
+            _ => DescribeUnsafe(type, member),
+        };
 
     private static Effect DescribeUnsafe(Type type, string member)
     {
@@ -205,6 +223,7 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
         var inner = use == Use.None || member is "Dispose" or "DisposeAsync" or "Close" ? [] : Parts.InnerOf(type);
         return new(use, inner, use == Use.Write ? MemberNames.Written : MemberNames.Enumerated)
         {
+            Exposed = [.. Parts.ExposedBy(type, member).Except(inner)],
             FindParts = Parts.FinderOf(type, member),
             OnParts = use == Use.Write ? MemberNames.Written : MemberNames.Serialized,
         };
@@ -224,14 +243,20 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
         );
 
     /// <summary>
-    /// The effect of a call on a type that is neither rewritten nor of the base library. A generated proxy, such as a mock, passes
+    /// The effect of a call on a type that is not rewritten, and whose safety is unknown. A generated proxy, such as a mock, passes
     /// its calls on to rewritten code. For other types, a conflict is reported as a gap (unchecked behaviour), which the test's options can
     /// accept.
     /// </summary>
     private static Effect DescribeForeign(Type type, string member) =>
-        type.Assembly.IsDynamic ? new(Use.Unwatched, [], "")
-        : type.IsValueType || ThreadSafety.IsSafe(type) ? Effect.Nothing
-        : new(ThreadSafety.UseOf(type, member), [], "") { Gap = GapKinds.SharedObject };
+        ThreadSafety.Of(type) switch
+        {
+            _ when type.Assembly.IsDynamic => new(Use.Unwatched, [], ""),
+            Safety.Unsafe or Safety.Unverified when !type.IsValueType => new(ThreadSafety.UseOf(type, member), [], "")
+            {
+                Gap = GapKinds.SharedObject,
+            },
+            _ => Effect.Nothing,
+        };
 
     private static Effect DescribeView(Type view, string member, bool isCopy)
     {
@@ -267,6 +292,9 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
 
         /// <summary>Whether a read may change the object, because it is filled lazily. See <see cref="Parts.IsFilledByReads"/>.</summary>
         public bool IsLazy { get; init; }
+
+        /// <inheritdoc cref="Parts.ExposedBy"/>
+        public FieldInfo[] Exposed { get; init; } = [];
 
         /// <summary>Finds further objects, such as its items or its children.</summary>
         public Func<object, IEnumerable>? FindParts { get; init; }

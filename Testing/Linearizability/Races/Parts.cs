@@ -33,6 +33,39 @@ internal static class Parts
         );
 
     /// <summary>
+    /// The fields with the parts that a method reads and that other code can reach too, through a property or as an argument of a
+    /// constructor. For example, an HttpClient is thread-safe, but each request reads its default headers, which are not. Items and the
+    /// neighbours of a node are no parts, and a property reads only itself.
+    /// </summary>
+    public static FieldInfo[] ExposedBy(Type type, string member)
+    {
+        if (
+            Shape.IsIn(type, "System.Collections")
+            || MemberNames.Has(["get_", "set_", "Dispose", "Close"], member)
+            || MemberNames.UseOf(member) == Use.None
+        )
+        {
+            return [];
+        }
+
+        var exposed = type.GetProperties()
+            .Select(static one => one.PropertyType)
+            .Concat(type.GetConstructors().SelectMany(static one => one.GetParameters()).Select(static one => one.ParameterType))
+            .Where(static one => one != typeof(object))
+            .ToArray();
+        return Array.FindAll(Shape.FieldsOf(type), field =>
+            field.FieldType is { IsValueType: false, HasElementType: false } part
+            && part != typeof(string)
+            && RootOf(part) != RootOf(type)
+            && !type.GenericTypeArguments.Contains(part)
+            && Array.Exists(exposed, part.IsAssignableTo)
+        );
+
+        static Type RootOf(Type type) =>
+            type.BaseType is { Name: not (nameof(Object) or nameof(MarshalByRefObject)) } parent ? RootOf(parent) : type;
+    }
+
+    /// <summary>
     /// Returns a function that finds the further objects which a member uses in the same way as its receiver; null if there are none.
     /// </summary>
     public static Func<object, IEnumerable>? FinderOf(Type type, string member)

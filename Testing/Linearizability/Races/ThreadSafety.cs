@@ -11,88 +11,6 @@ namespace Wetware.Linearizability.Races;
 /// </summary>
 internal static class ThreadSafety
 {
-    /// <summary>
-    /// The thread-safe types. A namespace includes its nested namespaces, and a type includes the types that derive from it.
-    /// </summary>
-    private static readonly string[] s_safe =
-    [
-        "System.Attribute",
-        "System.AppDomain",
-        "System.Delegate",
-        "System.Exception",
-        "System.Lazy`1",
-        "System.Progress`1",
-        "System.TimeProvider",
-        "System.TimeZoneInfo",
-        "System.Uri",
-        "System.WeakReference",
-        "System.WeakReference`1",
-        "System.Random+ThreadSafeRandom",
-        "System.Buffers.ArrayPool`1",
-        "System.Buffers.MemoryPool`1",
-        "System.Buffers.MemoryManager`1",
-        "System.Buffers.ReadOnlySequenceSegment`1",
-        "System.Buffers.SearchValues`1",
-        "System.Collections.Frozen",
-        "System.Collections.Immutable",
-        "System.Collections.Generic.LinkedListNode`1",
-        "System.ComponentModel.Component",
-        "System.ComponentModel.DataAnnotations",
-        "System.ComponentModel.MemberDescriptor",
-        "System.ComponentModel.PropertyDescriptorCollection",
-        "System.ComponentModel.TypeConverter",
-        "System.Diagnostics",
-        "System.Dynamic.DynamicMetaObjectBinder",
-        "System.Globalization",
-        "System.IO.Pipes",
-        "System.IO.Stream+NullStream",
-        "System.IO.TextWriter+NullTextWriter",
-        "System.IO.StreamWriter+NullStreamWriter",
-        "System.Linq.Expressions",
-        "System.Linq.Grouping`2",
-        "System.Linq.Lookup`2",
-        "System.Net.CookieContainer",
-        "System.Net.EndPoint",
-        "System.Net.IPAddress",
-        "System.Net.Http.HttpMessageHandler",
-        "System.Net.Http.HttpMessageInvoker",
-        "System.Net.Http.HttpMethod",
-        "System.Net.Security",
-        "System.Net.Sockets",
-        "System.Net.WebSockets",
-        "System.Reflection",
-        "System.Resources",
-        "System.Runtime",
-        "System.Security.Cryptography.AsymmetricAlgorithm",
-        "System.Security.Cryptography.RandomNumberGenerator",
-        "System.Security.Cryptography.X509Certificates",
-        "System.Text.CompositeFormat",
-        "System.Text.Encoding",
-        "System.Text.Encodings",
-        "System.Text.Json.JsonNamingPolicy",
-        "System.Text.Json.JsonSerializerOptions",
-        "System.Text.Json.Serialization",
-        "System.Text.RegularExpressions",
-        "System.Transactions",
-        "System.Xml.Linq.XName",
-        "System.Xml.Linq.XNamespace",
-        "System.Xml.Serialization.XmlSerializer",
-        "System.Xml.Xsl.XslCompiledTransform",
-    ];
-
-    /// <summary>The types in those namespaces that change their state without a lock, with the types that derive from them.</summary>
-    private static readonly Type[] s_unsafe =
-    [
-        typeof(System.Diagnostics.ActivityTagsCollection),
-        typeof(System.Diagnostics.Stopwatch),
-        typeof(System.Globalization.TextElementEnumerator),
-        typeof(System.Reflection.Metadata.BlobBuilder),
-        typeof(System.Security.Cryptography.X509Certificates.X509CertificateCollection),
-        typeof(System.Security.Cryptography.X509Certificates.X509Chain),
-        typeof(System.Security.Cryptography.X509Certificates.X509ExtensionCollection),
-        typeof(NullabilityInfoContext),
-    ];
-
     /// <summary>Whether an assembly comes with the runtime.</summary>
     public static bool IsBaseLibrary(Assembly assembly) =>
         Path.GetDirectoryName(assembly.Location) == Path.GetDirectoryName(typeof(object).Assembly.Location)
@@ -106,21 +24,31 @@ internal static class ThreadSafety
     /// <summary>Whether calls on this type create a happens-before order between the calling threads.</summary>
     public static bool Synchronizes(Type type) => Shape.IsIn(type, "System.Threading") || Shape.IsIn(type, "System.Collections.Concurrent");
 
-    public static bool IsSafe(Type type)
+    public static Safety Of(Type type)
     {
-        if (Array.Exists(s_unsafe, type.IsAssignableTo) || type.Name == "Builder")
+        if (Array.Exists(KnownTypes.Unsafe, type.IsAssignableTo) || type.Name == "Builder")
         {
-            return false;
+            return Safety.Unsafe;
         }
 
-        // Also thread-safe: the wrappers that the Synchronized methods return, the enumerators that all empty collections share, and
-        // comparers.
-        return type.Name.StartsWith("Sync", StringComparison.Ordinal)
-            || type.Name.Contains("Empty", StringComparison.Ordinal)
-            || type.Name is "SZGenericArrayEnumerator`1"
-            || type.GetInterfaces().Any(static one => one.Name is "IComparer`1" or "IEqualityComparer`1" || one == typeof(IComparer))
-            || IsListed(type)
-            || IsImmutable(type);
+        // Its builders derive from the immutable types of reflection.
+        if (Shape.IsIn(type, "System.Reflection.Emit"))
+        {
+            return Safety.Unverified;
+        }
+
+        // The names of the wrappers that the Synchronized methods return start with Sync.
+        if (IsListed(type, KnownTypes.Synchronized) || type.Name.StartsWith("Sync", StringComparison.Ordinal))
+        {
+            return Safety.Synchronized;
+        }
+
+        if (IsListed(type, KnownTypes.Immutable) || IsStateless(type))
+        {
+            return Safety.Immutable;
+        }
+
+        return IsListed(type, KnownTypes.Unverified) ? Safety.Unverified : Safety.Unsafe;
     }
 
     /// <summary>What a member does with an object of a type that is not safe.</summary>
@@ -135,21 +63,29 @@ internal static class ThreadSafety
             "CopyTo" or "CopyToAsync" when typeof(Stream).IsAssignableFrom(type) => Use.Write,
             "Encrypt" or "Decrypt" when type.Name is "AesGcm" or "AesCcm" or "ChaCha20Poly1305" => Use.Write,
 
+            // An activity keeps these in lists with locks.
+            "SetTag" or "AddTag" or "AddEvent" or "AddBaggage" when type == typeof(System.Diagnostics.Activity) => Use.None,
+
             // A Hashtable supports one writer together with any number of readers.
             "get_Item" or "Contains" or "ContainsKey" when typeof(Hashtable).IsAssignableFrom(type) => Use.None,
             "Dispose" when typeof(IEnumerator).IsAssignableFrom(type) => Use.None,
             _ => MemberNames.UseOf(member),
         };
 
-    private static bool IsListed(Type? type) =>
+    private static bool IsListed(Type? type, string[] names) =>
         type is not null
         && type != typeof(object)
         && (
-            s_safe.Contains((type.IsGenericType ? type.GetGenericTypeDefinition() : type).FullName)
-            || Array.Exists(s_safe, space => Shape.IsIn(type, space))
-            || (type.BaseType is { Name: not "CriticalFinalizerObject" } parent && IsListed(parent))
+            names.Contains((type.IsGenericType ? type.GetGenericTypeDefinition() : type).FullName)
+            || Array.Exists(names, space => Shape.IsIn(type, space))
+            || (type.BaseType is { Name: not "CriticalFinalizerObject" } parent && IsListed(parent, names))
         );
 
-    private static bool IsImmutable(Type type) =>
-        Shape.IsScalar(type) || Array.TrueForAll(Shape.FieldsOf(type), static field => field.IsInitOnly && Shape.IsScalar(field.FieldType));
+    /// <summary>Comparers, the enumerators that all empty collections share, and types with only read-only scalars.</summary>
+    private static bool IsStateless(Type type) =>
+        MemberNames.Has(["Empty", "GenericEmpty", "DocumentXPathNodeIterator_Empty"], type.Name)
+        || type.Name is "SZGenericArrayEnumerator`1" or "EnumeratorObject"
+        || type.GetInterfaces().Any(static one => one.Name is "IComparer`1" or "IEqualityComparer`1" || one == typeof(IComparer))
+        || Shape.IsScalar(type)
+        || Array.TrueForAll(Shape.FieldsOf(type), static field => field.IsInitOnly && Shape.IsScalar(field.FieldType));
 }

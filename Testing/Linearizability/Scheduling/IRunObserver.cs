@@ -6,7 +6,7 @@ internal interface IRunObserver
     /// <summary>The failed assertions of the current run.</summary>
     FailedAssertions Assertions { get; }
 
-    /// <summary>The thread begins a statement of the user's code.</summary>
+    /// <summary>The thread begins a statement or takes a branch of the user's code.</summary>
     void OnStatement(ControlledThread thread, SiteId site);
 
     /// <summary>Whether the site is a sleep or a delay after which the user's code continues.</summary>

@@ -14,6 +14,7 @@ internal sealed class RandomStrategy(ulong seed) : IStrategy
     private const int OnlyOwn = 1;
     private const int OnlyFresh = 2;
     private const int OnlySynchronization = 4;
+    private const int NoPackages = 8;
     private const int LongRunSteps = 2_000;
     private const int FreshVisitsMax = 2;
 
@@ -27,11 +28,11 @@ internal sealed class RandomStrategy(ulong seed) : IStrategy
     private readonly List<ControlledThread> _held = [];
     private readonly List<int> _stops = [];
 
-    /// <summary>
-    /// For each combination of the filter flags (<c>OnlyOwn</c>, <c>OnlyFresh</c> and <c>OnlySynchronization</c>), the number of this run's
-    /// steps that pass it.
-    /// </summary>
-    private readonly int[] _steps = new int[8];
+    /// <summary>For each combination of the filter flags, such as <c>OnlyFresh</c>, the number of this run's steps that have exactly those.</summary>
+    private readonly int[] _steps = new int[16];
+
+    /// <summary>The number of this run's steps that have passed its filter.</summary>
+    private int _passed;
     private Prng _random = new(seed);
 
     /// <summary>How often each synchronizing code location was visited, in this run and in the previous run.</summary>
@@ -58,8 +59,15 @@ internal sealed class RandomStrategy(ulong seed) : IStrategy
 
         // In a long run, a stop at a plain access rarely matters, so more schedules stop only at synchronization.
         _filter |=
-            _steps[_filter | OnlySynchronization] > 0 && _random.Chance(_steps[0] > LongRunSteps ? 0.75 : 0.25) ? OnlySynchronization : 0;
-        var steps = Math.Min(_steps[_filter], 8 * _steps[_filter | OnlyFresh]);
+            Passing(_filter | OnlySynchronization) > 0 && _random.Chance(Passing(0) > LongRunSteps ? 0.75 : 0.25) ? OnlySynchronization : 0;
+
+        // A mock or a database takes hundreds of steps for each step of the class that uses it.
+        if (Passing(NoPackages) < Passing(0) && Passing(OnlyOwn | NoPackages) > 0 && _random.Chance(0.4))
+        {
+            _filter = OnlyOwn | NoPackages | (_filter & OnlyFresh);
+        }
+
+        var steps = Math.Min(Passing(_filter), 8 * Passing(_filter | OnlyFresh));
         _walkOdds = steps == 0 || _random.Chance(0.25) ? (2UL << _random.Between(0, 3)) * (ulong)(1 + (steps / 200)) : 0;
         _stops.Clear();
         for (var left = _walkOdds > 0 ? 0 : _random.Between(1, 3); left > 0; left--)
@@ -67,13 +75,14 @@ internal sealed class RandomStrategy(ulong seed) : IStrategy
             _stops.Add(_random.Between(1, steps));
         }
 
-        _weighsSites = _steps[0] > LongRunSteps && (_filter & OnlySynchronization) != 0 && _random.Chance(0.7);
+        _weighsSites = Passing(0) > LongRunSteps && (_filter & OnlySynchronization) != 0 && _random.Chance(0.7);
         (_sites, _previousSites) = (_previousSites, _sites);
         _sites.Clear();
         _visits.Clear();
         _held.Clear();
         _jumps = null;
         _idleChance = null;
+        _passed = 0;
         Array.Clear(_steps);
         return this;
     }
@@ -83,11 +92,8 @@ internal sealed class RandomStrategy(ulong seed) : IStrategy
         var visits = ++CollectionsMarshal.GetValueRefOrAddDefault(_visits, ((long)thread.Activity << 40) + thread.Site.Value, out _);
         var passes = (thread.Site.IsInLibrary ? 0 : OnlyOwn) | (visits <= FreshVisitsMax ? OnlyFresh : 0);
         passes |= (thread.Site.Traits & SiteTraits.Plain) == 0 ? OnlySynchronization : 0;
-        for (var filter = 0; filter < _steps.Length; filter++)
-        {
-            _steps[filter] += (filter & ~passes) == 0 ? 1 : 0;
-        }
-
+        passes |= (thread.Site.Traits & SiteTraits.InPackage) == 0 ? NoPackages : 0;
+        _steps[passes]++;
         if ((passes & OnlySynchronization) != 0)
         {
             CollectionsMarshal.GetValueRefOrAddDefault(_sites, thread.Site.Value, out _)++;
@@ -98,6 +104,7 @@ internal sealed class RandomStrategy(ulong seed) : IStrategy
             return false;
         }
 
+        _passed++;
         if (_walkOdds > 0)
         {
             return _random.Below(_walkOdds + (ulong)visits - 1) == 0;
@@ -105,7 +112,7 @@ internal sealed class RandomStrategy(ulong seed) : IStrategy
 
         var stops = _weighsSites
             ? _random.Chance(2.0 * _stops.Count / _previousSites.Count / _previousSites.GetValueOrDefault(thread.Site.Value, 1))
-            : _stops.Contains(_steps[_filter]);
+            : _stops.Contains(_passed);
         if (!stops)
         {
             return false;
@@ -159,4 +166,7 @@ internal sealed class RandomStrategy(ulong seed) : IStrategy
         _held.Remove(candidates[first]);
         return first;
     }
+
+    /// <summary>The number of the last run's steps that pass a filter.</summary>
+    private int Passing(int filter) => _steps.Where((_, flags) => (filter & ~flags) == 0).Sum();
 }

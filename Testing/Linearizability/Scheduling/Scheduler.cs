@@ -76,7 +76,7 @@ internal sealed class Scheduler : IDisposable
         Running = _clock = new(this, -1, "clock", static () => { });
     }
 
-    /// <summary>Whether virtual time stands still while any thread can run.</summary>
+    /// <summary>Whether virtual time stands still while any thread can run. A pause ends that, because timers are overdue after it.</summary>
     public bool HasExactTimers { get; set; }
 
     /// <summary>The longest jump of time to a distant timer while threads could run.</summary>
@@ -542,7 +542,7 @@ internal sealed class Scheduler : IDisposable
     /// timer is not near until each thread that the previous one has started or woken has begun to run.
     /// </summary>
     private bool IsNear(VirtualTimer timer) =>
-        timer.Due - Host.Elapsed <= (HasExactTimers ? TimeSpan.Zero : _slack)
+        timer.Due - Host.Elapsed <= (HasExactTimers && Host.Paused == TimeSpan.Zero ? TimeSpan.Zero : _slack)
         && (Observer is null || !_candidates.Exists(static thread => thread.IsDue));
 
     /// <summary>

@@ -7,11 +7,11 @@ namespace Wetware.Linearizability.Scheduling;
 internal readonly record struct SiteId(int Value)
 {
     public SiteId(int number, SiteTraits traits)
-        : this((number << 4) | (int)traits) { }
+        : this((number << 5) | (int)traits) { }
 
-    public int Number => Value >> 4;
+    public int Number => Value >> 5;
 
-    public SiteTraits Traits => (SiteTraits)(Value & 15);
+    public SiteTraits Traits => (SiteTraits)(Value & 31);
 
     public bool IsWrite => (Traits & SiteTraits.Writes) != 0;
 
@@ -34,4 +34,7 @@ internal enum SiteTraits
 
     /// <summary>The site only starts or awaits a task.</summary>
     Awaits = 8,
+
+    /// <summary>The site is neither in the base library nor in the user's code.</summary>
+    InPackage = 16,
 }

@@ -22,6 +22,15 @@ internal sealed class VirtualHost(DateTime start, ulong seed, int hashSeed = 0)
     /// <summary>The time since its start.</summary>
     public TimeSpan Elapsed { get; set; }
 
+    /// <summary>Further time that has passed for the clock, but not for timers, as on a computer that was suspended.</summary>
+    public TimeSpan Paused { get; set; }
+
+    /// <summary>
+    /// Makes its GUIDs differ from those of earlier runs with the same seed, whose static state remains. An in-memory database that is
+    /// named by a GUID would otherwise still have their rows.
+    /// </summary>
+    public int GuidSalt { get; set; }
+
     public bool HasClockBeenRead => _reads > 0;
 
     public Random Shared => _shared ??= new(NextSeed());
@@ -35,6 +44,6 @@ internal sealed class VirtualHost(DateTime start, ulong seed, int hashSeed = 0)
     public DateTime ReadClock()
     {
         Elapsed += TimeSpan.FromTicks(1 + (_reads++ / 8));
-        return start + Elapsed;
+        return start + Elapsed + Paused;
     }
 }

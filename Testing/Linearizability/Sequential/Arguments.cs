@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using FsCheck;
 using FsCheck.Fluent;
 
@@ -8,16 +10,15 @@ internal static class Arguments
 {
     public static Arbitrary<object?[]> None => Gen.Constant<object?[]>([]).ToArbitrary();
 
-    /// <summary>FsCheck's default, but with few different strings, characters and GUIDs. A race usually needs two calls with one key.</summary>
+    /// <summary>
+    /// FsCheck's default, but with other scalars. At a small size they have few values, because a race usually needs two calls with one
+    /// key. At the largest they have a thousand, so that a limit on keys or sums is reached. Most numbers are valid as ids and amounts.
+    /// </summary>
     public static Arbitrary<T> Default<T>()
     {
-        var numbers = Gen.Sized(static size => Gen.Choose(0, Math.Max(1, size / 4)));
-        var letters = numbers.Select(static number => (char)('a' + (number % 26)));
-        return ArbMap
-            .Default.MergeArb(Arb.From(letters, static letter => letter == 'a' ? [] : ['a']))
-            .MergeArb(Arb.From(letters.Select(static letter => $"{letter}"), static text => text == "a" ? [] : ["a"]))
-            .MergeArb(numbers.Select(static number => new Guid(number + 1, 0, 0, new byte[8])).ToArbitrary())
-            .ArbFor<T>();
+        // FsCheck divides the size among the fields of a tuple or a record. A key must have the same values there as on its own.
+        var bySize = new ConcurrentDictionary<int, Gen<T>>();
+        return Arb.From(Gen.Sized(size => bySize.GetOrAdd(size, static one => OfSize<T>(one).Generator)), OfSize<T>(1).Shrinker);
     }
 
     public static Arbitrary<object?[]> One<T>(Arbitrary<T> values) =>
@@ -25,4 +26,48 @@ internal static class Arguments
 
     public static Arbitrary<object?[]> Two<T1, T2>() =>
         Default<(T1, T2)>().Convert(static both => new object?[] { both.Item1, both.Item2 }, static all => ((T1)all[0]!, (T2)all[1]!));
+
+    /// <summary>
+    /// Swaps the first two arguments, also in a tuple; null unless they have the same type. A transfer from A to B and one from B to A may
+    /// take their locks in opposite orders.
+    /// </summary>
+    public static object?[]? Mirror(object?[] arguments) =>
+        arguments switch
+        {
+            [{ } first, { } second, .. var rest] when first.GetType() == second.GetType() => [second, first, .. rest],
+            [ITuple { Length: < 8 } tuple] when Mirror([.. Enumerable.Range(0, tuple.Length).Select(at => tuple[at])]) is { } items =>
+            [
+                Activator.CreateInstance(tuple.GetType(), items),
+            ],
+            _ => null,
+        };
+
+    private static Arbitrary<T> OfSize<T>(int size)
+    {
+        var numbers = Gen.Choose(0, Math.Max(size, size * size / 10));
+        var keys = Gen.Choose(0, Math.Max(1, size * size / 10));
+        var days = keys.Select(static key => new DateTime(2025, 1, 2, 0, 0, 0, DateTimeKind.Utc).AddDays(key));
+        return ArbMap
+            .Default.MergeArb(Arb.From(keys.Select(Letter), static letter => letter == 'a' ? [] : ['a']))
+            .MergeArb(Arb.From(keys.Select(static key => key < 26 ? $"{Letter(key)}" : $"k{key}"), static text => text == "a" ? [] : ["a"]))
+            .MergeArb(keys.Select(static key => new Guid(key + 1, 0, 0, new byte[8])).ToArbitrary())
+            .MergeArb(Mostly(numbers))
+            .MergeArb(Mostly(numbers.Select(static number => (long)number)))
+            .MergeArb(Mostly(numbers.Select(static number => (decimal)number)))
+            .MergeArb(Mostly(numbers.Select(static number => (double)number)))
+            .MergeArb(Mostly(numbers.Select(static number => TimeSpan.FromSeconds(number))))
+            .MergeArb(Mostly(days))
+            .MergeArb(Mostly(days.Select(static day => new DateTimeOffset(day))))
+            .MergeArb(days.Select(DateOnly.FromDateTime).ToArbitrary())
+            .MergeArb(keys.Select(static key => new TimeOnly(key % 24, 0)).ToArbitrary())
+            .ArbFor<T>();
+
+        static char Letter(int key) => (char)('a' + (key % 26));
+    }
+
+    private static Arbitrary<T> Mostly<T>(Gen<T> usual)
+    {
+        var any = ArbMap.Default.ArbFor<T>();
+        return Arb.From(Gen.Frequency((5, usual), (1, any.Generator)), any.Shrinker);
+    }
 }

@@ -4,9 +4,16 @@ namespace Wetware.Linearizability.Sequential;
 
 /// <summary>A generated call of a test without a model.</summary>
 /// <param name="Operation">The number of its operation.</param>
-/// <param name="Name">Shows it.</param>
+/// <param name="Name">Shows it; null for a pause.</param>
 /// <param name="Arguments">Its generated arguments.</param>
-internal sealed record Invocation(int Operation, OperationName Name, object?[] Arguments) : ICopied
+internal sealed record Invocation(int Operation, OperationName? Name, object?[] Arguments) : ICopied
 {
-    public override string ToString() => Name.With(Arguments);
+    /// <summary>
+    /// If set, this time passes instead of a call. It also passes in the runs with one thread, so results after an expiry can be judged.
+    /// </summary>
+    public TimeSpan? Pause { get; private init; }
+
+    public static Invocation PauseOf(TimeSpan time) => new(-1, null, []) { Pause = time };
+
+    public override string ToString() => Name?.With(Arguments) ?? $"wait {ValueText.Of(Pause!.Value.TotalSeconds)} s";
 }

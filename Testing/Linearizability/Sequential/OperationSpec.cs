@@ -7,9 +7,11 @@ namespace Wetware.Linearizability.Sequential;
 /// <param name="Name">Shows its calls.</param>
 /// <param name="Arguments">Generates and shrinks its arguments.</param>
 /// <param name="Execute">Calls it on an instance, and waits for the result.</param>
+/// <param name="HasGenerator">Whether the user has given the generator, so that no other arguments are allowed.</param>
 internal sealed record OperationSpec(
     Delegate Source,
     OperationName Name,
     Arbitrary<object?[]> Arguments,
-    Func<object?, object?[], object?> Execute
+    Func<object?, object?[], object?> Execute,
+    bool HasGenerator
 );

@@ -35,26 +35,33 @@ internal sealed class SequentialJudge(ResultReader reader, Func<Invocation[], in
     private int _nodes;
     private int _undecided;
 
-    public IEnumerable<Gap> Gaps => _undecided == 0 ? [] : [new(GapKinds.UndecidedHistory, $"{_undecided} runs")];
+    /// <summary>
+    /// Set once results after a pause have differed with one thread. For example, a cache removes expired entries in the background, so
+    /// its count depends on that work only after a pause.
+    /// </summary>
+    private Gap? _pauseGap;
+
+    public IEnumerable<Gap> Gaps =>
+        new[] { _pauseGap, _undecided == 0 ? null : new(GapKinds.UndecidedHistory, $"{_undecided} runs") }.OfType<Gap>();
 
     /// <exception cref="InvalidOperationException">The class gives different results for the same calls of one thread.</exception>
     public CheckResult? FindWrong(Call[] history)
     {
         var live = _returnLive.Count;
         var search = new OrderSearch(this, history);
-        if (!Array.TrueForAll(history, static one => one.IsKnown) || search.Run())
+        if (!Array.TrueForAll(history, static one => one.IsKnown) || HasUnjudgedPause(history) || search.Run())
         {
             return null;
         }
 
         var operation = search.Closest[^1].Input.Operation;
         _checks[operation] = _checks.GetValueOrDefault(operation) + 1;
-        if (_checks[operation] <= ChecksMax)
+        if (_checks[operation] <= ChecksMax || Array.Exists(history, static one => one.Input.Pause is not null))
         {
             RequireDeterminism([.. search.Closest.Union(history).Select(static one => one.Input)], search.Closest.Length);
         }
 
-        if (_returnLive.Count > live)
+        if (_returnLive.Count > live || HasUnjudgedPause(history))
         {
             return FindWrong(history);
         }
@@ -66,6 +73,13 @@ internal sealed class SequentialJudge(ResultReader reader, Func<Invocation[], in
     }
 
     public bool ExplainsHang(Call[] history) => Array.Exists(history, static one => !one.IsKnown) && new OrderSearch(this, history).Run();
+
+    /// <summary>Shrinking can move a pause to a concurrent client. Time then passes within another call, which no order can repeat.</summary>
+    private bool HasUnjudgedPause(Call[] history) =>
+        Array.Exists(history, one =>
+            one.Input.Pause is not null
+            && (_pauseGap is not null || history.Any(other => other.Invoked < one.Invoked && one.Invoked < other.Returned))
+        );
 
     /// <summary>The position of the first result that is the same object as the one at a position.</summary>
     private static int FirstSame(IEnumerable<CallResult> results, CallResult last, int position) =>
@@ -103,6 +117,12 @@ internal sealed class SequentialJudge(ResultReader reader, Func<Invocation[], in
             var at = calls.Zip(usual, other).TakeWhile(one => AreSame(one.First, one.Second, one.Third)).Count();
             if (at < Math.Min(usual.Length, other.Length))
             {
+                if (calls.Take(at).Any(static call => call.Pause is not null))
+                {
+                    _pauseGap = new(GapKinds.TimeAssumption, "a wrong result");
+                    return;
+                }
+
                 throw new InvalidOperationException(
                     $"the class is not deterministic even with one thread, so it cannot be its own model: after [{string.Join("; ", calls.Take(at).TakeLast(Limits.ExplainedOperationsMax))}], "
                         + $"{calls[at]} gave {ValueText.Of(usual[at])} on one instance, and {ValueText.Of(other[at])} on another. "

@@ -1,16 +1,16 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Wetware.Core;
 using Wetware.Linearizability.Exploring;
 using Wetware.Linearizability.Fuzzing;
+using Wetware.Linearizability.Scheduling;
 
 namespace Wetware.Linearizability.Sequential;
 
 /// <summary>Runs a test whose specification is the sequential behaviour of its own class.</summary>
 internal sealed class SequentialTest
 {
-    /// <summary>The number of first programs that are kept small, so that a simple bug needs little shrinking.</summary>
-    private const int SmallPrograms = 20;
+    /// <summary>The schedules of each program within a budget. With generated arguments, the right calls are rarer than the right schedule.</summary>
+    private const int BudgetSchedules = 12;
 
     private readonly ResultReader _reader = new();
     private readonly OperationSpec[] _operations;
@@ -35,17 +35,17 @@ internal sealed class SequentialTest
     /// <param name="stop">Cancels the test.</param>
     public FuzzSummary Explore(ExploreOptions options, bool isPart, CancellationToken stop)
     {
-        using var exploration = new Exploration<Invocation, CallResult>(
+        options = options is { ExplicitPrograms: null, ExplicitSchedules: null } ? options with { Schedules = BudgetSchedules } : options;
+        using var runner = new ProgramRunner<Invocation, CallResult>(
             runAlone => new SequentialJudge(_reader, runAlone),
             _subject,
             options,
             stop
-        )
-        {
-            IsSilent = isPart,
-        };
-        return exploration
-            .Run((random, number) => Draw(random, isPart ? SmallPrograms + number : number, options), Shrink)
+        );
+        var programs = new ProgramGenerator(_calls, _operations, options, runner);
+        var first = isPart ? ProgramGenerator.SmallPrograms + (int)(options.Seed.GetValueOrDefault() % 8) : 0;
+        return new Exploration<Invocation, CallResult>(runner, options) { IsSilent = isPart }
+            .Run((random, number) => programs.Draw(random, first + number), Shrink)
             .RequireCoverage(options.ClientsMax > 1 && !isPart ? 1 : 0, "the calls touch no shared memory in code that can be rewritten");
     }
 
@@ -77,38 +77,25 @@ internal sealed class SequentialTest
 
     /// <summary>It is static, because the sandbox copies all that the function captures.</summary>
     private static Func<object?, object?, object?> Bind(ResultReader reader, Func<object?, object?[], object?>[] operations) =>
-        (system, call) => reader.Call(operations[((Invocation)call!).Operation], system, ((Invocation)call).Arguments);
-
-    private IEnumerable<Invocation> Shrink(Invocation call) =>
-        _operations[call.Operation].Arguments.Shrinker(call.Arguments).Select(simpler => call with { Arguments = simpler });
-
-    /// <summary>
-    /// Some programs have only a few distinct calls, which conflict more often. Others first repeat one operation, which may fill the
-    /// object up to a resize or a limit, and at last another, which may empty it.
-    /// </summary>
-    private ConcurrentProgram<Invocation> Draw(Prng random, int number, ExploreOptions options)
-    {
-        var any = Gen.OneOf(_calls);
-        var some = number % 4 == 1 ? Gen.Elements(any.Sample(random.Between(2, 5), new Rnd(random.Next()), 10)) : any;
-        var callsMax = number < SmallPrograms || random.Chance(0.5) ? Math.Min(2, options.CallsMax) : options.CallsMax;
-        var program = ConcurrentProgram<Invocation>.Draw(
-            some,
-            random.Fork(),
-            options.ClientsMax,
-            callsMax,
-            Math.Pow(random.NextDouble(), 4)
-        );
-        if (number < SmallPrograms || number % 4 != 0)
+        (system, input) =>
         {
-            return program;
+            var call = (Invocation)input!;
+            if (call.Pause is not { } time)
+            {
+                return reader.Call(operations[call.Operation], system, call.Arguments);
+            }
+
+            VirtualHost.Current!.Paused += time;
+            return ResultReader.Done;
+        };
+
+    private IEnumerable<Invocation> Shrink(Invocation call)
+    {
+        if (call.Pause is { } time)
+        {
+            return time.TotalSeconds > 1 ? [Invocation.PauseOf(time / 2)] : [];
         }
 
-        var exponent = random.NextDouble() * Math.Log2(options.FillCallsMax + 1);
-        var count = random.Chance(0.5) ? (int)Math.Pow(2, exponent) : (1 << (int)Math.Ceiling(exponent - 0.1)) - random.Between(0, 2);
-        return program with { Before = Repeated(), After = [.. program.After, .. random.Chance(0.5) ? Repeated() : []] };
-
-        Invocation[] Repeated() =>
-            _calls[random.Between(0, _calls.Length - 1)]
-                .Sample(Math.Clamp(count, 0, options.FillCallsMax), new Rnd(random.Next()), ConcurrentProgram<Invocation>.SizeMax);
+        return _operations[call.Operation].Arguments.Shrinker(call.Arguments).Select(simpler => call with { Arguments = simpler });
     }
 }

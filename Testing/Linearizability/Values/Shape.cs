@@ -106,7 +106,10 @@ internal sealed class Shape
                 ),
         ];
 
-    public static bool IsIn(Type type, string space) => $"{type.Namespace}.".StartsWith(space + ".", StringComparison.Ordinal);
+    public static bool IsIn(Type type, string space) =>
+        type.Namespace is { } own
+        && own.StartsWith(space, StringComparison.Ordinal)
+        && (own.Length == space.Length || own[space.Length] == '.');
 
     /// <summary>
     /// Compares two values by the type's own notion of equality, for <see cref="Equality.Own"/> and <see cref="Equality.Document"/>.

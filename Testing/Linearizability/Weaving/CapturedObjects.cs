@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.Loader;
 using Wetware.Linearizability.Values;
 
 namespace Wetware.Linearizability.Weaving;
@@ -33,7 +34,18 @@ internal sealed class CapturedObjects
                     .Where(one => sandbox.Contains(one.Module.Assembly) && one.FieldType != typeof(CancellationToken))
             )
             {
-                Add(field, scope, new(scope.GetType(), scope, [field], sandbox.Contains, scopes), sandbox);
+                Add(
+                    field,
+                    scope,
+                    new(
+                        scope.GetType(),
+                        scope,
+                        [field],
+                        one => sandbox.Contains(one) || AssemblyLoadContext.GetLoadContext(one) == sandbox,
+                        scopes
+                    ),
+                    sandbox
+                );
             }
         }
     }
@@ -44,10 +56,12 @@ internal sealed class CapturedObjects
             .Concat(_keepsAll ? _restored : [])
             .Where(static one => one.State.HasChanged)
             .Select(static one => one.Name)
-            .Concat(_unrestorable);
-
-    /// <summary>The name of a variable that holds a mock of Moq; null for none. Its setups refer to methods outside the sandbox.</summary>
-    public string? Mock { get; private set; }
+            .Concat(_unrestorable)
+            .Concat(
+                _shared
+                    .Concat(_restored)
+                    .SelectMany(static one => one.State.Shared.Select(part => $"{one.Name} (with a {Site.Plain(part.Name)})"))
+            );
 
     /// <summary>The number of fields and arrays that were restored, over all runs.</summary>
     public long Restored { get; private set; }
@@ -96,7 +110,6 @@ internal sealed class CapturedObjects
     private void Add(FieldInfo field, object scope, StaticSnapshot state, Sandbox sandbox)
     {
         var name = Site.Plain(field.Name);
-        Mock ??= state.Objects.Any(static one => one.GetType().Namespace == "Moq") ? name : null;
         if (state.Unrestorable is not null || state.Period > 1)
         {
             _unrestorable.Add($"{name} (with {(state.Unrestorable is { } part ? $"a {Site.Plain(part.Name)}" : "thousands of objects")})");

@@ -8,7 +8,9 @@ namespace Wetware.Linearizability.Weaving;
 /// again takes as long as many runs. So they are reset for every run until a budget is used up, and then only for a share of the runs. The
 /// cost is counted in steps of the scheduler, not in time, so that a seed makes the same decisions on every computer.
 /// </summary>
-internal sealed class CodeGenerators(Predicate<Assembly> isPackage)
+/// <param name="isPackage">Whether an assembly is a rewritten package.</param>
+/// <param name="hasBudget">Whether the test has a budget of steps, most of which must remain for its schedules.</param>
+internal sealed class CodeGenerators(Predicate<Assembly> isPackage, bool hasBudget)
 {
     /// <summary>What a generated method, type or regular expression costs, in steps of the scheduler.</summary>
     private const int GenerationSteps = 20_000;
@@ -18,6 +20,9 @@ internal sealed class CodeGenerators(Predicate<Assembly> isPackage)
 
     /// <summary>The total steps that runs with reset fields may take before any run keeps the fields.</summary>
     private const int FreshStepsFree = 10_000_000;
+
+    /// <summary>The same in a test with a budget, where no minimum number of runs applies.</summary>
+    private const int FreshStepsOfBudget = 2_000_000;
 
     /// <summary>
     /// Once the budget is used up, runs that keep the fields get this many steps for each step of the runs that reset them.
@@ -36,6 +41,9 @@ internal sealed class CodeGenerators(Predicate<Assembly> isPackage)
     private long _freshSteps;
     private long _keptSteps;
     private bool _isKept;
+
+    /// <summary>The number of runs since the fields were last reset.</summary>
+    public int KeptRuns { get; private set; }
 
     /// <summary>What all generated code has cost.</summary>
     public long Steps => _generated * GenerationSteps;
@@ -66,7 +74,9 @@ internal sealed class CodeGenerators(Predicate<Assembly> isPackage)
         }
 
         _counted = total;
-        _isKept = _freshRuns >= FreshRunsMin && _freshSteps > FreshStepsFree + (_keptSteps / KeptStepsFactor);
+        var excess = _freshSteps - (_keptSteps / KeptStepsFactor);
+        _isKept = hasBudget ? excess > FreshStepsOfBudget : _freshRuns >= FreshRunsMin && excess > FreshStepsFree;
+        KeptRuns = _isKept ? KeptRuns + 1 : 0;
     }
 
     /// <summary>Whether the static fields of an assembly keep their values in this run.</summary>

@@ -32,7 +32,7 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
     private bool IsInLibrary => hooks.IsBaseLibrary(method.Module.Assembly.Name);
 
     /// <param name="tracksStatics">Whether a static constructor tells the <see cref="Sandbox"/> of its start and its end.</param>
-    /// <param name="marksStatements">Whether each statement reports that it is reached.</param>
+    /// <param name="marksStatements">Whether each statement and branch reports that it is reached.</param>
     public void Weave(bool tracksStatics, bool marksStatements)
     {
         var body = method.Body;
@@ -63,6 +63,7 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         }
 
         var (originals, passed) = (body.Instructions.ToArray(), new HashSet<Instruction>());
+        var branches = marksStatements ? originals.SelectMany(BranchesOf).ToHashSet() : [];
         var copies = Array.ConvertAll(originals, static original => Assign(Create(OpCodes.Nop), original));
         for (int first = 0, last; first < copies.Length; first = last + 1)
         {
@@ -70,13 +71,10 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
             _line = lines[originals[first].Offset].FirstOrDefault() ?? _line;
             passed.Add(originals[first]);
             var start = _code.Count;
-            if (
-                marksStatements
-                && lines[originals[first].Offset].Any(IsStatement)
-                && (first < 2 || copies[first - 2].OpCode != OpCodes.Tail)
-            )
+            var isStatement = marksStatements && lines[originals[first].Offset].Any(IsStatement);
+            if ((isStatement || branches.Contains(originals[first])) && (first < 2 || copies[first - 2].OpCode != OpCodes.Tail))
             {
-                Probe(Probes.Statement, new(Site.Statement, false, MetadataType.Void));
+                Probe(Probes.Statement, new(isStatement ? Site.Statement : Site.Branch, false, MetadataType.Void));
             }
 
             if (
@@ -111,6 +109,12 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         target.Operand = source.Operand;
         return target;
     }
+
+    /// <summary>The instructions that can follow a conditional jump; none for any other instruction.</summary>
+    private static Instruction[] BranchesOf(Instruction jump) =>
+        jump.OpCode.FlowControl == FlowControl.Cond_Branch
+            ? [jump.Next, .. jump.Operand as Instruction[] ?? [(Instruction)jump.Operand]]
+            : [];
 
     /// <summary>Whether a sequence point is more than a brace, or an accessor of an automatic property.</summary>
     private bool IsStatement(SequencePoint point) =>

@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
+using System.Linq.Expressions;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Wetware.Linearizability.Values;
@@ -16,7 +17,7 @@ internal sealed class ObjectCopier(TypeMap types, Twins twins)
     private readonly Dictionary<object, object> _copies = new(ReferenceEqualityComparer.Instance);
 
     /// <exception cref="NotSupportedException">
-    /// The value cannot be copied, as when it refers to code that was generated at run time, such as a mock.
+    /// The value cannot be copied, as when it refers to code that was generated at run time.
     /// </exception>
     public object? Copy(object? value)
     {
@@ -83,7 +84,11 @@ internal sealed class ObjectCopier(TypeMap types, Twins twins)
         {
             null or string or int or long or bool => value,
             Type type => types.Of(type),
+            MethodInfo { DeclaringType.Assembly.IsDynamic: false } method => types.Of(method),
+            MemberInfo { DeclaringType.Assembly.IsDynamic: false } member => types.MemberOf(member),
             TimeProvider time when time == TimeProvider.System => Hooks.ClockHooks.System(),
+            _ when value.GetType() is { Name: "ThreadLocal`1" } local && types.Of(local) != local => CopyThreadLocal(value),
+            _ when ProxyTypes.IsGenerator(value) => Activator.CreateInstance(types.Of(value.GetType())),
             Delegate function => Delegate.Combine(Array.ConvertAll(function.GetInvocationList(), CopyDelegate)),
             _ when types.LayoutOf(value.GetType()) is { } layout => _copies.GetValueOrDefault(value)
                 ?? twins.Of(value)
@@ -94,8 +99,39 @@ internal sealed class ObjectCopier(TypeMap types, Twins twins)
 
     private Delegate CopyDelegate(Delegate function) =>
         function.Method.DeclaringType is null
-            ? function
+            ? Adapt(function)
             : Delegate.CreateDelegate(types.Of(function.GetType()), Visit(function.Target), types.Of(function.Method));
+
+    /// <summary>A compiled expression, such as the matcher of a mock, has no rewritten form. It is called with copies of its arguments.</summary>
+    private Delegate Adapt(Delegate compiled)
+    {
+        var type = types.Of(compiled.GetType());
+        if (type == compiled.GetType() || types.Reverse is not { } reverse)
+        {
+            return compiled;
+        }
+
+        var original = compiled.GetType().GetMethod(nameof(Action.Invoke))!;
+        var parameters = Array.ConvertAll(original.GetParameters(), one => Expression.Parameter(types.Of(one.ParameterType)));
+        var boxed = Expression.NewArrayInit(typeof(object), parameters.Select(static one => Expression.Convert(one, typeof(object))));
+        Expression call = Expression.Invoke(Expression.Constant(new Func<object?[], object?>(Call)), boxed);
+        var body = original.ReturnType == typeof(void) ? call : Expression.Convert(call, types.Of(original.ReturnType));
+        return Expression.Lambda(type, body, parameters).Compile();
+
+        object? Call(object?[] arguments)
+        {
+            var own = new Twins(twins);
+            var copies = (object?[])new ObjectCopier(reverse, own).Copy(arguments)!;
+            return new ObjectCopier(types, own).Copy(original.Invoke(compiled, BindingFlags.DoNotWrapExceptions, null, copies, null));
+        }
+    }
+
+    /// <summary>Its values belong to other threads, and its fields refer to static tables of its own type. So only its factory is copied.</summary>
+    private object? CopyThreadLocal(object local)
+    {
+        var factory = Visit(Shape.FieldsOf(local.GetType()).Select(field => field.GetValue(local)).OfType<Delegate>().FirstOrDefault());
+        return Activator.CreateInstance(types.Of(local.GetType()), factory is null ? [true] : [factory, true]);
+    }
 
     private Array CopyArray(Array array, Type target)
     {

@@ -55,8 +55,11 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
                 : throw new NotSupportedException("code can only be rewritten from its file; do not publish the tests as a single file");
         _libraries = libraries;
         _shared = [typeof(Sandbox).Assembly, .. shared];
-        Inward = new(assembly => assembly.IsDynamic || assembly == typeof(object).Assembly ? assembly : Copy(assembly));
         Outward = new(assembly => _woven.TryGetValue(assembly, out var woven) ? woven.Original : assembly);
+        Inward = new(assembly => assembly.IsDynamic || assembly == typeof(object).Assembly ? assembly : Copy(assembly))
+        {
+            Reverse = Outward,
+        };
     }
 
     public TypeMap Inward { get; }
@@ -71,6 +74,9 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
     /// constructor.
     /// </summary>
     public IEnumerable<Assembly> NotRewritten => _notRewritten.Keys;
+
+    /// <summary>The size of the rewritten packages that it has loaded.</summary>
+    public long PackageBytes { get; private set; }
 
     /// <inheritdoc cref="WovenImage.Statements"/>
     public IEnumerable<Site> Statements => _woven.Values.SelectMany(static woven => woven.Image.Statements);
@@ -129,7 +135,7 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
 
     public bool IsUsers(Assembly copy) => _woven.TryGetValue(copy, out var woven) && (woven.Original == _entry || woven.Image.IsUsers);
 
-    public bool IsPackage(Assembly copy) => Contains(copy) && !IsUsers(copy) && !ThreadSafety.IsBaseLibrary(_woven[copy].Original);
+    public bool IsPackage(Assembly copy) => Contains(copy) && !IsUsers(copy) && !_woven[copy].Image.IsLibrary;
 
     public void Dispose()
     {
@@ -184,6 +190,7 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
                 var image = WovenImage.Of(original, isLibrary);
                 _loaded[name] = copy = image.LoadInto(this);
                 _woven[copy] = (original, image);
+                PackageBytes += IsPackage(copy) ? image.Bytes : 0;
             }
 
             return copy;

@@ -15,6 +15,9 @@ internal sealed record Site(string Action, string Method, string? File, int Line
     /// <summary>The action of a site that only marks the start of a statement.</summary>
     public const string Statement = "statement";
 
+    /// <summary>The action of a site that only marks one side of a condition within a statement.</summary>
+    public const string Branch = "branch";
+
     /// <summary>The name that the containing method shares with its async state machine. See <see cref="FunctionName"/>.</summary>
     public string? Function { get; init; }
 

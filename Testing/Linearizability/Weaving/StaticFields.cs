@@ -19,6 +19,12 @@ namespace Wetware.Linearizability.Weaving;
 /// </param>
 internal sealed class StaticFields(Predicate<Assembly> isUsers, Predicate<Assembly> isRestored)
 {
+    /// <summary>
+    /// How many objects of a package's type are watched for changes by another static constructor, once the run has changed that type. A
+    /// package can have hundreds of static constructors, and a cache with a whole container of services.
+    /// </summary>
+    private const int WatchedObjectsMax = 200;
+
     private readonly Lock _gate = new();
     private readonly Dictionary<Type, StaticSnapshot> _initial = [];
     private readonly Dictionary<Type, List<(StaticSnapshot State, bool IsInitial)>> _beforeConstructor = [];
@@ -33,6 +39,12 @@ internal sealed class StaticFields(Predicate<Assembly> isUsers, Predicate<Assemb
     /// </summary>
     public SortedSet<string> Kept { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>The user's types whose static fields hold a thread-safe object that keeps its state.</summary>
+    public IEnumerable<string> KeptInPart =>
+        _initial
+            .Values.Where(one => isUsers(one.Type.Assembly))
+            .SelectMany(static one => one.Shared.Select(part => NameOf(one.Type, part)));
+
     /// <summary>The number of fields and arrays that were restored, over all runs.</summary>
     public long Restored { get; private set; }
 
@@ -44,7 +56,10 @@ internal sealed class StaticFields(Predicate<Assembly> isUsers, Predicate<Assemb
         lock (_gate)
         {
             // Iterate over a copy, because reading a field can run another static constructor, which adds to these collections.
-            _beforeConstructor[type] = [.. _initial.Values.ToArray().Select(one => one.HasChanged ? (Take(one.Type), false) : (one, true))];
+            _beforeConstructor[type] =
+            [
+                .. _initial.Values.ToArray().Select(one => one.HasChanged ? (Watch(one.Type), false) : (one, true)),
+            ];
         }
     }
 
@@ -158,11 +173,11 @@ internal sealed class StaticFields(Predicate<Assembly> isUsers, Predicate<Assemb
 
     private static string NameOf(Type type, Type part) => $"{Site.Plain(type.Name)} (with a {Site.Plain(part.Name)})";
 
-    private StaticSnapshot Take(Type type) => new(type, isRestored);
+    private StaticSnapshot Watch(Type type) => isUsers(type.Assembly) ? new(type, isRestored) : new(type, isRestored, WatchedObjectsMax);
 
     private void Save(Type type)
     {
-        var snapshot = Take(type);
+        var snapshot = new StaticSnapshot(type, isRestored);
         var isOwn = isUsers(type.Assembly);
         snapshot.Age = _initial.GetValueOrDefault(type)?.Age ?? _initial.Count;
         if (snapshot.Unrestorable is { } part)

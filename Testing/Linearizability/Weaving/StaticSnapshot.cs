@@ -1,7 +1,6 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using Wetware.Linearizability.Races;
 using Wetware.Linearizability.Values;
 
 namespace Wetware.Linearizability.Weaving;
@@ -23,16 +22,18 @@ internal sealed class StaticSnapshot
     private readonly List<(object? Owner, FieldInfo Field, object? Value)> _fields = [];
     private readonly List<(Array Array, Array Items)> _arrays = [];
     private readonly List<object> _unsetSignals = [];
+    private readonly List<object> _ofLibraries = [];
     private readonly HashSet<object> _seen = new(ReferenceEqualityComparer.Instance);
-    private readonly Stack<object> _unvisited = new();
+    private readonly Queue<object> _unvisited = new();
 
-    public StaticSnapshot(Type type, Predicate<Assembly> isRewritten)
+    public StaticSnapshot(Type type, Predicate<Assembly> isRewritten, int objectsMax = ObjectsMax)
         : this(
             type,
             null,
             type.GetFields(Statics).Where(static field => !field.IsLiteral && !field.IsDefined(typeof(ThreadStaticAttribute))),
             isRewritten,
-            []
+            [],
+            objectsMax
         ) { }
 
     /// <param name="type">The type that has the fields.</param>
@@ -40,18 +41,20 @@ internal sealed class StaticSnapshot
     /// <param name="fields">The fields.</param>
     /// <param name="isRewritten">Whether the objects of an assembly have all their state in their fields.</param>
     /// <param name="borders">Objects whose state is left out.</param>
+    /// <param name="objectsMax">The number of objects at which it stops. It takes the nearest first.</param>
     public StaticSnapshot(
         Type type,
         object? owner,
         IEnumerable<FieldInfo> fields,
         Predicate<Assembly> isRewritten,
-        IEnumerable<object> borders
+        IEnumerable<object> borders,
+        int objectsMax = ObjectsMax
     )
     {
         Type = type;
         _seen.UnionWith(borders);
         Save(owner, fields);
-        while (IsComplete && _unvisited.TryPop(out var next))
+        while (_seen.Count <= objectsMax && _unvisited.TryDequeue(out var next))
         {
             if (next is Array array)
             {
@@ -63,11 +66,20 @@ internal sealed class StaticSnapshot
             }
             else
             {
-                _unsetSignals.AddRange(IsSet(next) == false ? [next] : []);
-                Unrestorable ??= HasHiddenState(next) ? next.GetType() : null;
+                // Captured settings are not copied into the sandbox, so other tests may be using them.
+                var isSettings = owner is null && LibraryState.IsSettings(next);
+                _unsetSignals.AddRange(LibraryState.IsSet(next) == false ? [next] : []);
+                Unrestorable ??= !isSettings && LibraryState.HasHiddenState(next) ? next.GetType() : null;
+                _ofLibraries.AddRange(isSettings || isRewritten(next.GetType().Assembly) ? [] : [next]);
                 Save(
                     next,
-                    Shape.FieldsOf(next.GetType()).Where(field => isRewritten(field.Module.Assembly) || IsPlain(field.DeclaringType!))
+                    Shape
+                        .FieldsOf(next.GetType())
+                        .Where(field =>
+                            isRewritten(field.Module.Assembly)
+                            || LibraryState.IsPlain(field.DeclaringType!)
+                            || (isSettings && LibraryState.IsSetting(field))
+                        )
                 );
             }
         }
@@ -80,7 +92,7 @@ internal sealed class StaticSnapshot
 
     public IReadOnlySet<object> Objects => _seen;
 
-    public bool IsComplete => _seen.Count <= ObjectsMax;
+    public bool IsComplete => _unvisited.Count == 0;
 
     /// <summary>The snapshot is restored once in this many runs.</summary>
     public int Period => 1 + (_seen.Count / ObjectsPerRun);
@@ -91,7 +103,10 @@ internal sealed class StaticSnapshot
     /// <summary>
     /// The type of an unrestorable object that has been set, completed or cancelled since the snapshot; null if there is none.
     /// </summary>
-    public Type? Signalled => _unsetSignals.Find(static one => IsSet(one) == true)?.GetType();
+    public Type? Signalled => _unsetSignals.Find(static one => LibraryState.IsSet(one) == true)?.GetType();
+
+    /// <summary>The types of the reachable objects that count as thread-safe, and keep their state.</summary>
+    public IEnumerable<Type> Shared => _ofLibraries.Where(LibraryState.HasSharedState).Select(static one => one.GetType()).Distinct();
 
     public int Size => _fields.Count + _arrays.Count;
 
@@ -113,36 +128,6 @@ internal sealed class StaticSnapshot
             Array.Copy(items, array, items.Length);
         }
     }
-
-    /// <summary>Whether a type of the base library has all its state in its fields. Others, such as a stream or a task, are left alone.</summary>
-    private static bool IsPlain(Type type) =>
-        type.IsValueType
-        || Shape.IsIn(type, "System.Collections")
-        || (type.DeclaringType ?? type).Name is "Lazy`1" or "LazyHelper" or "StrongBox`1" or "StringBuilder" or "Random" or "SemaphoreSlim"
-        || typeof(ITuple).IsAssignableFrom(type);
-
-    /// <summary>Whether a signal, such as an event or a token source, has been set. Null if the object is not a signal.</summary>
-    private static bool? IsSet(object one) =>
-        one switch
-        {
-            CancellationTokenSource source => source.IsCancellationRequested,
-            ManualResetEventSlim signal => signal.IsSet,
-            CountdownEvent countdown => countdown.IsSet,
-            _ when one.GetType() is { Name: "TaskCompletionSource" or "TaskCompletionSource`1" } type => (
-                type.GetProperty(nameof(TaskCompletionSource.Task))?.GetValue(one) as Task
-            )?.IsCompleted,
-            _ => null,
-        };
-
-    private static bool HasHiddenState(object one) =>
-        one is not (Lock or ReaderWriterLockSlim or Task { IsCompleted: true })
-        && one.GetType() is var type
-        && type != typeof(object)
-        && ThreadSafety.IsBaseLibrary(type.Assembly)
-        && !IsPlain(type)
-        && type.Name != "AsyncLocal`1"
-        && !type.Name.StartsWith('<')
-        && (type.Name == "ConditionalWeakTable`2" || !ThreadSafety.IsSafe(type));
 
     private static bool AreSame(Array one, Array other) =>
         one.GetType().GetElementType()!.IsPrimitive
@@ -188,7 +173,7 @@ internal sealed class StaticSnapshot
     {
         if (value is not null && !Shape.IsScalar(value.GetType()) && _seen.Add(value))
         {
-            _unvisited.Push(value);
+            _unvisited.Enqueue(value);
         }
     }
 }

@@ -17,13 +17,25 @@ internal sealed class TypeMap(Func<Assembly, Assembly> counterpart)
     private readonly ConcurrentDictionary<Type, Type> _types = [];
     private readonly ConcurrentDictionary<Type, Layout?> _layouts = [];
 
+    /// <summary>For the map into the sandbox, the one out of it.</summary>
+    public TypeMap? Reverse { get; init; }
+
     public Type Of(Type type) => _types.GetOrAdd(type, Find);
 
     public MethodInfo Of(MethodInfo method)
     {
-        var at = MethodsOf(method.DeclaringType!).FindIndex(one => one.MetadataToken == method.MetadataToken);
-        var other = MethodsOf(Of(method.DeclaringType!))[at];
-        return method.IsGenericMethod ? other.MakeGenericMethod(Array.ConvertAll(method.GetGenericArguments(), Of)) : other;
+        var other = (MethodInfo)MemberOf(method);
+        return method.IsConstructedGenericMethod ? other.MakeGenericMethod(Array.ConvertAll(method.GetGenericArguments(), Of)) : other;
+    }
+
+    /// <summary>The counterpart of a field, a property, a constructor, or the definition of a method.</summary>
+    public MemberInfo MemberOf(MemberInfo member)
+    {
+        var at = Namesakes(member.DeclaringType!).FindIndex(one => one.MetadataToken == member.MetadataToken);
+        return Namesakes(Of(member.DeclaringType!))[at];
+
+        List<MemberInfo> Namesakes(Type type) =>
+            [.. type.GetMember(member.Name, member.MemberType, Declared).OrderBy(static one => one.MetadataToken)];
     }
 
     /// <summary>How an object of the type is copied; null if both sides can share it.</summary>
@@ -35,7 +47,9 @@ internal sealed class TypeMap(Func<Assembly, Assembly> counterpart)
         _layouts.Clear();
     }
 
-    private static List<MethodInfo> MethodsOf(Type type) => [.. type.GetMethods(Declared).OrderBy(static method => method.MetadataToken)];
+    /// <summary>Whether a type is a part of an expression tree, such as the setup of a mock. Such a tree refers to types and members.</summary>
+    private static bool IsOfExpression(Type type) =>
+        (type.Namespace == "System.Linq.Expressions" && !type.IsEnum) || type.Name == "TrueReadOnlyCollection`1";
 
     private static bool IsPlainData(Type type) =>
         type.IsPrimitive || (type.IsValueType && Array.TrueForAll(Shape.FieldsOf(type), static field => IsPlainData(field.FieldType)));
@@ -51,10 +65,13 @@ internal sealed class TypeMap(Func<Assembly, Assembly> counterpart)
     private Type Find(Type type) =>
         type switch
         {
+            { IsGenericParameter: true } => type,
+            { IsByRef: true } => Of(type.GetElementType()!).MakeByRefType(),
             { IsSZArray: true } => Of(type.GetElementType()!).MakeArrayType(),
             { IsArray: true } => Of(type.GetElementType()!).MakeArrayType(type.GetArrayRank()),
             { IsConstructedGenericType: true } => Of(type.GetGenericTypeDefinition())
                 .MakeGenericType(Array.ConvertAll(type.GenericTypeArguments, Of)),
+            { Assembly.IsDynamic: true } => ProxyTypes.CounterpartOf(type, this),
             _ => counterpart(type.Assembly) is var other && other != type.Assembly
                 ? other.GetType(type.FullName!, throwOnError: true)!
                 : type,
@@ -62,20 +79,23 @@ internal sealed class TypeMap(Func<Assembly, Assembly> counterpart)
 
     private Layout? Describe(Type type)
     {
-        if (Of(type) == type && !IsContainer(type) && !type.IsAssignableTo(typeof(ICopied)))
+        if (Of(type) == type && !IsContainer(type) && !IsOfExpression(type) && !type.IsAssignableTo(typeof(ICopied)))
         {
             return null;
         }
 
         var shape = new Shape(type);
         var isHashed = shape.IsUnordered || type.Name == "OrderedDictionary`2";
-        return new(
-            Of(type),
-            [.. shape.Fields.Zip(Shape.FieldsOf(Of(type)))],
-            IsPlainData(type),
-            shape.Equality == Equality.Identity,
-            isHashed
-        );
+        var targets = Shape.FieldsOf(Of(type));
+        var fields = type.Assembly.IsDynamic
+            ? shape.Fields.Join(
+                targets,
+                one => (Of(one.DeclaringType!), one.Name),
+                static one => (one.DeclaringType!, one.Name),
+                static (source, target) => (source, target)
+            )
+            : shape.Fields.Zip(targets);
+        return new(Of(type), [.. fields], IsPlainData(type), shape.Equality == Equality.Identity, isHashed);
     }
 
     /// <param name="Target">The type of the copy.</param>

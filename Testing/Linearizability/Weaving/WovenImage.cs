@@ -33,6 +33,7 @@ internal sealed class WovenImage
             }
         );
 
+        IsLibrary = isLibrary;
         IsUsers = IsBuiltHere(module, original.Location);
 
         // This drops code that was compiled ahead of time.
@@ -51,12 +52,18 @@ internal sealed class WovenImage
         SiteId Register(Site site, SiteTraits traits)
         {
             _sites.Add(site);
-            return new(s_sites++, isLibrary ? traits | SiteTraits.InLibrary : traits);
+            var origin = IsUsers ? SiteTraits.None : SiteTraits.InPackage;
+            return new(s_sites++, traits | (isLibrary ? SiteTraits.InLibrary : origin));
         }
     }
 
+    /// <summary>Whether the assembly comes with the runtime.</summary>
+    public bool IsLibrary { get; }
+
     /// <inheritdoc cref="IsBuiltHere"/>
     public bool IsUsers { get; }
+
+    public int Bytes => _code.Length;
 
     /// <summary>The statements of the user's code.</summary>
     public IEnumerable<Site> Statements => _sites.Where(static site => site.Action == Site.Statement);

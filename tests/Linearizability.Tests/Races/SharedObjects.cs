@@ -31,6 +31,7 @@ internal static class SharedObjects
                 On(Map(), map => map.Remove(1), map => _ = map.Where(pair => pair.Value > 0).Select(pair => pair.Key).ToList()),
             ["any"] = () => On(Map(), map => map.Remove(1), map => _ = map.Any(pair => pair.Value > 9)),
             ["count of a query"] = () => On(List(), list => list.Add(1), list => _ = list.Where(one => one > 0).Distinct().Count()),
+            ["default if empty"] = () => On(List(), list => list.Add(1), list => _ = list.DefaultIfEmpty().Max()),
             ["copy"] = () => On(List(), list => list.Add(1), list => _ = new List<int>(list)),
             ["add range"] = () => On(List(), list => list.Add(1), list => List().AddRange(list)),
             ["join"] = () => On(List(), list => list.Add(1), list => _ = string.Join(",", list)),
@@ -57,6 +58,9 @@ internal static class SharedObjects
             ["text"] = () => On(new StringBuilder(), text => text.Append('a'), text => _ = text.ToString()),
             ["random"] = () => Twice(new Random(1), random => random.Next()),
             ["headers"] = () => Twice(new HttpClient(), client => client.DefaultRequestHeaders.Add("a", "b")),
+            ["part of a safe object"] = () => On(Client(), client => client.DefaultRequestHeaders.Clear(), Request),
+            ["part of an unsafe object"] = () =>
+                On(new HttpRequestMessage(), request => request.Headers.Add("a", "b"), request => _ = request.ToString()),
             ["sort"] = () => Twice(new int[3], items => Array.Sort(items)),
             ["scratch span"] = () => Twice(new byte[8], bytes => BinaryPrimitives.WriteInt32BigEndian(bytes.AsSpan(4), 1)),
             ["span and array"] = () => On(new byte[8], bytes => bytes.AsSpan(4).Fill(1), bytes => Convert.ToHexString(bytes)),
@@ -129,6 +133,7 @@ internal static class SharedObjects
             ["regex"] = () => Twice(new Regex("a+", RegexOptions.None, TimeSpan.FromHours(1)), regex => regex.Replace("aa", "b")),
             ["encoding"] = () => Twice(Encoding.UTF8, encoding => encoding.GetBytes("a")),
             ["uri"] = () => Twice(new Uri("http://a/b"), uri => _ = uri.MakeRelativeUri(uri)),
+            ["requests"] = () => Twice(Client(), Request),
             ["pool"] = () => Twice(ArrayPool<byte>.Shared, pool => pool.Return(pool.Rent(1))),
             ["json reads"] = () => Twice(new JsonObject { ["a"] = 1 }, json => _ = json["a"]!.GetValue<int>() + json.ToJsonString().Length),
             ["copy on write"] = () => On(new[] { Map() }, slot => slot[0] = new(slot[0]) { [2] = 2 }, slot => _ = slot[0].Values.Sum()),
@@ -167,6 +172,10 @@ internal static class SharedObjects
         Assert.Equal(2, matches.Count);
         return matches;
     }
+
+    private static HttpClient Client() => new(new EchoHandler()) { DefaultRequestHeaders = { { "a", "b" } } };
+
+    private static void Request(HttpClient client) => client.Send(new(HttpMethod.Get, "http://localhost/"));
 
     private static List<int> List() => [1, 2];
 

@@ -1,0 +1,337 @@
+using System.Runtime.ExceptionServices;
+using Wetware.Linearizability.Fuzzing;
+using Wetware.Linearizability.Races;
+using Wetware.Linearizability.Scheduling;
+using Wetware.Linearizability.Weaving;
+
+namespace Wetware.Linearizability.Exploring;
+
+/// <summary>Owns the rewritten code of one test. Runs a program on fresh state under a given schedule, and judges that run.</summary>
+internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDisposable
+{
+    /// <summary>The number of calls whose recording and checking cost as much as running one short schedule.</summary>
+    private const int UsualCalls = 16;
+
+    /// <summary>The factor by which the option <c>StepsMax</c>, the limit for a livelock, is raised while the object is created.</summary>
+    private const int CreationFactor = 100;
+
+    private static readonly DateTime s_start = new(2025, 1, 1, 0, 0, 0, DateTimeKind.Utc);
+
+    /// <summary>How long to wait in real time at the first apparent hang, in case its threads are only waiting for real I/O.</summary>
+    private static readonly TimeSpan s_escapeTime = TimeSpan.FromMilliseconds(250);
+
+    private static readonly string[] s_libraries =
+    [
+        "System.Collections.Concurrent",
+        "System.Threading",
+        "System.Threading.Channels",
+        "System.Threading.Tasks.Dataflow",
+        "System.Threading.Tasks.Parallel",
+        "System.Threading.RateLimiting",
+        "System.IO.Pipelines",
+        "System.Linq.Parallel",
+    ];
+
+    private readonly ExploreOptions _options;
+    private readonly CancellationToken _cancellation;
+    private readonly IJudge<TInput, TOutput> _judge;
+
+    /// <summary>Runs the sequential programs of a judge, while the other scheduler still has the trace of the judged run.</summary>
+    private readonly Scheduler _alone;
+    private readonly CapturedObjects _captured;
+    private readonly RaceDetector _races;
+    private readonly CodeGenerators _generators;
+    private readonly Boundaries<TInput> _boundaries = new();
+    private readonly Twins _twins = new();
+    private readonly Subject _subject;
+    private long _overheadSteps;
+    private bool _hasHung;
+
+    /// <param name="judge">Creates the judge, which may use <see cref="RunAlone"/>.</param>
+    /// <param name="subject">The code under test.</param>
+    /// <param name="options">The options.</param>
+    /// <param name="cancellationToken">Cancels the test.</param>
+    public ProgramRunner(
+        Func<Func<TInput[], int, TOutput[]>, IJudge<TInput, TOutput>> judge,
+        Subject subject,
+        ExploreOptions options,
+        CancellationToken cancellationToken
+    )
+    {
+        _options = options;
+        _cancellation = cancellationToken;
+        Summary = new(options.Begin(), 0, 0, default);
+        _judge = judge(RunAlone);
+        Sandbox = new(subject.Entry.Method.Module.Assembly, s_libraries);
+        Sandbox.Statics = options.Accepts.HasFlag(GapKinds.StaticFields) ? null : new(Sandbox.IsUsers, Sandbox.Contains);
+        _generators = new(Sandbox.IsPackage, hasBudget: options.ExplicitPrograms is null);
+        _races = new(Sandbox.Contains, options.Accepts, options.Strict);
+        Coverage = new(Sandbox, _races, _generators, subject.Entry.Method);
+        Scheduler = new(options.UncontrolledTimeout)
+        {
+            JumpMax = options.TimeJumpMax,
+            AllowsIdleTime = options.TimeJumpMax > TimeSpan.Zero,
+            Observer = Coverage,
+            Detector = _races,
+        };
+        var copies = (Delegate[])new ObjectCopier(Sandbox.Inward, _twins).Copy(new Delegate[] { subject.Create, subject.Execute })!;
+        _subject = new(subject.Entry, (Func<object?>)copies[0], (Func<object?, object?, object?>)copies[1]);
+        _captured = new(copies, Sandbox, keepsAll: options.Accepts.HasFlag(GapKinds.CapturedObject));
+        _alone = new(options.UncontrolledTimeout) { Observer = Coverage, HasExactTimers = true };
+        AppDomain.CurrentDomain.FirstChanceException += OnThrown;
+    }
+
+    /// <summary>The work so far, in schedules of the usual length.</summary>
+    public long Effort => Summary.Runs + ((Scheduler.Steps + _alone.Steps) / StepBudget.UsualSteps) + (Summary.Calls.Known / UsualCalls);
+
+    public Sandbox Sandbox { get; }
+
+    /// <summary>The scheduler of the judged runs, with the trace of the last.</summary>
+    public Scheduler Scheduler { get; }
+
+    public Coverage Coverage { get; }
+
+    public FuzzSummary Summary { get; private set; }
+
+    /// <summary>Whether the program is one call of a function that starts its own threads.</summary>
+    public bool IsScenario { get; init; }
+
+    /// <summary>Whether any run had more than one possible schedule.</summary>
+    public bool WasConcurrent { get; private set; }
+
+    /// <inheritdoc cref="RaceDetector.Suspect"/>
+    public Access? Suspect => _races.Suspect;
+
+    /// <summary>The gaps that <see cref="Coverage"/> cannot observe.</summary>
+    public IEnumerable<Gap> OtherGaps => _captured.Kept.Select(static name => new Gap(GapKinds.CapturedObject, name)).Concat(_judge.Gaps);
+
+    public bool ReadsClock { get; private set; }
+
+    public int FillCallsMax =>
+        _options.ExplicitPrograms is not null
+            ? _options.FillCallsMax
+            : Math.Min(_options.FillCallsMax, StepBudget.CallsOfRunMax(Summary.Calls.Known, Scheduler.Steps));
+
+    /// <summary>The work so far, for the <see cref="StepBudget"/>.</summary>
+    public long Steps =>
+        Scheduler.Steps
+        + _alone.Steps
+        + _overheadSteps
+        + _generators.Steps
+        + StepBudget.OfRewriting(Sandbox.PackageBytes)
+        + ((_captured.Restored + (Sandbox.Statics?.Restored ?? 0)) / 4);
+
+    /// <summary>Returns null if the run passes.</summary>
+    public Failure<TInput>? Execute(ConcurrentProgram<PlannedCall<TInput>> program, IStrategy strategy, ulong seed)
+    {
+        Scheduler.Reset(strategy, new(s_start, seed));
+        _races.Reset();
+        var run = Start(Scheduler, program);
+        var hang = Drive(Scheduler, run);
+        ReadsClock |= Scheduler.Host.HasClockBeenRead;
+        WasConcurrent |= Scheduler.WasConcurrent;
+        var history = run.History.ToArray();
+        var counts = CallCounts.Of(history);
+        Summary = Summary.Plus(IsScenario && Scheduler.HasOverlap ? counts with { Overlapping = 1 } : counts);
+        var jumped = Scheduler.Skipped.Total;
+        var caught = FindCaught();
+        if (
+            caught is null
+            && jumped > TimeSpan.Zero
+            && Scheduler.Failure?.GetBaseException() is TimeoutException or OperationCanceledException
+        )
+        {
+            // Virtual time jumped while threads could run, so this timeout comes from a simulated stall and is no bug. Record it as a gap
+            // in the coverage.
+            Coverage.Add(GapKinds.EarlyTimeout, Scheduler.Failure.GetBaseException().GetType().Name);
+            return null;
+        }
+
+        var lost = _options.Accepts.HasFlag(GapKinds.UnobservedWork) ? null : run.Unawaited;
+        var thrown = caught ?? Scheduler.Failure ?? lost;
+        hang = hang is not null && thrown is null && _judge.ExplainsHang(history) ? null : hang;
+        var wrong = thrown is null ? _judge.FindWrong(history) : null;
+        if (thrown is null && wrong is null && hang is null)
+        {
+            return null;
+        }
+
+        var thrower =
+            run.Thrower is not { } at ? $"code outside the calls, on {Scheduler.FailedThread},"
+            : IsScenario ? "the scenario"
+            : $"'{ValueText.Of(history[at].Input)}'";
+        var trace = new TraceWriter<TInput, TOutput>(Sandbox, [.. Scheduler.Trace], history);
+        var kind = thrown?.GetBaseException() is { } cause
+            ? FailureKind.Of(cause, trace.OriginOf(cause), Coverage.TestClass)
+            : new(wrong is null ? typeof(Hang) : typeof(CheckResult));
+
+        // An exception that no call has received ends a real process.
+        var isUnhandled =
+            thrown is not null && thrown == Scheduler.Failure && run.Thrower is null && !FailedAssertions.IsAssertion(kind.Type);
+        return new(program, [.. Scheduler.Switches], seed, kind with { IsCrash = kind.IsCrash || isUnhandled }, () =>
+            (IsScenario ? Describe() : Describe().With(program, history)).With(trace.Write()) with
+            {
+                Advice = AdviceOn(jumped),
+            }
+        );
+
+        Finding Describe() =>
+            thrown switch
+            {
+                DataRaceException race => new($"{trace.Describe(race)}\nif you know that this is safe: {Gap.Remedy(race.Gap)}"),
+                not null when thrown == caught => new(
+                    $"an assertion failed, and {thrown.GetType().Name} did not reach the test: {trace.Describe(thrown)}\n{Gap.Remedy(GapKinds.CaughtAssertion)}",
+                    Exception: run.Outside(thrown)
+                ),
+                not null when thrown == lost => new(
+                    $"a task that nobody awaits threw {thrown.GetType().Name}: {trace.Describe(thrown)}\n{Gap.Remedy(GapKinds.UnobservedWork)}",
+                    Exception: run.Outside(thrown)
+                ),
+                not null => new($"{thrower} threw {thrown.GetType().Name}: {trace.Describe(thrown)}", Exception: run.Outside(thrown)),
+                _ => wrong is null ? new(trace.Describe(hang!)) : new(null, wrong),
+            };
+    }
+
+    public Boundary<TInput> FindBoundary(TInput[] calls)
+    {
+        var run = StartAlone(calls, variant: 0);
+        var taken = new HashSet<(SiteId, int)>();
+        Coverage.Listener = site =>
+        {
+            if (run.History is [.., { Returned: long.MaxValue }])
+            {
+                taken.Add((site, run.History.Count - 1));
+            }
+        };
+        _ = Drive(_alone, run);
+        Coverage.Listener = null;
+        return _boundaries.Choose(calls, taken);
+    }
+
+    public void Dispose()
+    {
+        AppDomain.CurrentDomain.FirstChanceException -= OnThrown;
+        Scheduler.Dispose();
+        _alone.Dispose();
+        Sandbox.Dispose();
+    }
+
+    /// <summary>Makes calls one after another on a new object, and returns the outputs until one blocks or fails.</summary>
+    /// <param name="calls">The calls.</param>
+    /// <param name="variant">Decides the random numbers, the time, and the schedule of the object's own threads.</param>
+    private TOutput[] RunAlone(TInput[] calls, int variant)
+    {
+        var run = StartAlone(calls, variant);
+        _ = Drive(_alone, run);
+        return [.. run.History.TakeWhile(static one => one.IsKnown).Select(static one => one.Output!)];
+    }
+
+    private ControlledRun<TInput, TOutput> StartAlone(TInput[] calls, int variant)
+    {
+        IStrategy strategy = variant == 0 ? new ReplayStrategy([]) : new RandomStrategy((ulong)variant).Next();
+        _alone.Reset(strategy, new(s_start.AddMilliseconds(variant * 7), (ulong)variant));
+        return Start(_alone, new([.. calls.Select(static (call, id) => new PlannedCall<TInput>(call, id, 0))], [], []));
+    }
+
+    private ControlledRun<TInput, TOutput> Start(Scheduler scheduler, ConcurrentProgram<PlannedCall<TInput>> program)
+    {
+        _cancellation.ThrowIfCancellationRequested();
+        _overheadSteps += StepBudget.RunSteps + (program.Count * StepBudget.CallSteps);
+        _generators.BeginRun(Scheduler.Steps + _alone.Steps);
+        scheduler.Host.GuidSalt = _generators.KeptRuns;
+        Sandbox.Statics?.Restore(_generators.Keeps);
+        _captured.Restore();
+        Coverage.BeginRun();
+        var run = new ControlledRun<TInput, TOutput>(scheduler, Sandbox, new(_twins), _subject, _options);
+        run.Start(program);
+        return run;
+    }
+
+    private string AdviceOn(TimeSpan jumped)
+    {
+        var lines = _captured.Kept.Select(static name => $"{new Gap(GapKinds.CapturedObject, name)}\n").ToList();
+        if (jumped > TimeSpan.Zero)
+        {
+            lines.Add(
+                $"{ValueText.Of(jumped.TotalMilliseconds)} ms passed while threads could run; if the test may assume that they do not, lower TimeJumpMax\n"
+            );
+        }
+
+        return string.Concat(lines);
+    }
+
+    private void OnThrown(object? sender, FirstChanceExceptionEventArgs thrown)
+    {
+        if (ControlledThread.Current is { } thread && thread.Scheduler == Scheduler && !Scheduler.IsAborting && Scheduler.Failure is null)
+        {
+            _overheadSteps += StepBudget.ThrowSteps;
+            Coverage.Assertions.Note(thrown.Exception);
+            if (thread.AtomicDepth == 0)
+            {
+                Scheduler.Note(thread, StepKind.Throw, reference: thrown.Exception);
+            }
+        }
+    }
+
+    /// <summary>A failed assertion that has not ended the run, and that the test neither expects nor accepts.</summary>
+    private Exception? FindCaught()
+    {
+        if (Coverage.Assertions.FindUnexpected(isStrict: true) is not { } any || any == Scheduler.Failure)
+        {
+            return null;
+        }
+
+        // A loop that gives up throws its last attempt's failure, which is the one to report.
+        if (any.GetType() == Scheduler.Failure?.GetBaseException().GetType())
+        {
+            return null;
+        }
+
+        Coverage.Add(GapKinds.CaughtAssertion, any.GetType().Name);
+        return _options.Accepts.HasFlag(GapKinds.CaughtAssertion) ? null : Coverage.Assertions.FindUnexpected(_options.Strict);
+    }
+
+    /// <summary>Lets the threads run to the end, and unwinds those that remain. Returns a hang that the model does not allow.</summary>
+    private Hang? Drive(Scheduler scheduler, ControlledRun<TInput, TOutput> run)
+    {
+        var (hang, isControlled) = (default(Hang), true);
+        try
+        {
+            for (long patience = StepBudget.UsualSteps; hang is null; )
+            {
+                var halt = scheduler.Run(patience);
+                if (halt == Halt.Stuck || scheduler.IsFinished || scheduler.Failure is not null || _judge.MayWait([.. run.History]))
+                {
+                    break;
+                }
+
+                var limit = (long)_options.StepsMax * (run.IsCreated ? 1 : CreationFactor);
+                hang =
+                    halt == Halt.Idle || patience >= limit ? new(scheduler.Threads, halt == Halt.Idle ? null : limit, !IsScenario) : null;
+                patience = Math.Min(limit, 8 * patience);
+            }
+
+            if (hang is not null && !_hasHung)
+            {
+                _hasHung = true;
+                isControlled = !SpinWait.SpinUntil(() => scheduler.HasEscape || hang.HasResolved, s_escapeTime);
+            }
+        }
+        finally
+        {
+            run.Unawaited = Coverage.EndRun();
+            isControlled &= scheduler.Abort(keepsStacks: hang is not null);
+        }
+
+        run.Mistake?.Throw();
+        if (isControlled && !scheduler.HasEscape)
+        {
+            return hang;
+        }
+
+        var place = new TraceWriter<TInput, TOutput>(Sandbox, [.. scheduler.Trace], []).DescribeEscape(scheduler.Running.Site);
+        throw new NotSupportedException(
+            $"the object waits for something that no schedule controls, such as I/O or a thread that it has not started itself{place}; replace that with a fake, or use Fuzz"
+        );
+    }
+}

@@ -1,0 +1,67 @@
+using System.Collections.Concurrent;
+using Wetware.Linearizability.Races;
+using Wetware.Linearizability.Tests.Races;
+using static Wetware.Linearizability.Tests.Scenarios;
+
+namespace Wetware.Linearizability.Tests;
+
+/// <summary>The race detector trusts only the types that are shown to be safe.</summary>
+public sealed class SafeTypeTests
+{
+    [Fact]
+    [Long]
+    public void Each_trusted_type_gives_right_results_on_real_threads()
+    {
+        var used = SafeObjects.Create().SelectMany(static one => NamesOf(one.Shared.GetType()));
+        Assert.Empty(KnownTypes.Immutable.Concat(KnownTypes.Synchronized).Except(used, StringComparer.Ordinal));
+        Assert.Empty(Enumerable.Range(0, 200).SelectMany(static _ => FindWrong(SafeObjects.Create())).Distinct(StringComparer.Ordinal));
+
+        static IEnumerable<string> NamesOf(Type? type) => type is null ? [] : NamesOf(type.BaseType).Append($"{type}".Split('[')[0]);
+    }
+
+    [Fact]
+    [Long]
+    public void The_same_threads_break_a_type_that_is_not_safe()
+    {
+        var text = new System.Text.StringBuilder();
+        (object, Func<int, bool>) use = (text, number => text.Clear().Insert(0, "a", 100 * number).Length == 100 * number);
+        Assert.NotEmpty(Enumerable.Range(0, 5_000).SelectMany(_ => FindWrong([use])).Take(1));
+    }
+
+    [Fact]
+    public void A_conflict_on_an_unverified_type_is_listed_and_fails_a_strict_test()
+    {
+        Assert.Contains(Passes(RenameAsync).Unchecked, static gap => gap.Kind == GapKinds.SharedObject);
+        Assert.Contains("ProcessStartInfo", Fails(RenameAsync, Strict), StringComparison.Ordinal);
+
+        static Task RenameAsync()
+        {
+            var start = new System.Diagnostics.ProcessStartInfo();
+            return InParallelAsync(() => start.FileName = "a", () => start.FileName = "b");
+        }
+    }
+
+    /// <summary>Two threads begin to use each object at once, one with even numbers and one with odd.</summary>
+    private static ConcurrentQueue<string> FindWrong((object Shared, Func<int, bool> Use)[] objects)
+    {
+        var wrong = new ConcurrentQueue<string>();
+        using var start = new Barrier(2);
+        var other = new Thread(() => Use(1));
+        other.Start();
+        Use(0);
+        other.Join();
+        return wrong;
+
+        void Use(int first)
+        {
+            foreach (var (shared, use) in objects)
+            {
+                start.SignalAndWait(CancellationToken.None);
+                if (Record.Exception(() => Assert.True(Enumerable.Range(0, 32).All(number => use(first + (2 * number))))) is { } thrown)
+                {
+                    wrong.Enqueue($"{shared.GetType().Name}: {thrown.Message}");
+                }
+            }
+        }
+    }
+}
