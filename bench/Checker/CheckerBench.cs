@@ -77,6 +77,11 @@ internal static class CheckerBench
             Row($"a schedule of Explore, {kind}", $"{ScheduleBench.Measure(kind, 300 / scale).TotalMicroseconds:0} µs");
         }
 
+        foreach (var (race, times) in RaceBench.Measure(isSmoke))
+        {
+            Row($"time to find a race: {race}", $"{times}");
+        }
+
         return isRight ? 0 : 1;
     }
 
