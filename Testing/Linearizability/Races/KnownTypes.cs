@@ -60,7 +60,6 @@ internal static class KnownTypes
         "System.Diagnostics.Metrics.Instrument",
         "System.Diagnostics.Metrics.Meter",
         "System.Lazy`1",
-        "System.Net.CookieContainer",
         "System.Net.Http.HttpMessageInvoker",
         "System.Progress`1",
         "System.Text.Json.JsonSerializerOptions",
@@ -90,6 +89,8 @@ internal static class KnownTypes
         "System.Globalization",
         "System.IO.Pipes",
         "System.Linq.Expressions",
+        // It has locks, but threads that add and read cookies of different hosts can miss one.
+        "System.Net.CookieContainer",
         "System.Net.EndPoint",
         "System.Net.Http.HttpMessageHandler",
         "System.Net.IPAddress",

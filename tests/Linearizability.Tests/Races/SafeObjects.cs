@@ -6,7 +6,6 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using System.Linq.Expressions;
-using System.Net;
 using System.Resources;
 using System.Runtime.ExceptionServices;
 using System.Security.Cryptography;
@@ -103,9 +102,6 @@ internal static class SafeObjects
                 meter.CreateCounter<int>($"{n / 2}") is var first && first == meter.CreateCounter<int>(first.Name)
             ),
             Of(new Meter("a").CreateCounter<int>("b"), (counter, n) => After(() => counter.Add(n)) && !counter.Enabled),
-            Of(new CookieContainer(), (cookies, n) =>
-                After(() => cookies.SetCookies(new($"http://a{n}"), "b=c")) && cookies.GetCookieHeader(new($"http://a{n}")) == "b=c"
-            ),
             Of(new HttpClient(new EchoHandler()), (http, n) =>
                 http.Send(new(HttpMethod.Get, $"http://localhost/{n}")).ReasonPhrase == $"/{n}"
             ),
