@@ -2,7 +2,6 @@ using System.Net;
 using System.Text.Json.Serialization;
 using Wetware.Client;
 using Wetware.Core;
-using Wetware.Protocol;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.Host.Tests.Values;
