@@ -50,7 +50,8 @@ internal static class Arguments
         return ArbMap
             .Default.MergeArb(Arb.From(keys.Select(Letter), static letter => letter == 'a' ? [] : ['a']))
             .MergeArb(Arb.From(keys.Select(static key => key < 26 ? $"{Letter(key)}" : $"k{key}"), static text => text == "a" ? [] : ["a"]))
-            .MergeArb(keys.Select(static key => new Guid(key + 1, 0, 0, new byte[8])).ToArbitrary())
+            // Both halves differ, so that a torn copy equals none of the values.
+            .MergeArb(keys.Select(static key => new Guid(key + 1, 0, 0, BitConverter.GetBytes(key + 1L))).ToArbitrary())
             .MergeArb(Mostly(numbers))
             .MergeArb(Mostly(numbers.Select(static number => (long)number)))
             .MergeArb(Mostly(numbers.Select(static number => (decimal)number)))
