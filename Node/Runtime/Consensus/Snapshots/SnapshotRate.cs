@@ -25,6 +25,6 @@ internal sealed class SnapshotRate
     /// <summary>The <see cref="BurstBytes"/> of a rate.</summary>
     public static long BurstOf(long bytesPerSecond) => Math.Max(bytesPerSecond / 10, LogLimits.SnapshotChunkBytes);
 
-    /// <inheritdoc cref="TokenBucket.Take"/>
-    public TimeSpan Take(long bytes, TimeSpan now) => _bytes.Take(bytes, now);
+    /// <summary>Returns how long to wait before sending. A follower chooses the size of a piece, so it can exceed a burst.</summary>
+    public TimeSpan Take(long bytes, TimeSpan now) => _bytes.Reserve(bytes, now, TimeSpan.MaxValue);
 }
