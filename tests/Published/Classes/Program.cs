@@ -1,5 +1,5 @@
 // Explores classes as a user would, with no model and no option: Classes correct|races|twins [NAME...].
-// A correct class and the fixed twin of a race must pass. The search is random: it must find 19 of 20 races, and replay each.
+// A correct class and the fixed twin of a race must pass. Each race must be found, and replay.
 using System.Diagnostics;
 using System.Reflection;
 using Wetware.Linearizability;
@@ -16,7 +16,7 @@ var tests = suites
     .SelectMany(suite => suite.GetMethods())
     .Where(test => test.ReturnType == typeof(FuzzSummary) && (names.Length == 0 || names.Contains(test.Name)))
     .ToList();
-var (wrong, missed) = (0, 0);
+var wrong = 0;
 foreach (var test in tests)
 {
     var seed = Environment.GetEnvironmentVariable("WW_SEED") ?? $"{Random.Shared.NextInt64()}";
@@ -25,7 +25,7 @@ foreach (var test in tests)
     var time = clock.Elapsed;
     if (args[0] == "races" && outcome is FuzzSummary)
     {
-        missed++;
+        wrong++;
         Console.WriteLine($"{test.Name}, {time.TotalSeconds:0.0} s: MISSED with WW_SEED={seed}");
         continue;
     }
@@ -40,7 +40,7 @@ foreach (var test in tests)
     Console.WriteLine($"{test.Name}, {time.TotalSeconds:0.0} s: {(isRight ? headline : $"WRONG with WW_SEED={seed}: {outcome}")}");
 }
 
-return wrong == 0 && missed <= tests.Count / 20 && tests.Count > 0 ? 0 : 1;
+return wrong == 0 && tests.Count > 0 ? 0 : 1;
 
 // Each timeline gets a file name of its own.
 static string? ReportOf(object outcome) => (outcome as Exception)?.Message.Split("timeline:")[0];
