@@ -21,6 +21,7 @@ public sealed record Gap(GapKinds Kind, string Name)
             GapKinds.TimeAssumption => $"runs in which only the passing of much time caused {Name} were not judged",
             GapKinds.CapturedObject => $"the captured {Name} kept its state between runs; create it inside the test's function",
             GapKinds.UndecidedHistory => $"{Name} had too many possible orders, and were not judged",
+            GapKinds.ReachableObjects => $"some objects that one {Name} reaches were not checked for races",
             GapKinds.UnobservedWork => Name,
             _ => $"{Kind}: {Name}",
         };

@@ -83,4 +83,10 @@ public enum GapKinds
 
     /// <summary>In a test without a model, the calls of some runs had too many possible orders, so those runs were not judged.</summary>
     UndecidedHistory = 1 << 12,
+
+    /// <summary>
+    /// A call of code that is not rewritten reached objects that the race detector did not check: too many, those of a compiled
+    /// expression, or the collection behind a synchronized wrapper. This never fails the test.
+    /// </summary>
+    ReachableObjects = 1 << 13,
 }

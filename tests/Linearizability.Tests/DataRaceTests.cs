@@ -238,14 +238,6 @@ public sealed class DataRaceTests
         var (first, second) = SharedObjects.Unsafe()[name]();
         var gate = new object();
         return InParallelAsync(() => Locked(gate, first), () => Locked(isLocked ? gate : new(), second));
-
-        static void Locked(object gate, Action use)
-        {
-            lock (gate)
-            {
-                use();
-            }
-        }
     }
 
     private static Task TearAsync(string place, bool checksVersion)

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text;
 using Wetware.Linearizability.Races;
 using Wetware.Linearizability.Tests.Races;
 using static Wetware.Linearizability.Tests.Scenarios;
@@ -23,7 +24,7 @@ public sealed class SafeTypeTests
     [Long]
     public void The_same_threads_break_a_type_that_is_not_safe()
     {
-        var text = new System.Text.StringBuilder();
+        var text = new StringBuilder();
         (object, Func<int, bool>) use = (text, number => text.Clear().Insert(0, "a", 100 * number).Length == 100 * number);
         Assert.NotEmpty(Enumerable.Range(0, 5_000).SelectMany(_ => FindWrong([use])).Take(1));
     }
@@ -38,6 +39,46 @@ public sealed class SafeTypeTests
         {
             var start = new System.Diagnostics.ProcessStartInfo();
             return InParallelAsync(() => start.FileName = "a", () => start.FileName = "b");
+        }
+    }
+
+    [Fact]
+    public void A_name_or_a_safe_base_class_does_not_make_added_state_safe()
+    {
+        using var response = new HttpResponseMessage();
+        Type[] types = [typeof(SettableClock), typeof(SyncState), typeof(System.Reflection.Emit.TypeBuilder), response.Content.GetType()];
+        Assert.All(types, static type => Assert.Equal(Safety.Unverified, ThreadSafety.Of(type)));
+        Assert.Equal(Safety.Immutable, ThreadSafety.Of(typeof(PlainClock)));
+    }
+
+    [Fact]
+    [Long]
+    public void Only_a_writable_encoding_is_listed_as_keeping_its_state()
+    {
+        Assert.Contains(Use((Encoding)Encoding.ASCII.Clone()).Unchecked, static gap => gap.Kind == GapKinds.CapturedObject);
+        Assert.DoesNotContain(Use(Encoding.ASCII).Unchecked, static gap => gap.Kind == GapKinds.CapturedObject);
+
+        static FuzzSummary Use(Encoding encoding) => Passes(() => Task.Run(() => encoding.GetBytes("a")));
+    }
+
+    [Fact]
+    [Long]
+    public void Threads_switch_between_setting_a_fallback_and_using_it()
+    {
+        Assert.StartsWith("the scenario threw EqualException", Fails(() => EncodeAsync(isShared: true)), StringComparison.Ordinal);
+        Passes(() => EncodeAsync(isShared: false));
+
+        static Task EncodeAsync(bool isShared)
+        {
+            var one = (Encoding)Encoding.ASCII.Clone();
+            var other = isShared ? one : (Encoding)one.Clone();
+            return InParallelAsync(() => Encode(one, "a"), () => Encode(other, "b"));
+        }
+
+        static void Encode(Encoding encoding, string fallback)
+        {
+            encoding.EncoderFallback = new EncoderReplacementFallback(fallback);
+            Assert.Equal(fallback, encoding.GetString(encoding.GetBytes("é")));
         }
     }
 
@@ -64,4 +105,13 @@ public sealed class SafeTypeTests
             }
         }
     }
+
+    private sealed class PlainClock : TimeProvider;
+
+    private sealed class SettableClock : TimeProvider
+    {
+        public DateTimeOffset Now { get; set; }
+    }
+
+    private sealed record SyncState(List<int> Items);
 }

@@ -22,4 +22,12 @@ internal static class Scenarios
         Assert.Throws<LinearizabilityException>(() => Passes(scenario, options)).Message;
 
     public static Task InParallelAsync(params Action[] work) => Task.WhenAll(work.Select(one => Task.Run(one)));
+
+    public static void Locked(object gate, Action use)
+    {
+        lock (gate)
+        {
+            use();
+        }
+    }
 }

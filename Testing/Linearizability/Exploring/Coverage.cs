@@ -53,6 +53,12 @@ internal sealed class Coverage(Sandbox sandbox, RaceDetector races, CodeGenerato
                 .Concat(_hasFired.Where(static one => !one.Value).Select(one => new Gap(GapKinds.Timer, TimerAt(one.Key))))
                 .Concat(_externalCalls.Select(site => new Gap(GapKinds.ExternalCall, $"{sandbox.Find(site)?.Action} at {PlaceOf(site)}")))
                 .Concat(races.Unwatched.Select(one => new Gap(GapKinds.SharedObject, $"{one.Name} ({PlaceOf(one.Site)})")))
+                .Concat(
+                    races.Unfollowed.Select(one => new Gap(
+                        GapKinds.ReachableObjects,
+                        $"{Site.Plain(one.Type.Name)} ({OwnPlaceOf(one.Site) ?? "in a package"})"
+                    ))
+                )
                 .Concat(sandbox.NotRewritten.Select(static one => new Gap(GapKinds.Assembly, one.GetName().Name!)))
                 .Concat(_generators.Select(site => new Gap(GapKinds.Assembly, $"that is generated at {PlaceOf(site)}")))
                 .Concat(

@@ -28,6 +28,9 @@ internal readonly record struct Access(ControlledThread Thread, object Target, U
     /// </summary>
     public GapKinds Gap { get; init; }
 
+    /// <summary>Whether the call can reach the target, but is not known to use it. A conflict then fails only a strict test.</summary>
+    public bool IsUncertain { get; init; }
+
     public string TargetName => Target is Extent ? "span" : TypeNames.Of(Target.GetType());
 
     public bool ConflictsWith(Access other) =>

@@ -2,13 +2,14 @@ namespace Wetware.Linearizability.Races;
 
 /// <summary>
 /// The types of the base library for each <see cref="Safety"/>. A type includes those that derive from it. Add a safe type only if its
-/// source or documentation shows it to be safe. A test demands a use of each on real threads.
+/// source or documentation shows it to be safe. A test demands a use of each on real threads. The reasons name the members that show it
+/// in the code of .NET 10. <see cref="UnsafeMembers"/> has the exceptions.
 /// </summary>
 internal static class KnownTypes
 {
     public static string[] Immutable { get; } =
     [
-        // No public member writes a field.
+        // Only constructors assign their fields, also in the derived types. Those of the immutable trees call Freeze on the root.
         "System.Buffers.SearchValues`1",
         "System.Collections.Frozen.FrozenDictionary`2",
         "System.Collections.Frozen.FrozenSet`1",
@@ -18,51 +19,64 @@ internal static class KnownTypes
         "System.Collections.Immutable.ImmutableSortedDictionary`2",
         "System.Collections.Immutable.ImmutableSortedSet`1",
         "System.Collections.Immutable.ImmutableStack`1",
-        "System.IO.Stream+NullStream",
-        "System.IO.StreamWriter+NullStreamWriter",
-        "System.IO.TextWriter+NullTextWriter",
-        "System.Linq.Grouping`2",
-        "System.Linq.Lookup`2",
-        "System.Runtime.CompilerServices.Closure",
-        "System.Runtime.ExceptionServices.ExceptionDispatchInfo",
         "System.Text.CompositeFormat",
         "System.Text.Encodings.Web.TextEncoder",
         "System.Text.Json.JsonNamingPolicy",
         "System.TimeProvider",
         "System.Xml.Linq.XName",
-        // They fill a cache, either atomically or with a value that is the same for all threads.
+        // Their overrides do nothing, including the setters of Position, AutoFlush and NewLine.
+        "System.IO.Stream+NullStream",
+        "System.IO.StreamWriter+NullStreamWriter",
+        "System.IO.TextWriter+NullTextWriter",
+        // Once they are built, only Grouping.Trim writes: it replaces an array by one with the same items.
+        "System.Linq.Grouping`2",
+        "System.Linq.Lookup`2",
+        // Its fields are read-only. Concurrent calls of Throw can mix only the exception's stack trace (RestoreDispatchState).
+        "System.Runtime.ExceptionServices.ExceptionDispatchInfo",
+        // One store fills a cache with a finished value that is equal for all threads: BackwardsReversed, the overrides of
+        // GetStandardValues, GetMethodImpl, GetHashCode, RuntimeMethodInfo.Invoker.
         "System.Collections.Immutable.ImmutableQueue`1",
         "System.ComponentModel.TypeConverter",
         "System.Delegate",
-        "System.Linq.Expressions.Expression",
         "System.Net.Http.HttpMethod",
-        "System.Reflection.Assembly",
         "System.Reflection.MemberInfo",
-        "System.Resources.ResourceManager",
+        // Likewise in GetDataItem. Only a clone accepts another fallback, in one store. LibraryState lists such a clone.
         "System.Text.Encoding",
+        // Interlocked or a lock fills their caches: ExpressionUtils.ReturnReadOnly, RuntimeAssembly.FullName, InternalGetResourceSet,
+        // DisplayName, InterlockedSetFlags, XHashtable.Add.
+        "System.Linq.Expressions.Expression",
+        "System.Reflection.Assembly",
+        "System.Resources.ResourceManager",
         "System.TimeZoneInfo",
         "System.Uri",
         "System.Xml.Linq.XNamespace",
-        // Each call has its working state to itself.
+        // Rent takes from a slot of its thread or from a locked bucket. ArrayMemoryPool only calls the shared pool.
         "System.Buffers.ArrayPool`1",
         "System.Buffers.MemoryPool`1",
+        // Each call has its working state to itself: the thread-static t_random, the system's generator, an exchanged _runner.
         "System.Random+ThreadSafeRandom",
         "System.Security.Cryptography.RandomNumberGenerator",
         "System.Text.RegularExpressions.Regex",
+        // Its API reference says: "This type is thread safe."
         "System.Xml.Serialization.XmlSerializer",
     ];
 
     /// <summary>They use locks or atomic operations, or refuse new settings after their first use. Their parts are judged separately.</summary>
     public static string[] Synchronized { get; } =
     [
+        // Interlocked or a lock guards their lists: AddListener, SubscribeInternal, Publish, GetOrCreateInstrument, ProgressChanged.
         "System.Diagnostics.ActivitySource",
         "System.Diagnostics.DiagnosticListener",
         "System.Diagnostics.Metrics.Instrument",
         "System.Diagnostics.Metrics.Meter",
-        "System.Lazy`1",
-        "System.Net.Http.HttpMessageInvoker",
         "System.Progress`1",
+        // ExecutionAndPublication locks, and PublicationOnly uses Interlocked.
+        "System.Lazy`1",
+        // Setters throw after the first use (CheckDisposedOrStarted, VerifyMutable), which a schedule can show. DefaultRequestHeaders
+        // and Converters have no lock, and are parts.
+        "System.Net.Http.HttpMessageInvoker",
         "System.Text.Json.JsonSerializerOptions",
+        // Setting the target is one call of GCHandle.InternalSet.
         "System.WeakReference",
         "System.WeakReference`1",
     ];
@@ -92,6 +106,7 @@ internal static class KnownTypes
         // It has locks, but threads that add and read cookies of different hosts can miss one.
         "System.Net.CookieContainer",
         "System.Net.EndPoint",
+        "System.Net.Http.EmptyContent",
         "System.Net.Http.HttpMessageHandler",
         "System.Net.IPAddress",
         "System.Net.Security",
@@ -110,16 +125,18 @@ internal static class KnownTypes
     ];
 
     /// <summary>The exceptions to those lists, which change their state without a lock.</summary>
-    public static Type[] Unsafe { get; } =
+    public static string[] Unsafe { get; } =
     [
-        typeof(System.ComponentModel.ComponentResourceManager),
-        typeof(System.Diagnostics.ActivityTagsCollection),
-        typeof(System.Diagnostics.Stopwatch),
-        typeof(System.Globalization.TextElementEnumerator),
-        typeof(System.Reflection.Metadata.BlobBuilder),
-        typeof(System.Reflection.NullabilityInfoContext),
-        typeof(System.Security.Cryptography.X509Certificates.X509CertificateCollection),
-        typeof(System.Security.Cryptography.X509Certificates.X509Chain),
-        typeof(System.Security.Cryptography.X509Certificates.X509ExtensionCollection),
+        "System.ComponentModel.ComponentResourceManager",
+        "System.Diagnostics.ActivityTagsCollection",
+        "System.Diagnostics.Stopwatch",
+        "System.Globalization.TextElementEnumerator",
+        "System.Reflection.Metadata.BlobBuilder",
+        "System.Reflection.NullabilityInfoContext",
+        "System.Runtime.CompilerServices.ReadOnlyCollectionBuilder`1",
+        "System.Security.Cryptography.X509Certificates.X509CertificateCollection",
+        "System.Security.Cryptography.X509Certificates.X509Chain",
+        "System.Security.Cryptography.X509Certificates.X509ExtensionCollection",
+        "System.Text.Json.Serialization.ConfigurationList`1",
     ];
 }

@@ -6,24 +6,37 @@ using Wetware.Linearizability.Values;
 namespace Wetware.Linearizability.Races;
 
 /// <summary>
-/// Finds the objects that a call uses through one operand (its receiver or an argument): the operand itself, or the collection behind a
-/// view, an enumerator or a lazy query.
+/// Finds the objects that a call uses through one operand (its receiver or an argument): the operand itself, its parts and theirs, or
+/// the collection behind a view, an enumerator or a lazy query.
 /// </summary>
 /// <param name="isRewritten">Whether an assembly is rewritten, so that its own accesses are already instrumented.</param>
 internal sealed class Operands(Predicate<Assembly> isRewritten)
 {
     private const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
-    /// <summary>The maximum number of objects that are visited for one operand. Further objects are not checked for races.</summary>
+    /// <summary>The maximum number of objects that are visited for one operand. An operand that reaches more is listed as a gap.</summary>
     private const int VisitsMax = 256;
 
     private readonly Dictionary<Type, Dictionary<string, Effect>> _effects = [];
+
+    /// <summary>The visited parts of the current operand. Parts can form cycles, as a table and its rows do.</summary>
+    private readonly HashSet<object> _reached = new(ReferenceEqualityComparer.Instance);
+
+    /// <summary>The parts that wait for <see cref="VisitUncertain"/>.</summary>
+    private readonly Queue<object?> _uncertain = [];
     private int _visits;
 
     public void Collect(ControlledThread thread, object operand, string member, List<Access> accesses)
     {
         _visits = 0;
+        _reached.Clear();
+        _uncertain.Clear();
         Visit(thread, operand, member, accesses);
+        VisitUncertain(thread, accesses);
+        if (_visits > VisitsMax)
+        {
+            accesses.Add(new(thread, operand, Use.Unfollowed));
+        }
     }
 
     /// <summary>Whether the type shows the items of another object, and has none of its own.</summary>
@@ -31,8 +44,9 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
         type.Name.StartsWith("AlternateLookup", StringComparison.Ordinal)
         || (
             IsSequence(type)
+            && type.Name is not ("Builder" or "ReadOnlyCollectionBuilder`1")
             && (
-                type is { IsNested: true, Name: not "Builder" }
+                type.IsNested
                 || type.Name.StartsWith("ReadOnly", StringComparison.Ordinal)
                 || Shape.IsIn(type, "System.Linq")
                 || typeof(IEnumerator).IsAssignableFrom(type)
@@ -77,10 +91,9 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
 
         if (operand is Delegate function)
         {
-            if (member == MemberNames.Invoked && function.Target is { } target && EffectOf(target.GetType(), "Add").Use != Use.None)
+            if (member == MemberNames.Invoked)
             {
-                var method = function.Method;
-                Visit(thread, IsOwn(method.Module.Assembly) ? null : target, string.Intern(MemberNames.OfBase + method.Name), accesses);
+                VisitTarget(thread, function, accesses);
             }
 
             return;
@@ -94,11 +107,7 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
                 accesses.Add(new(thread, array, Use.Read) { Extent = all, Gap = GapKinds.SharedObject });
             }
         }
-        else if (effect.IsLazy && Parts.IsFilledByReads(operand))
-        {
-            accesses.Add(new(thread, operand, Use.Write));
-        }
-        else if (effect.Use != Use.None)
+        else if (effect.Use != Use.None && effect.When?.Invoke(operand) != false)
         {
             accesses.Add(new(thread, operand, effect.Use) { Gap = effect.Gap });
         }
@@ -110,12 +119,62 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
 
         foreach (var part in effect.Exposed)
         {
-            Visit(thread, part.GetValue(operand), MemberNames.AsPart, accesses);
+            if (member == MemberNames.AsPart || effect.Gap != GapKinds.None)
+            {
+                _uncertain.Enqueue(part.GetValue(operand));
+            }
+            else
+            {
+                VisitOnce(thread, part.GetValue(operand), accesses);
+            }
         }
 
         if (effect.FindParts is not null)
         {
             VisitParts(thread, effect.FindParts, operand, effect.OnParts, accesses);
+        }
+    }
+
+    private void VisitOnce(ControlledThread thread, object? part, List<Access> accesses)
+    {
+        if (part is not null && _reached.Add(part))
+        {
+            Visit(thread, part, MemberNames.AsPart, accesses);
+        }
+    }
+
+    private void VisitTarget(ControlledThread thread, Delegate function, List<Access> accesses)
+    {
+        var target = function.Target;
+        var use = target is null ? Use.None : EffectOf(target.GetType(), "Add").Use;
+        if (use == Use.Unfollowed)
+        {
+            Visit(thread, target, MemberNames.Invoked, accesses);
+        }
+        else if (use != Use.None)
+        {
+            var method = function.Method;
+            Visit(thread, IsOwn(method.Module.Assembly) ? null : target, string.Intern(MemberNames.OfBase + method.Name), accesses);
+        }
+    }
+
+    /// <summary>
+    /// Visits the parts of parts, and those of unverified objects, to any depth. The call may not use them: the ToString of a response
+    /// reads the headers of its content, but not those of its request. They come last, so that the limit drops them first.
+    /// </summary>
+    private void VisitUncertain(ControlledThread thread, List<Access> accesses)
+    {
+        var first = accesses.Count;
+        while (_uncertain.TryDequeue(out var part))
+        {
+            VisitOnce(thread, part, accesses);
+        }
+
+        for (var at = first; at < accesses.Count; at++)
+        {
+            // A call that may not happen orders no threads.
+            var use = accesses[at].Use == Use.Synchronize ? Use.Read : accesses[at].Use;
+            accesses[at] = accesses[at] with { Use = use, IsUncertain = true };
         }
     }
 
@@ -125,7 +184,7 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
         thread.AtomicDepth++;
         try
         {
-            foreach (var part in find(whole).Cast<object?>().TakeWhile(_ => _visits < VisitsMax))
+            foreach (var part in find(whole).Cast<object?>().TakeWhile(_ => _visits <= VisitsMax))
             {
                 Visit(thread, part, member, accesses);
             }
@@ -173,7 +232,7 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
             return Effect.Nothing;
         }
 
-        if (ThreadSafety.Synchronizes(type))
+        if (ThreadSafety.Synchronizes(type) && (IsOwn(type.Assembly) || UnsafeMembers.Of(type, name) is null))
         {
             return new(name.EndsWith("ReadLock", StringComparison.Ordinal) ? Use.Acquire : Use.Synchronize, [], "");
         }
@@ -205,8 +264,8 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
     private static Effect DescribeLibrary(Type type, string member, bool isOfBase) =>
         ThreadSafety.Of(type) switch
         {
+            _ when UnsafeMembers.Of(type, member) is { } rule => new(rule.Use, [], "") { When = rule.When },
             _ when ThreadSafety.Synchronizes(type) => new(Use.Synchronize, [], ""),
-            _ when type.Name == "MatchCollection" => Effect.Nothing with { IsLazy = true },
             Safety.Immutable => Effect.Nothing,
             Safety.Synchronized => Effect.Nothing with { Exposed = Parts.ExposedBy(type, member) },
             Safety.Unverified when type.DeclaringType?.Name != "MatchCollection" => DescribeForeign(type, member),
@@ -254,6 +313,7 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
             Safety.Unsafe or Safety.Unverified when !type.IsValueType => new(ThreadSafety.UseOf(type, member), [], "")
             {
                 Gap = GapKinds.SharedObject,
+                Exposed = Parts.ExposedBy(type, member),
             },
             _ => Effect.Nothing,
         };
@@ -290,8 +350,8 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
         /// <inheritdoc cref="Access.Gap"/>
         public GapKinds Gap { get; init; }
 
-        /// <summary>Whether a read may change the object, because it is filled lazily. See <see cref="Parts.IsFilledByReads"/>.</summary>
-        public bool IsLazy { get; init; }
+        /// <summary>The states of the object in which <see cref="Use"/> applies; null for all.</summary>
+        public Predicate<object>? When { get; init; }
 
         /// <inheritdoc cref="Parts.ExposedBy"/>
         public FieldInfo[] Exposed { get; init; } = [];

@@ -35,13 +35,14 @@ internal static class Parts
     /// <summary>
     /// The fields with the parts that a method reads and that other code can reach too, through a property or as an argument of a
     /// constructor. For example, an HttpClient is thread-safe, but each request reads its default headers, which are not. Items and the
-    /// neighbours of a node are no parts, and a property reads only itself.
+    /// neighbours of a node are no parts, and a property reads only itself. Cultures and reflection are not watched.
     /// </summary>
     public static FieldInfo[] ExposedBy(Type type, string member)
     {
         if (
             Shape.IsIn(type, "System.Collections")
-            || MemberNames.Has(["get_", "set_", "Dispose", "Close"], member)
+            || type.Namespace is "System.Globalization" or "System.Reflection"
+            || (member != MemberNames.AsPart && MemberNames.Has(["get_", "set_", "Dispose", "Close"], member))
             || MemberNames.UseOf(member) == Use.None
         )
         {
@@ -91,13 +92,6 @@ internal static class Parts
         : typeof(IDictionary).IsAssignableFrom(type) ? ValuesOf
         : typeof(IList).IsAssignableFrom(type) || type.Namespace == "System.Collections.Generic" ? ItemsOf
         : null;
-
-    /// <summary>
-    /// Whether reading the object changes it. A <c>MatchCollection</c> finds its matches lazily, until it has the last one.
-    /// </summary>
-    public static bool IsFilledByReads(object one) =>
-        one is System.Text.RegularExpressions.MatchCollection
-        && one.GetType().GetField("_done", BindingFlags.Instance | BindingFlags.NonPublic)?.GetValue(one) is false;
 
     private static IEnumerable ItemsOf(object collection) =>
         collection.GetType().GetProperty("IsDefault")?.GetValue(collection) is true

@@ -60,6 +60,9 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds acc
     /// </summary>
     public HashSet<(string Name, SiteId Site)> Unwatched { get; } = [];
 
+    /// <summary>The types of the operands that have reached objects which were not checked, each with its call.</summary>
+    public HashSet<(Type Type, SiteId Site)> Unfollowed { get; } = [];
+
     /// <summary>
     /// The race detector of a controlled thread; null during an atomic section or an aborted run, whose accesses are not checked.
     /// </summary>
@@ -136,7 +139,7 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds acc
                 }
 
                 if (
-                    (isStrict || IsKnownUnsafe(access))
+                    (isStrict || (IsKnownUnsafe(access) && !access.IsUncertain && !other.IsUncertain))
                     && !accepted.HasFlag(access.Gap == GapKinds.None ? GapKinds.SharedObject : access.Gap)
                 )
                 {
@@ -182,6 +185,12 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds acc
                 Release(thread, access.Target);
             }
 
+            return;
+        }
+
+        if (access.Use == Use.Unfollowed)
+        {
+            Unfollowed.Add((access.Target.GetType(), access.Site));
             return;
         }
 

@@ -26,9 +26,15 @@ internal static class ThreadSafety
 
     public static Safety Of(Type type)
     {
-        if (Array.Exists(KnownTypes.Unsafe, type.IsAssignableTo) || type.Name == "Builder")
+        if (IsListed(type, KnownTypes.Unsafe) || type.Name == "Builder")
         {
             return Safety.Unsafe;
+        }
+
+        // Neither a safe base class nor a name says anything about the state that another library adds.
+        if (!IsBaseLibrary(type.Assembly) && Array.Exists(Shape.FieldsOf(type), IsForeignState))
+        {
+            return Safety.Unverified;
         }
 
         // Its builders derive from the immutable types of reflection.
@@ -81,11 +87,18 @@ internal static class ThreadSafety
             || (type.BaseType is { Name: not "CriticalFinalizerObject" } parent && IsListed(parent, names))
         );
 
-    /// <summary>Comparers, the enumerators that all empty collections share, and types with only read-only scalars.</summary>
+    private static bool IsForeignState(FieldInfo field) => !IsConstant(field) && !IsBaseLibrary(field.Module.Assembly);
+
+    private static bool IsConstant(FieldInfo field) => field.IsInitOnly && Shape.IsScalar(field.FieldType);
+
+    /// <summary>
+    /// Comparers, the enumerators that all empty collections share, and types with only read-only scalars. EmptyContent inherits a buffer
+    /// and headers. For the enumerators of arrays with items, see <see cref="UnsafeMembers"/>.
+    /// </summary>
     private static bool IsStateless(Type type) =>
-        MemberNames.Has(["Empty", "GenericEmpty", "DocumentXPathNodeIterator_Empty"], type.Name)
+        (MemberNames.Has(["Empty", "GenericEmpty", "DocumentXPathNodeIterator_Empty"], type.Name) && type.Name != "EmptyContent")
         || type.Name is "SZGenericArrayEnumerator`1" or "EnumeratorObject"
         || type.GetInterfaces().Any(static one => one.Name is "IComparer`1" or "IEqualityComparer`1" || one == typeof(IComparer))
         || Shape.IsScalar(type)
-        || Array.TrueForAll(Shape.FieldsOf(type), static field => field.IsInitOnly && Shape.IsScalar(field.FieldType));
+        || Array.TrueForAll(Shape.FieldsOf(type), IsConstant);
 }

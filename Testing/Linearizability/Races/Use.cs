@@ -21,4 +21,7 @@ internal enum Use
 
     /// <summary>The effect of the call on the object cannot be determined.</summary>
     Unwatched,
+
+    /// <summary>The call uses further objects through this one, which are not checked.</summary>
+    Unfollowed,
 }

@@ -52,7 +52,8 @@ internal static class CallOperands
     private static string? MemberFor(MethodReference callee, ParameterDefinition parameter)
     {
         var (type, owner) = (parameter.ParameterType, callee.DeclaringType.Name);
-        if (owner.EndsWith("Serializer", StringComparison.Ordinal) && (type.IsGenericParameter || type.MetadataType == MetadataType.Object))
+        var serializes = owner.EndsWith("Serializer", StringComparison.Ordinal) || owner == "HttpClientJsonExtensions";
+        if (serializes && (type.IsGenericParameter || type.MetadataType == MetadataType.Object))
         {
             return MemberNames.Serialized;
         }
@@ -112,6 +113,6 @@ internal static class CallOperands
         || type.Name.Contains("Compar", StringComparison.Ordinal)
         || (
             HookTable.NamespaceOf(type) is "System.Reflection" or "System.Globalization" or "System.Runtime.CompilerServices"
-            && type.Name is not ("NullabilityInfoContext" or "TextElementEnumerator")
+            && type.Name is not ("NullabilityInfoContext" or "TextElementEnumerator" or "ReadOnlyCollectionBuilder`1")
         );
 }

@@ -70,5 +70,5 @@ internal static class LibraryState
         && type.Namespace is not ("System.Diagnostics.Metrics" or "System.Reflection")
         && one is not System.Diagnostics.ActivitySource
         && (type.Namespace != "System.Globalization" || IsSettings(one))
-        && ThreadSafety.Of(type) is Safety.Synchronized or Safety.Unverified;
+        && (one is System.Text.Encoding { IsReadOnly: false } || ThreadSafety.Of(type) is Safety.Synchronized or Safety.Unverified);
 }

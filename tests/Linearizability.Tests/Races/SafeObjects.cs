@@ -73,7 +73,6 @@ internal static class SafeObjects
             Of(new EnumConverter(typeof(DayOfWeek)), (days, n) => days.GetStandardValues()!.Count == 7 && days.IsValid(n % 7)),
             Of(new Func<int, int>(Math.Abs), (function, n) => n.Equals(function.DynamicInvoke(-n))),
             Of<Expression<Func<int, int>>>(n => Math.Abs(n), (tree, n) => tree.Compile(preferInterpretation: true)(-n) == n),
-            Compiled(n => n >= 0),
             Of(typeof(Uri).Assembly, (assembly, _) => assembly.GetType("System.Uri") == typeof(Uri)),
             Of(typeof(string).GetProperty(nameof(string.Length))!, (length, n) => n.Equals(length.GetValue(new string('a', n)))),
             Of(new ResourceManager("System.Private.CoreLib.Strings", typeof(object).Assembly), (texts, _) =>
@@ -115,12 +114,6 @@ internal static class SafeObjects
 
     private static (object, Func<int, bool>) Of<T>(T shared, Func<T, int, bool> use)
         where T : class => (shared, number => use(shared, number));
-
-    private static (object, Func<int, bool>) Compiled(Expression<Func<int, bool>> tree)
-    {
-        var function = tree.Compile();
-        return (function.Target!, function);
-    }
 
     private static bool After(Action action)
     {

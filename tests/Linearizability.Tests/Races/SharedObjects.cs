@@ -5,13 +5,18 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Collections.ObjectModel;
 using System.Globalization;
+using System.Net.Http.Json;
+using System.Resources;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
+using System.Xml.Serialization;
 
 namespace Wetware.Linearizability.Tests.Races;
 
@@ -22,6 +27,17 @@ internal static class SharedObjects
     public static Dictionary<string, Func<(Action, Action)>> Unsafe() =>
         new()
         {
+            ["released resources"] = () => On(Resources(), texts => texts.ReleaseAllResources(), Translate),
+            ["serializer events"] = () => Twice(new XmlSerializer(typeof(int)), xml => xml.UnknownNode += (_, _) => { }),
+            ["lazy without a lock"] = () => Twice(new Lazy<object>(isThreadSafe: false), lazy => _ = lazy.Value),
+            ["array enumerator"] = () => Twice(EnumeratorOf(new int[2]), items => items.MoveNext()),
+            ["immutable array enumerator"] = () => Twice(EnumeratorOf((ImmutableArray<int>)[1]), items => items.MoveNext()),
+            ["immutable stack enumerator"] = () => Twice(EnumeratorOf((ImmutableStack<int>)[1]), items => items.MoveNext()),
+            ["concurrent enumerator"] = () => Twice(EnumeratorOf(new ConcurrentQueue<int>(List())), items => items.MoveNext()),
+            ["converters"] = () => Twice(new JsonSerializerOptions(), options => options.Converters.Add(new JsonStringEnumConverter())),
+            ["collection builder"] = () => Twice(new ReadOnlyCollectionBuilder<int>(), builder => builder.Add(1)),
+            ["first header"] = () => On(new HttpClient(new EchoHandler()), client => client.DefaultRequestHeaders.Add("a", "b"), Request),
+            ["posted value"] = () => On(List(), list => list.Add(1), list => _ = Client().PostAsJsonAsync("http://localhost/", list)),
             ["tags"] = () => Twice(new System.Diagnostics.ActivityTagsCollection(), tags => tags["a"] = 1),
             ["text elements"] = () => Twice(StringInfo.GetTextElementEnumerator("ab"), elements => elements.MoveNext()),
             ["nullability"] = () =>
@@ -112,6 +128,27 @@ internal static class SharedObjects
     public static Dictionary<string, Func<(Action, Action)>> Safe() =>
         new()
         {
+            ["resources"] = () => Twice(Resources(), Translate),
+            ["xml serializer"] = () => Twice(new XmlSerializer(typeof(int)), xml => xml.Serialize(TextWriter.Null, 1)),
+            ["lazy"] = () => Twice(new Lazy<object>(), lazy => _ = lazy.Value),
+            ["created lazy"] = () => Twice(Used(new(isThreadSafe: false)), lazy => _ = lazy.Value),
+            ["faulted lazy"] = () => Twice(Used(new(() => throw new IOException(), isThreadSafe: false)), lazy => Used(lazy)),
+            ["own enumerators"] = () =>
+                Twice<IEnumerable<int>[]>(
+                    [
+                        new int[1],
+                        (int[])[],
+                        (ImmutableArray<int>)[],
+                        (ImmutableStack<int>)[],
+                        (ImmutableQueue<int>)[],
+                        new ConcurrentQueue<int>(),
+                    ],
+                    all => Array.ForEach(all, items => EnumeratorOf(items).MoveNext())
+                ),
+            ["converters"] = () =>
+                Twice(new JsonSerializerOptions { Converters = { new JsonStringEnumConverter() } }, options =>
+                    JsonSerializer.Serialize(1, options)
+                ),
             ["reads"] = () => Twice(Map(), map => _ = (map.Values.Sum(), map.ContainsKey(1), map.ToList(), JsonSerializer.Serialize(map))),
             ["shared query"] = () =>
                 Twice(List().Where(one => one > 0).OrderBy(one => one), query => _ = query.ToList().Count + query.First()),
@@ -172,6 +209,18 @@ internal static class SharedObjects
         Assert.Equal(2, matches.Count);
         return matches;
     }
+
+    private static Lazy<object> Used(Lazy<object> lazy)
+    {
+        _ = Record.Exception(() => lazy.Value);
+        return lazy;
+    }
+
+    private static IEnumerator<int> EnumeratorOf(IEnumerable<int> items) => items.GetEnumerator();
+
+    private static ResourceManager Resources() => new("System.Private.CoreLib.Strings", typeof(object).Assembly);
+
+    private static void Translate(ResourceManager texts) => texts.GetString("Arg_DivideByZero", CultureInfo.InvariantCulture);
 
     private static HttpClient Client() => new(new EchoHandler()) { DefaultRequestHeaders = { { "a", "b" } } };
 
