@@ -53,13 +53,16 @@ public sealed class MachineCore
     /// </summary>
     private const int ResultsBytesEnough = QueueLimits.ReplyBytesMax - (2 * MachineLimits.ReplyBytesMax);
 
+    /// <summary>Replaces <see cref="ResultsBytesEnough"/> where the proposer cuts the request; see <see cref="CommandRoom"/>.</summary>
+    private const int UnexpectedResultsBytesMax = 32 << 20;
+
     private readonly MachineRegistration _registration;
     private readonly IReplicatedMachine _machine;
     private readonly CommandExecutor _executor;
     private readonly MachineEffects _effects = new();
     private readonly SessionTable _sessions = new();
     private readonly IdempotencyTable _keys = new();
-    private readonly ArrayBufferWriter<byte> _reply = new();
+    private ArrayBufferWriter<byte> _reply = new();
     private Divergence? _leaderMismatch;
 
     // The mean size of recent results. It rises at once, and falls slowly. Not replicated.
@@ -133,7 +136,7 @@ public sealed class MachineCore
     /// <remarks>
     /// Builds write the same value with different sizes. If each cut an entry at its own 512 KiB of results, a build with one more member
     /// in its reply would stop after 60 commands where another has applied 64. So the proposer decides, and the log has its decision.
-    /// The limits that each replica applies are twice as far, and only bound its memory.
+    /// The limits that each replica applies are far beyond that, and only bound its memory.
     /// </remarks>
     internal int CommandRoom =>
         _effects.BytesWaiting >= MachineLimits.UnpublishedBytesMax
@@ -605,7 +608,8 @@ public sealed class MachineCore
         var place = (int)(request.Number % QueueLimits.SessionWindow);
         if (session.Sequences[place] >= request.Number)
         {
-            return session.Sequences[place] == request.Number ? _sessions.Reply(session, place) : Reply(MachineStatus.SessionStale);
+            var stored = session.Sequences[place] == request.Number ? _sessions.Reply(session, place) : [];
+            return stored.IsEmpty ? Reply(MachineStatus.SessionStale) : stored;
         }
 
         // The session also stores a refusal. Suppose request 7 is refused at entry 20 because too many published messages are waiting, and
@@ -619,10 +623,12 @@ public sealed class MachineCore
             _ => IsOutboxFull ? MachineStatus.OutboxFull : MachineStatus.Ok,
         };
         _ = Reply(status);
+        var sizesCanDiffer = Codec is { IsWhole: true };
+        var bytesEnough = sizesCanDiffer ? UnexpectedResultsBytesMax : ResultsBytesEnough;
         var count = 0;
         while (
             status == MachineStatus.Ok
-            && _reply.WrittenCount < ResultsBytesEnough
+            && _reply.WrittenCount < bytesEnough
             && !IsOutboxFull
             && CommandTag.TryRead(request.Kind, ref commands, out var tag, out var command)
         )
@@ -632,7 +638,8 @@ public sealed class MachineCore
         }
 
         _resultBytes = Math.Max(_reply.WrittenCount / Math.Max(1, count), _resultBytes - (_resultBytes / 8));
-        _sessions.Keep(session, request.Number, _reply.WrittenSpan);
+        var kept = _reply.WrittenCount <= QueueLimits.ReplyBytesMax ? _reply.WrittenSpan : [];
+        _sessions.Keep(session, request.Number, kept, endsSessions: !sizesCanDiffer);
         return _reply.WrittenSpan;
     }
 
@@ -663,6 +670,8 @@ public sealed class MachineCore
 
     private ReadOnlySpan<byte> Reply(MachineStatus status)
     {
+        // A buffer that has grown for one large reply is dropped.
+        _reply = _reply.Capacity > 2 * QueueLimits.ReplyBytesMax ? new() : _reply;
         _reply.ResetWrittenCount();
         _reply.GetSpan(1)[0] = (byte)status;
         _reply.Advance(1);

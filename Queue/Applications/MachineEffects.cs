@@ -137,6 +137,8 @@ internal sealed class MachineEffects : MachineContext
 
     public void EndCommand(MachineStatus status, ReadOnlySpan<byte> reply)
     {
+        // A reply whose bytes can differ between builds may be too large in only one of them. Its command has taken effect in both.
+        status = !HashesBytes && status == MachineStatus.TooLarge ? MachineStatus.Ok : status;
         Checksum += StateHash.Mix(Commands, StateHash.Of(HashesBytes ? reply : default) + (ulong)status);
         HashesBytes = true;
         _commandVersion = 1;

@@ -105,24 +105,21 @@ internal sealed class SessionTable
     /// Stores a reply. It replaces the older reply in the same place of the session's window, which is the sequence number modulo the
     /// window size.
     /// </summary>
-    public void Keep(CommandSession session, ulong sequence, ReadOnlySpan<byte> reply)
+    /// <param name="session">The session.</param>
+    /// <param name="sequence">The number of the command.</param>
+    /// <param name="reply">Its reply.</param>
+    /// <param name="endsSessions">
+    /// False if replicas can have replies of different sizes. At the limit on bytes, a session then loses only its replies, which read as
+    /// empty. If it ended on one replica alone, that one would refuse a command that the others apply.
+    /// </param>
+    public void Keep(CommandSession session, ulong sequence, ReadOnlySpan<byte> reply, bool endsSessions = true)
     {
         var place = (int)(sequence % QueueLimits.SessionWindow);
         Invariant.Check(session.Sequences[place] < sequence);
-        if (_owner.IsShared(session.Epoch))
-        {
-            (session.Sequences, session.Replies, session.Epoch) = ([.. session.Sequences], [.. session.Replies], _owner.Epoch);
-        }
-
-        Free(session.Replies[place]);
-        IncompleteReplies += ReplyWriter.IsIncomplete(reply) ? 1 : 0;
-        session.Sequences[place] = sequence;
-        session.Replies[place] = _replies.Store(reply);
-        session.ReplyHashes[place] = StateHash.Of(reply);
-        _hashSum += session.Seal();
+        Store(session, place, sequence, reply);
         while (_replies.BytesUsed > QueueLimits.SessionBytesTotalMax)
         {
-            EndOfLargestAccount();
+            ShrinkLargestAccount(endsSessions);
         }
     }
 
@@ -178,6 +175,32 @@ internal sealed class SessionTable
         return session;
     }
 
+    private void Store(CommandSession session, int place, ulong sequence, ReadOnlySpan<byte> reply)
+    {
+        if (_owner.IsShared(session.Epoch))
+        {
+            (session.Sequences, session.Replies, session.Epoch) = ([.. session.Sequences], [.. session.Replies], _owner.Epoch);
+        }
+
+        Free(session.Replies[place]);
+        IncompleteReplies += ReplyWriter.IsIncomplete(reply) ? 1 : 0;
+        session.Sequences[place] = sequence;
+        session.Replies[place] = _replies.Store(reply);
+        session.ReplyHashes[place] = StateHash.Of(reply);
+        _hashSum += session.Seal();
+    }
+
+    private void DropReplies(CommandSession session)
+    {
+        for (var place = 0; place < QueueLimits.SessionWindow; place++)
+        {
+            if (session.Replies[place].Length > 0)
+            {
+                Store(session, place, session.Sequences[place], []);
+            }
+        }
+    }
+
     /// <summary>Ends an account's longest-idle session if the account has reached its limit of sessions.</summary>
     private void EndOldestOf(uint account)
     {
@@ -200,10 +223,10 @@ internal sealed class SessionTable
     }
 
     /// <summary>
-    /// Ends the sessions of the account with the most bytes of replies, the longest idle first, until all stored replies fit into their
-    /// limit or that account has no session left.
+    /// Ends or empties the sessions of the account with the most bytes of replies, the longest idle first, until all stored replies fit
+    /// into their limit or that account has none left.
     /// </summary>
-    private void EndOfLargestAccount()
+    private void ShrinkLargestAccount(bool endsSessions)
     {
         var (totals, largest, most) = (new Dictionary<uint, long>(), 0u, 0L);
         foreach (var session in _byUse)
@@ -216,9 +239,13 @@ internal sealed class SessionTable
         for (var next = _byUse.First; next?.Value is { } session && _replies.BytesUsed > QueueLimits.SessionBytesTotalMax; )
         {
             next = next.Next;
-            if (session.Account == largest)
+            if (session.Account == largest && endsSessions)
             {
                 End(session);
+            }
+            else if (session.Account == largest)
+            {
+                DropReplies(session);
             }
         }
     }

@@ -68,6 +68,32 @@ public sealed class DeclaredValueTests
         );
     }
 
+    [Fact]
+    public async Task Each_command_of_a_burst_with_large_replies_is_applied_once_and_answered()
+    {
+        await using var copies = new Copies();
+        var host = await copies.StartReadyAsync(static wetware => wetware.AddMachine<Printer>("printer"));
+        var printer = host.Services.GetRequiredService<IRemoteMachine<int, int, Bill>>();
+        var bills = new List<Bill>();
+
+        // The proposer expects small replies in the second round, and cuts the batches of the third.
+        foreach (var chars in new[] { 1, 20_000, 20_000 })
+        {
+            var round = await Task.WhenAll(Enumerable.Range(0, 200).Select(async _ => await printer.ExecuteAsync(chars, Stop)));
+            Assert.All(round, bill => Assert.Equal(chars, bill.Id.Length));
+            bills.AddRange(round);
+        }
+
+        Assert.Equal(Enumerable.Range(1, 600), bills.Select(static bill => bill.Total).Order());
+    }
+
+    private sealed class Printer : JsonMachine<Box<int>, int, int, Bill>
+    {
+        public override Bill Query(int query) => new("", State.Value);
+
+        protected override Bill Apply(int command) => new(new('a', command), ++State.Value);
+    }
+
     private sealed record Bill(string Id, int Total);
 
     private sealed class BillHandler : IMessageHandler<Bill>

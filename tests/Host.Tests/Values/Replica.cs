@@ -13,7 +13,6 @@ internal sealed class Replica
 {
     private readonly MachineRegistration _build;
     private List<byte[]> _log = [];
-    private ulong _session;
 
     private Replica(Func<IReplicatedMachine> create, int level)
     {
@@ -25,6 +24,8 @@ internal sealed class Replica
     public MachineCore Core { get; private set; }
 
     public int Level { get; set; }
+
+    public ulong Session { get; set; }
 
     public IObjectCodec Codec => ((IObjectMachine)Core.Machine).Codec!;
 
@@ -39,7 +40,7 @@ internal sealed class Replica
             replica.Apply(initial);
         }
 
-        replica._session = BinaryPrimitives.ReadUInt64LittleEndian(replica.Apply(MachineRequests.OpenSession(7).Encode()).AsSpan(1));
+        replica.Session = replica.OpenSession();
         return replica;
     }
 
@@ -64,6 +65,11 @@ internal sealed class Replica
 
     public static T Dequeue<T>((byte[] Payload, ReadOnlyMemory<byte> Headers) message, PayloadJson? json = null) =>
         (json ?? PayloadJson.Default).SerializerOf<T>().Read(message.Payload, message.Headers);
+
+    public ulong OpenSession() => BinaryPrimitives.ReadUInt64LittleEndian(Apply(MachineRequests.OpenSession(7).Encode()).AsSpan(1));
+
+    /// <summary>Applies the last request again.</summary>
+    public byte[] Retry() => Apply(_log[^1]);
 
     /// <summary>Reads the first message that the machine has published.</summary>
     public T Published<T>()
@@ -91,7 +97,7 @@ internal sealed class Replica
             (CommandTag.Plain with { Key = key }).Write(body, command);
         }
 
-        var request = new MachineRequest(MachineRequestKind.ExecuteTagged, _session, (ulong)_log.Count).Encode(body.WrittenSpan);
+        var request = new MachineRequest(MachineRequestKind.ExecuteTagged, Session, (ulong)_log.Count).Encode(body.WrittenSpan);
         body.ResetWrittenCount();
         CommandValidation.WriteEntry((ICommandValidator)Core.Machine, _build, request, body, level: Level, room: Core.CommandRoom);
         return Apply(body.WrittenSpan.ToArray());
@@ -112,7 +118,7 @@ internal sealed class Replica
 
     public Replica Replay(Func<IReplicatedMachine>? create = null)
     {
-        var next = new Replica(create ?? _build.Create, Level) { _session = _session };
+        var next = new Replica(create ?? _build.Create, Level) { Session = Session };
         _log.ForEach(entry => next.Apply(entry));
         return next;
     }
@@ -122,7 +128,7 @@ internal sealed class Replica
         using var snapshot = new MemoryStream();
         Core.Capture(out _)(snapshot);
         snapshot.Position = 0;
-        var next = new Replica(create ?? _build.Create, Level) { _session = _session, _log = [.. _log] };
+        var next = new Replica(create ?? _build.Create, Level) { Session = Session, _log = [.. _log] };
         next.Core = MachineCore.Load(next._build, snapshot);
         return next;
     }

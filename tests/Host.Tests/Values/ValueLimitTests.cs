@@ -48,6 +48,42 @@ public sealed class ValueLimitTests
         Assert.Equal((last, "", replica.Core.Commands), (statuses[^1], next.Core.Mismatch, next.Core.Commands));
     }
 
+    [Theory]
+    [InlineData(4_000, 100, MachineStatus.Ok)]
+    [InlineData(20_000, 100, MachineStatus.SessionStale)]
+    [InlineData(200_000, 1, MachineStatus.Ok)]
+    public void Results_that_the_proposer_did_not_expect_cut_no_batch(int chars, int count, MachineStatus retried)
+    {
+        var text = new string('a', chars);
+        var replica = Replica.Start(() => new Echo<int, Before.Note>(_ => new(text), false));
+        Assert.True(replica.Propose(s_zero, count).Length > chars * count);
+        Assert.Equal(retried, (MachineStatus)replica.Reload().Retry()[0]);
+        Assert.Equal(retried, (MachineStatus)replica.Retry()[0]);
+        replica.Checkpoint();
+        var next = replica.Replay(() => new Echo<int, After.Note>(_ => new(text, text), false));
+        Assert.Equal(("", (ulong)count, (ulong)count), (next.Core.Mismatch, replica.Core.Commands, next.Core.Commands));
+    }
+
+    [Fact]
+    public void A_build_whose_stored_replies_reach_their_limit_keeps_its_sessions()
+    {
+        var replica = Replica.Start(static () => new Echo<int, Before.Note>(static _ => new(""), false));
+        var oldest = replica.Session;
+        for (var i = 0; i < 300; i++)
+        {
+            replica.Execute(s_zero);
+            replica.Session = replica.OpenSession();
+        }
+
+        replica.Session = oldest;
+        replica.Execute(s_zero);
+        var text = new string('a', 250_000);
+        var next = replica.Replay(() => new Echo<int, After.Note>(_ => new("", text), false));
+        next.Core.CheckInvariants();
+        Assert.Equal(301UL, next.Core.Commands);
+        Assert.InRange(next.Core.BytesHeld, 60 << 20, 65 << 20);
+    }
+
     private static class Before
     {
         public sealed record Note(string Text);
