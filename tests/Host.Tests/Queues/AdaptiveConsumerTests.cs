@@ -28,12 +28,24 @@ public sealed class AdaptiveConsumerTests
         var queue = await FilledAsync(cluster, way, Count);
         var seen = new List<(int Offset, uint Attempts)>();
         var slow = new List<(ulong Before, ulong After)>();
+        var next = 700UL;
         await ConsumeAsync(queue, way, Count, async (offset, attempts) =>
         {
             seen.Add(((int)offset, attempts));
-            if (offset is 700 or 720)
+            if (offset != next)
             {
-                var before = await queue.Partitions[0].StatsAsync(Stop);
+                return;
+            }
+
+            // Loops and partitions lease only when their window is empty, so the end of a batch has no surplus.
+            var before = await queue.Partitions[0].StatsAsync(Stop);
+            if (slow.Count == 0 && before.Leased <= 100)
+            {
+                next += 100;
+            }
+            else if (slow.Count < 2)
+            {
+                next += 20;
                 await Task.Delay(1_000, Stop);
                 slow.Add((before.Leased, (await queue.Partitions[0].StatsAsync(Stop)).Leased));
             }
