@@ -19,6 +19,7 @@ try
 {
     await RunAsync(run: 1);
     await RunAsync(run: 2);
+    await new Values(folder, stop).CheckAsync();
     Console.WriteLine("ok");
 }
 finally
@@ -29,7 +30,7 @@ finally
 async Task RunAsync(int run)
 {
     var builder = Host.CreateEmptyApplicationBuilder(null);
-    builder.Configuration["Wetware:DataFolder"] = folder.FullName;
+    builder.Configuration["Wetware:DataFolder"] = Path.Combine(folder.FullName, "shop");
 
     // So the machine's state is saved and loaded too.
     builder.Configuration["Wetware:SnapshotEntries"] = "2";
