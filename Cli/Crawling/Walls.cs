@@ -201,9 +201,15 @@ internal sealed class Walls(CrawlRequest request, MissingRows missing)
         }
 
         var fallsShort = isEmpty ? page.IsAsked || family.Linked > 0 : hasLess && page.Values < family.LinkedValuesMin;
-        return fallsShort && page.Site.HasNavigation ? "it lacks the links and the values that the other pages have"
-            : sharesLook && family is { Linked: >= LinkedMin, LinkedBytesMin: >= TemplateBytesMin }
-                ? "other URLs have the same answer, without the links that their siblings have"
+
+        // A ban can begin after the first product. That one page with links is enough if the bare ones all look alike.
+        if (fallsShort && page.Site.HasNavigation(linkedMin: hasLess && sharesLook ? 1 : LinkedMin))
+        {
+            return "it lacks the links and the values that the other pages have";
+        }
+
+        return sharesLook && family is { Linked: >= LinkedMin, LinkedBytesMin: >= TemplateBytesMin }
+            ? "other URLs have the same answer, without the links that their siblings have"
             : null;
     }
 
@@ -216,7 +222,7 @@ internal sealed class Walls(CrawlRequest request, MissingRows missing)
         /// <summary>
         /// Whether the site's pages normally have navigation links: at least nine in ten of the pages with extracted values have links.
         /// </summary>
-        public bool HasNavigation => _linked >= LinkedMin && 9 * _bare <= _linked;
+        public bool HasNavigation(int linkedMin) => _linked >= linkedMin && 9 * _bare <= _linked;
 
         public void Take(bool isLinked, bool isBare)
         {

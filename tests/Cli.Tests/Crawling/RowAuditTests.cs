@@ -252,6 +252,8 @@ public sealed class RowAuditTests : IDisposable
     [InlineData("Access denied", 1)]
     [InlineData(null, 30)]
     [InlineData("Access denied", 30)]
+    [InlineData(null, 39)]
+    [InlineData("Access denied", 39)]
     public void A_first_run_loses_the_pages_that_lack_the_navigation_and_the_values_of_their_siblings(string? name, int walls)
     {
         var shop = Shop(i => i < walls ? Product(i, name, null) : Product(i) with { Links = 20 });
@@ -312,6 +314,7 @@ public sealed class RowAuditTests : IDisposable
             Audit(Shop(static i => (i < 9 ? Product(i, null, null) : Product(i)) with { Links = 20, Title = $"{i}" }), new()).IsPassed
         );
         Assert.True(Audit(Shop(static i => i < 2 ? Product(i, null, null) : Product(i, price: i < 20 ? null : "1")), new()).IsPassed);
+        Assert.True(Audit(Shop(static i => i < 39 ? Product(i, price: null) : Product(i) with { Links = 20 }), new()).IsPassed);
         Assert.True(Audit([Product(50, null, null) with { LastModified = "Mon, 01 Jan 2024 00:00:00 GMT" }, .. shop], new()).IsPassed);
         Assert.True(Audit([Alias(mug, "/p/mug"), Alias(mug, "/p/sale/mug"), Alias(mug, "/p/mug?colour=red"), .. shop], new()).IsPassed);
     }
