@@ -158,11 +158,14 @@ public sealed class FullDiskTests : IDisposable
         {
             try
             {
-                await queues.Aggregate(client.Session.Queues.Transaction(), (all, queue) => all.Publish(queue, payload)).CommitAsync(Limit);
+                // A full leader hands over. A command in flight can so have an unknown outcome, and its retry be refused.
+                var transaction = client.Session.Queues.Transaction().WithIdempotencyKey($"round {rounds}");
+                await queues.Aggregate(transaction, (all, queue) => all.Publish(queue, payload)).CommitAsync(Limit);
                 rounds++;
                 return true;
             }
-            catch (WetwareException refusal) when (refusal.Reason == FailureReason.Exhausted)
+            catch (WetwareException refusal)
+                when (refusal is { Reason: FailureReason.Exhausted or FailureReason.OutcomeUnknown, InnerException: StorageException })
             {
                 return false;
             }

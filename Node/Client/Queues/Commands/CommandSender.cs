@@ -228,7 +228,8 @@ internal abstract class CommandSender<TStatus>
                 if (sender._target.IsRecovering ? Elapsed > sender.OutageMax : Stopwatch.GetElapsedTime(refusedAt) > s_refusedMax)
                 {
                     var refusal = sender.Refuse(outcome);
-                    throw IsInDoubt ? new WetwareException(FailureReason.OutcomeUnknown, outcome.Reason, refusal.InnerException) : refusal;
+                    var doubt = $"{outcome.Reason}; an earlier attempt may have taken effect";
+                    throw IsInDoubt ? new WetwareException(FailureReason.OutcomeUnknown, doubt, refusal.InnerException) : refusal;
                 }
             }
 
