@@ -311,6 +311,22 @@ internal static class Catalogue
             "public bool MayBeRepeated => Kind is OutcomeKind.Dropped or OutcomeKind.Refused;",
             "public bool MayBeRepeated => Kind != OutcomeKind.Committed;"
         ),
+        // Votes after a disk was replaced by an older copy.
+        new("any-append-ends-roll-call", "Raft/Consensus/RaftCore.cs", "if (made == Term)", "if (made <= Term)", World.Mix),
+        new(
+            "roll-call-hides-damage",
+            "Raft/Consensus/Elections.cs",
+            "core.AcknowledgedEnd;",
+            "(core.Log.LastTerm, core.Log.LastIndex);",
+            World.Mix
+        ),
+        new(
+            "smaller-debt-paid-early",
+            "Raft/Consensus/Debt.cs",
+            "if (IsHeldBy(index, made))",
+            "if (index >= UpTo || made > ClaimedIn)",
+            World.Mix
+        ),
         // Command sessions, which recognize retries.
         new(
             "session-replies-lost-in-snapshot",

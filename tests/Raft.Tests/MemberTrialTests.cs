@@ -11,4 +11,12 @@ public sealed class MemberTrialTests
         var seed = Property.Seed();
         Assert.All(Enumerable.Range(0, 3), i => Assert.Null(MemberFuzz.Try(seed + (ulong)i)));
     }
+
+    [Fact]
+    [Long]
+    public void NoRollbackElectsALeaderWithoutCommittedEntries()
+    {
+        var seed = Property.Seed();
+        Assert.All(Enumerable.Range(0, 20_000), i => new RollbackTrial(seed + (ulong)i).Run());
+    }
 }

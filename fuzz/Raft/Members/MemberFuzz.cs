@@ -3,7 +3,7 @@ using Wetware.Fuzz.Log;
 
 namespace Wetware.Fuzz.Raft.Members;
 
-/// <summary>Tries a member alone, in the states that a short run of a cluster rarely reaches.</summary>
+/// <summary>Tries members without a node around them, in the states that a short run of a cluster rarely reaches.</summary>
 internal static class MemberFuzz
 {
     private const int Rounds = 10;
@@ -17,6 +17,12 @@ internal static class MemberFuzz
         var random = new Prng(seed);
         try
         {
+            var rollbacks = new Prng(~seed);
+            for (var round = 0; round < Rounds * VotersPerRound; round++)
+            {
+                new RollbackTrial(rollbacks.Next()).Run();
+            }
+
             for (var round = 0; round < Rounds; round++)
             {
                 new CoreLogTrial(random.Next()).Run();
