@@ -55,8 +55,11 @@ internal static class CutDrills
         await drill.ServeAsync(PauseSecondsMax, () => Expect.UntilAsync(15, () => !drill.Besides(node).Exists(IsReserved)));
         Revive(drill, node);
         await backup;
+
+        // A killed process has no node to call until its start has returned.
+        await Expect.UntilAsync(10, () => node.Host.Node is not null);
+        await (drill.Coin() ? node : drill.Pick(drill.Nodes)).BackUpAsync();
         await drill.SettleAsync();
-        await drill.Pick(drill.Nodes).BackUpAsync();
     }
 
     /// <summary>

@@ -16,7 +16,7 @@ public sealed class MemoryTests
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task An_idle_node_keeps_no_memory_for_removed_messages()
+    public async Task An_idle_node_returns_the_memory_of_removed_messages()
     {
         using var folder = new Folder();
         using var node = new WwNode("a", folder.FullPath);
@@ -29,10 +29,21 @@ public sealed class MemoryTests
             await queue.PublishAsync(payload, default, Limit);
         }
 
+        // Payloads stay in the log, and take no memory. Messages with a time to live and a group do.
+        var options = new PublishOptions { TimeToLive = TimeSpan.FromDays(1), Group = "one" };
+        for (var i = 0; i < 1_000 && await ResidentAsync(node) < empty + 160; i++)
+        {
+            await Enumerable
+                .Range(0, 4_000)
+                .Aggregate(client.Session.Queues.Transaction(), (all, _) => all.Publish(queue, default, options))
+                .CommitAsync(Limit);
+        }
+
         // A new member reads all payloads when it checks the snapshot.
         using var late = new WwNode("b", folder.FullPath, node.Address);
         await late.StartAsync();
         await Patience.Until(late.StatusAsync, static status => status is { IsReady: true }, "a second member");
+        Assert.InRange(await ResidentAsync(node), empty + 120, long.MaxValue);
         await client.Session.Queues.DeleteAsync("jobs", Limit);
         foreach (var one in new[] { node, late })
         {
