@@ -104,6 +104,7 @@ public sealed record RaftConfig
     /// <summary>
     /// Whether this node steps down as leader, and does not campaign, while its storage has had pending writes for an election timeout
     /// without making any durable. Otherwise, a leader with a hung disk could stay in office. Requires <see cref="CheckQuorum"/>.
+    /// A leader that is the only voter stays, because it can still answer reads.
     /// </summary>
     public bool StepDownOnStalledStorage { get; init; } = true;
 

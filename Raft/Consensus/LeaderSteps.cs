@@ -48,7 +48,9 @@ internal static class LeaderSteps
     /// <summary>Steps down unless a quorum has been active since the last check (Ongaro 2014, section 6.2).</summary>
     public static void CheckQuorum(RaftCore core)
     {
-        if (!core.Tracker.IsQuorumActive() || core.IsStorageStalled)
+        // The only voter has no successor. If it stepped down for its storage, it would only stop answering reads.
+        var isOnlyVoter = core.Tracker.Config is { IsJoint: false, Voters: [var only] } && only == core.Id;
+        if (!core.Tracker.IsQuorumActive() || (core.IsStorageStalled && !isOnlyVoter))
         {
             core.BecomeFollower(core.Term, NodeId.None);
         }

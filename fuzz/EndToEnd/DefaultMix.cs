@@ -172,6 +172,8 @@ internal static class DefaultMix
         ExpiryDrills.ExpiryInStopAsync,
         ExpiryDrills.ExpiryWithoutQuorumAsync,
         ExpiryDrills.ExpiryWithHungDisksAsync,
+        OverloadDrills.BlockedLoopAsync,
+        OverloadDrills.StarvedMemberAsync,
         ConsumerDrills.ServiceCostAsync,
         ConsumerDrills.CrashingConsumerAsync,
         ConsumerDrills.BatchUpgradeAsync,

@@ -38,7 +38,8 @@ internal static class ConditionDefaults
             ConditionKind.LogRepairing => (ConditionSeverity.Error, "keep the other members running"),
             ConditionKind.ReplicaPending => (ConditionSeverity.Error, "wait; if it lasts, check 'ww group ls' and the free disk space"),
             ConditionKind.DiskFull => (ConditionSeverity.Critical, "free disk space, or remove data; see docs/operate/disks.md"),
-            ConditionKind.DiskStalled => (ConditionSeverity.Critical, "repair the disk; see docs/operate/disks.md"),
+            ConditionKind.ConsensusBlocked => (ConditionSeverity.Critical, "reduce the load of the host, unless the log names a read that hangs"),
+ConditionKind.DiskStalled => (ConditionSeverity.Critical, "repair the disk; see docs/operate/disks.md"),
             ConditionKind.QuorumCannotStore => (ConditionSeverity.Error, "repair the disks of these members; see docs/operate/disks.md"),
             ConditionKind.MemoryFull => (ConditionSeverity.Critical, "remove data, or add memory; see docs/operate/memory.md"),
             ConditionKind.LimitNear => (

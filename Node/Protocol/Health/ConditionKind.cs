@@ -186,6 +186,9 @@ public enum ConditionKind
     /// <summary>The disk of another member is full or hangs.</summary>
     MemberCannotStore = 94,
 
+    /// <summary>The thread that runs Raft has made no progress for seconds, although the disk answers. The host may be overloaded.</summary>
+    ConsensusBlocked = 95,
+
     /// <summary>
     /// Four fifths of a limit are used, such as the memory of the state or the number of keys. At the limit, writes are refused.
     /// </summary>

@@ -27,9 +27,15 @@ internal static class Limits
     public const int TurnGatherMicrosecondsMax = 40;
 
     /// <summary>
-    /// The maximum number of appends of one group that wait for the disk. At this limit, the Raft core's further output waits too.
+    /// The number of appends of one group that may wait for the disk at any time. Beyond it, the Raft core's output waits for a tick.
     /// </summary>
-    public const int AppendsInFlightMax = 64;
+    public const int AppendsInFlightUsual = 64;
+
+    /// <summary>
+    /// The maximum number of appends of one group that wait for the disk. At this limit, the member falls silent. An append waits for up to
+    /// three tasks of the disk (a flush, a reclaim and its own flush), and each tick adds one until the task counts as stalled.
+    /// </summary>
+    public const int AppendsInFlightMax = AppendsInFlightUsual + (3 * Alarms.DiskMonitor.StalledTicks);
 
     /// <summary>
     /// Ticks before a leader with a disk fault or a starved thread pool retries a failed transfer of its leadership. The pause is needed

@@ -91,6 +91,9 @@ internal static partial class Log
     [LoggerMessage(6645, LogLevel.Information, "the Raft loop is no longer blocked")]
     public static partial void LoopContinues(ILogger logger);
 
+    [LoggerMessage(8650, LogLevel.Error, "the Raft loop is blocked, although the disk answers: check whether the host is overloaded")]
+    public static partial void LoopBusy(ILogger logger);
+
     [LoggerMessage(
         77,
         LogLevel.Warning,

@@ -64,6 +64,9 @@ internal sealed class RaftGroup : IAppendOwner
     // from _appendsReturned + 1 to _appendsGiven, and there are at most Limits.AppendsInFlightMax.
     private long _appendsGiven;
     private long _appendsReturned;
+
+    // The core hands out all its output together. So each tick allows one more job, or a slow disk would hold up heartbeats and reads.
+    private long _appendsAllowed = Limits.AppendsInFlightUsual;
     private int _idleTicks;
 
     // New commands are held back for a backup until this time on the Raft loop's clock.
@@ -190,7 +193,7 @@ internal sealed class RaftGroup : IAppendOwner
     public ulong? TimeAtZero => _heartbeats.TimeAtZero;
 
     /// <summary>Whether the Raft core has output that <c>Pump</c> can take now, without a new event.</summary>
-    public bool HasWork => AppendsInFlight < Limits.AppendsInFlightMax && _node.HasReady;
+    public bool HasWork => AppendsInFlight < _appendsAllowed && _node.HasReady;
 
     /// <summary>Whether there is work of both kinds: committed entries to apply, and newer entries or proposals to replicate.</summary>
     public bool HasAppendAndApply =>
@@ -266,6 +269,13 @@ internal sealed class RaftGroup : IAppendOwner
         _node.ForgetSilentLeader();
         _election.Tick();
         _pending.Expire(now);
+        _appendsAllowed = Math.Clamp(AppendsInFlight + 1, Limits.AppendsInFlightUsual, Limits.AppendsInFlightMax);
+        if (_log.Trouble == DiskFault.Stalled && _node.SoftState.Role == Role.Leader)
+        {
+            // The only voter stays the leader, so no change of leadership ends its proposals.
+            _pending.Abandon("the leader's disk does not finish a write");
+        }
+
         _reads.Tick(now);
         _members.Tick();
         _heartbeats.Tick(now);
@@ -465,13 +475,14 @@ internal sealed class RaftGroup : IAppendOwner
     {
         if (
             !_reserve.HasRoomFor(envelope.Message)
+            || MustSpareDisk(envelope.Message)
             || _settings.MustIgnore(envelope.Message, _node.LastIndex)
             || IsOfOtherEpoch(envelope.Message.Term)
         )
         {
-            // The message is dropped: the disk has no room for its entries, an empty replica must ignore it, or it is from another epoch
-            // (from before or after a recovery). If room is lacking, the leader sends it again later, and continues with the members that
-            // have room.
+            // The message is dropped: the disk hangs or has no room for its entries, an empty replica must ignore it, or it is from another
+            // epoch (from before or after a recovery). If the disk is the cause, the leader sends it again later, and continues with the
+            // other members.
             envelope.Return();
             return;
         }
@@ -496,6 +507,18 @@ internal sealed class RaftGroup : IAppendOwner
 
         envelope.Return();
     }
+
+    /// <summary>Whether a follower whose disk hangs drops an append, so that it can go on answering heartbeats.</summary>
+    /// <remarks>
+    /// The disks of followers 2 and 3 hang. Leader 1 repeats its append after each heartbeat, and each answer is a job that waits for the
+    /// disk. At the limit of jobs, both would fall silent, node 1 would step down, and reads would end. If only node 2 hangs, the leader
+    /// does not need it. Then it does fall silent, so that a spare replaces it.
+    /// </remarks>
+    private bool MustSpareDisk(in Message message) =>
+        AppendsInFlight >= Limits.AppendsInFlightUsual
+        && message.Type == MessageType.MsgApp
+        && _log.Trouble == DiskFault.Stalled
+        && _reserve.IsNeeded;
 
     private bool IsOfOtherEpoch(Term term) => _settings.IsPlaced && GroupEpoch.Separates(term, _node.HardState.Term, _node.LastIndex);
 

@@ -85,6 +85,9 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     /// <summary>Why commands cannot be written to the disk of this node now. Safe for concurrent use.</summary>
     public DiskFault DiskFault => _watchdog.IsBlocked ? DiskFault.Stalled : _outputs.LogWriter.Trouble;
 
+    /// <summary>Whether a stall has another cause than a write to the disk. Safe for concurrent use.</summary>
+    public bool IsBusy => _watchdog is { IsBlocked: true, DiskAnswers: true };
+
     /// <summary>The free bytes on the log's disk. Safe for concurrent use.</summary>
     public long FreeBytes => _outputs.LogWriter.FreeBytes;
 
@@ -112,16 +115,33 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
 
     public void Start() => _loop.Start();
 
+    /// <summary>Describes a value of <see cref="DiskFault"/> for messages. Safe for concurrent use.</summary>
+    public string Describe(DiskFault fault) => IsBusy ? "its Raft loop is blocked, although its disk answers" : DiskMonitor.Describe(fault);
+
     /// <summary>
     /// Checks regularly whether the Raft loop is blocked. If so, it fails the proposals and reads that the loop has not taken yet, because
     /// a blocked loop cannot enforce their deadlines.
     /// </summary>
-    public async Task RunWatchdogAsync(CancellationToken stop)
+    /// <param name="probeDisk">Writes to the disk, and returns when that has succeeded or failed.</param>
+    /// <param name="stop">Canceled when the node stops.</param>
+    public async Task RunWatchdogAsync(Action probeDisk, CancellationToken stop)
     {
+        Task? probe = null;
         while (true)
         {
             await Jobs.Pulse.NextAsync(TurnWatchdog.Interval, stop).ConfigureAwait(false);
+            _watchdog.DiskAnswers = probe is { IsCompletedSuccessfully: true };
             _watchdog.Check();
+            if (_watchdog.IsSlow)
+            {
+                probe ??= Task.Run(probeDisk, stop);
+            }
+            else if (probe is { IsCompleted: true })
+            {
+                await probe.ConfigureAwait(false);
+                probe = null;
+            }
+
             if (_watchdog.IsBlocked)
             {
                 _loop.Withdraw(static one => one.Kind is RaftEventKind.Proposal or RaftEventKind.Read).ForEach(Refuse);
@@ -137,7 +157,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
                 return;
             }
 
-            var reason = $"this node answers no reads: {DiskMonitor.Describe(DiskFault.Stalled)}";
+            var reason = $"this node answers no reads: {Describe(DiskFault.Stalled)}";
             ((PendingRead)waiting.Subject!).Fail(new WetwareException(FailureReason.Unavailable, reason));
         }
     }
@@ -227,7 +247,7 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     }
 
     private Outcome RefusedForStall(GroupId group) =>
-        Outcome.Refused($"member {_groups.Find(group)?.Status.Node} refuses commands: {DiskMonitor.Describe(DiskFault.Stalled)}");
+        Outcome.Refused($"member {_groups.Find(group)?.Status.Node} refuses commands: {Describe(DiskFault.Stalled)}");
 
     /// <summary>
     /// Returns why a command cannot be proposed now. Otherwise, returns null, counts the command as pending, and gives it a number.

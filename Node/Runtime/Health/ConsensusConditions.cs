@@ -73,7 +73,7 @@ internal sealed class ConsensusConditions(
         }
 
         var kind = fault == DiskFault.Full ? ConditionKind.DiskFull : ConditionKind.DiskStalled;
-        var condition = Own(kind, $"this node stores no commands: {DiskMonitor.Describe(fault)}");
+        var condition = Own(loop.IsBusy ? ConditionKind.ConsensusBlocked : kind, $"this node stores no commands: {loop.Describe(fault)}");
         return fault == DiskFault.Full && loop.Disk.LackingBytes is > 0 and var bytes
             ? condition with
             {

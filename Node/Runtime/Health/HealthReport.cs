@@ -58,6 +58,7 @@ internal sealed class HealthReport(IReadOnlyList<HealthCondition> conditions)
         condition.Kind
             is ConditionKind.DiskFull
                 or ConditionKind.DiskStalled
+                or ConditionKind.ConsensusBlocked
                 or ConditionKind.QuorumCannotStore
                 or ConditionKind.MemoryFull;
 

@@ -19,6 +19,10 @@ namespace Wetware.Host.Health;
 /// a link that loses large packets, such as those of the TLS handshake. The small check tells them apart: it connects and at once ends its
 /// side of the stream. On a dead link, it cannot connect. For a frozen process, the kernel accepts, and nothing closes the other side. A
 /// running process closes it, and none of these packets has a payload.
+/// <para>
+/// An overloaded process, at either end, can also pass one small check and miss the full one. So the link is blamed only if two full checks
+/// stand still at the same large step, while one small check after another passes.
+/// </para>
 /// </remarks>
 internal sealed class LinkProbe(PeerPool pool, NodeId member, PeerId peer)
 {
@@ -31,10 +35,15 @@ internal sealed class LinkProbe(PeerPool pool, NodeId member, PeerId peer)
     private const int AddressesMax = 8;
 
     /// <summary>
-    /// The most that the full check takes on a working link, as a multiple of the small check's time. It needs seven round trips, and the
-    /// small one two.
+    /// The small checks that must pass beside a full check that stands still. A process that has run this often could have finished a login.
     /// </summary>
-    private const int FullChecksPerSmall = 5;
+    private const int SmallChecks = 5;
+
+    /// <summary>The time from the start of one of those checks to the next, so that they cover most of the probe.</summary>
+    private static readonly TimeSpan s_smallInterval = TimeSpan.FromSeconds(0.35);
+
+    /// <summary>How long a step of the full check must have lasted to count as standing still.</summary>
+    private static readonly TimeSpan s_stuck = TimeSpan.FromSeconds(1);
 
     /// <summary>The time limit of a probe.</summary>
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(3);
@@ -56,6 +65,14 @@ internal sealed class LinkProbe(PeerPool pool, NodeId member, PeerId peer)
         LinkState.Stopped,
         LinkState.Unreachable,
     ];
+
+    private enum Step
+    {
+        Handshake,
+        SmallMessage,
+        LargeRequest,
+        LargeReply,
+    }
 
     /// <summary>Probes all addresses at once. The link is up if one of them works.</summary>
     public async Task<LinkHealth> RunAsync(IEnumerable<Multiaddr> addresses, CancellationToken stop)
@@ -90,7 +107,6 @@ internal sealed class LinkProbe(PeerPool pool, NodeId member, PeerId peer)
             return await first.Result.ConfigureAwait(false) ?? Verdict(LinkState.Unreachable, $"no answer from {at}");
         }
 
-        var started = pool.Time.GetTimestamp();
         var small = CheckSmallAsync(endPoint, at, limit);
         if (await Task.WhenAny(first.Result, small).ConfigureAwait(false) != small && await first.Result.ConfigureAwait(false) is { } late)
         {
@@ -103,15 +119,35 @@ internal sealed class LinkProbe(PeerPool pool, NodeId member, PeerId peer)
         }
 
         // Start a second check on a new connection. The link may have been down a moment ago, and TCP waits long before it retransmits.
-        var elapsed = pool.Time.GetElapsedTime(started);
         var second = new FullCheck(pool, member, peer, address, limit);
-        var ended = await Task.WhenAny(first.Result, second.Result).ConfigureAwait(false);
-        return await ended.ConfigureAwait(false)
-            ?? (
-                elapsed * (1 + FullChecksPerSmall) < s_limit - s_headStart
-                    ? Verdict(LinkState.LosingLargePackets, $"{at} answers small packets, but {second.Step} does not arrive")
-                    : Verdict(LinkState.Unknown, $"{at} answers too slowly to be judged")
-            );
+        var ended = Task.WhenAny(first.Result, second.Result).Unwrap();
+        var passed = 0;
+        for (var pause = Pause(); passed < SmallChecks && await Task.WhenAny(ended, pause).ConfigureAwait(false) != ended; passed++)
+        {
+            pause = Pause();
+            if (await CheckSmallAsync(endPoint, at, limit).ConfigureAwait(false) is not null)
+            {
+                break;
+            }
+        }
+
+        if (await ended.ConfigureAwait(false) is { } result)
+        {
+            return result;
+        }
+
+        var isStuck = passed == SmallChecks && first.Current == second.Current && pool.Time.GetElapsedTime(second.Since) >= s_stuck;
+        return second.Current switch
+        {
+            Step.Handshake when isStuck => Lost("the handshake"),
+            Step.LargeRequest when isStuck => Lost("a large message to it"),
+            Step.LargeReply when isStuck => Lost("a large message from it"),
+            _ => Verdict(LinkState.Unknown, $"{at} answers too slowly to be judged; either host may be overloaded"),
+        };
+
+        Task Pause() => Task.Delay(s_smallInterval, pool.Time, limit);
+
+        LinkHealth Lost(string what) => Verdict(LinkState.LosingLargePackets, $"{at} answers small packets, but {what} does not arrive");
     }
 
     /// <summary>Runs the small check. Returns the fault that it found, or null if a running process has answered.</summary>
@@ -179,7 +215,10 @@ internal sealed class LinkProbe(PeerPool pool, NodeId member, PeerId peer)
         public Task<LinkHealth?> Result { get; }
 
         /// <summary>The step that the check is waiting for, or was waiting for when it ended.</summary>
-        public string Step { get; private set; } = "the handshake";
+        public Step Current { get; private set; }
+
+        /// <summary>The timestamp at which that step began.</summary>
+        public long Since { get; private set; }
 
         private static async Task PingAsync(RemoteNode remote, int sentBytes, int replyBytes, CancellationToken limit)
         {
@@ -198,15 +237,16 @@ internal sealed class LinkProbe(PeerPool pool, NodeId member, PeerId peer)
         {
             try
             {
+                Begin(Step.Handshake);
                 var remote = await pool.OpenAsync(peer, address, limit).ConfigureAwait(false);
                 await using (remote.ConfigureAwait(false))
                 {
-                    var started = pool.Time.GetTimestamp();
+                    Begin(Step.SmallMessage);
                     await PingAsync(remote, 0, 0, limit).ConfigureAwait(false);
-                    var roundTrip = pool.Time.GetElapsedTime(started);
-                    Step = "a large message to it";
+                    var roundTrip = pool.Time.GetElapsedTime(Since);
+                    Begin(Step.LargeRequest);
                     await PingAsync(remote, LargeBytes, 0, limit).ConfigureAwait(false);
-                    Step = "a large message from it";
+                    Begin(Step.LargeReply);
                     await PingAsync(remote, 0, LargeBytes, limit).ConfigureAwait(false);
                     return new(member, LinkState.Up, "") { RoundTrip = roundTrip };
                 }
@@ -216,6 +256,12 @@ internal sealed class LinkProbe(PeerPool pool, NodeId member, PeerId peer)
                 return limit.IsCancellationRequested || failure is OperationCanceledException ? null
                     : address.TrySplitCircuit(out _) ? new(member, LinkState.Unreachable, failure.Message)
                     : Classify(member, Endpoints.WithoutPeer(address), failure);
+            }
+
+            void Begin(Step step)
+            {
+                Current = step;
+                Since = pool.Time.GetTimestamp();
             }
         }
     }

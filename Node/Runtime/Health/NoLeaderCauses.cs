@@ -107,7 +107,8 @@ internal static class NoLeaderCauses
             { Kind: ConditionKind.ConsensusStopped or ConditionKind.MajorityLost } => DecisiveRank,
             _ when IsOutsider(condition) => DecisiveRank,
             { Kind: ConditionKind.StateDamaged } => condition.Subject.Group == GroupInfo.First ? 1 : null,
-            { Kind: ConditionKind.DiskFull or ConditionKind.DiskStalled or ConditionKind.MemberFailed } => 1,
+            { Kind: ConditionKind.DiskFull or ConditionKind.DiskStalled or ConditionKind.ConsensusBlocked or ConditionKind.MemberFailed } =>
+                1,
             _ when IsOfLink(condition) => 1,
             { Kind: ConditionKind.CertificateExpired, Severity: >= ConditionSeverity.Error } => DecisiveRank,
             { Kind: ConditionKind.NotJoined or ConditionKind.OtherCluster } => 2,

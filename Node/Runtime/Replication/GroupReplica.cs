@@ -145,7 +145,7 @@ internal sealed class GroupReplica : ICommandTarget, IDisposable
     {
         if (Loop.DiskFault is not DiskFault.None and var fault)
         {
-            var refusal = Outcome.Refused($"no leader is known, and this node cannot lead: {DiskMonitor.Describe(fault)}");
+            var refusal = Outcome.Refused($"no leader is known, and this node cannot lead: {Loop.Describe(fault)}");
             return refusal with { IsFull = fault == DiskFault.Full };
         }
 

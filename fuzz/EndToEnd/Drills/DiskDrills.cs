@@ -60,6 +60,8 @@ internal static class DiskDrills
             Expect.UntilAsync(5, async () => !slow.Leads && await slow.HasAsync(ConditionKind.DiskStalled))
         );
         slow.Host.DiskLatency = TimeSpan.FromMilliseconds(1);
+
+        // A simulated sync that has begun takes up to 10.5 times the latency.
         await drill.SettleAsync(seconds: 150);
     }
 

@@ -1,14 +1,20 @@
 using System.Buffers;
 using Wetware.Client;
+using Wetware.Host.Services.Queues;
 using Wetware.Protocol.Health;
+using Wetware.Protocol.Members;
+using Wetware.Protocol.Queues;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
 
 /// <summary>A key expires while its group can commit nothing. The first read afterwards must not find it.</summary>
 internal static class ExpiryDrills
 {
+    /// <summary>A simulated sync takes from half the disk's latency to less than this multiple, and cannot be cut short.</summary>
+    private const int SyncFactorMax = 11;
+
     private static readonly TimeSpan s_brief = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan s_hang = TimeSpan.FromSeconds(12);
+    private static readonly TimeSpan s_hang = TimeSpan.FromSeconds(70);
 
     /// <summary>The longest stop starts a grace period, in which only a read into a buffer hides an expired key.</summary>
     public static async Task ExpiryInStopAsync(Drill drill)
@@ -31,28 +37,66 @@ internal static class ExpiryDrills
     }
 
     /// <summary>
-    /// The followers answer heartbeats, but cannot store the command that advances the clock. The leader must still answer reads: both
-    /// before it learns of their fault, when the command waits, and afterwards, when it refuses the command.
+    /// The disks of both followers hang, or that of the only node, so the command that advances the clock first waits and is then refused.
+    /// The leader must answer reads throughout, but never with the expired key.
     /// </summary>
     public static async Task ExpiryWithHungDisksAsync(Drill drill)
     {
-        await StartAsync(drill, nodes: 3);
+        await StartAsync(drill, drill.Pick(1, 3));
         var leader = drill.Leader;
-        var followers = drill.Nodes.FindAll(node => node != leader);
+        var term = leader.Groups[0].Term;
+        var hung = drill.Nodes.Count == 1 ? drill.Nodes : drill.Besides(leader);
+        await drill.ReconnectAsync(leader);
         await drill.Session.Keys.PutAsync("brief", "1"u8, new() { TimeToLive = TimeSpan.FromSeconds(1) });
         await Task.Delay(500);
-        followers.ForEach(static node => node.Host.DiskLatency = s_hang);
-        await Task.Delay(1_000);
-        await Expect.WithinAsync(3, GetAsync());
-        await Expect.UntilAsync(2, () => leader.HasAsync(ConditionKind.QuorumCannotStore));
-        await Expect.WithinAsync(0.5, GetAsync());
-        followers.ForEach(static node => node.Host.DiskLatency = TimeSpan.FromMilliseconds(1));
+        hung.ForEach(static node => node.Host.DiskLatency = s_hang);
 
-        // A simulated write that has begun can take several times the latency.
-        await drill.SettleAsync(seconds: 150);
+        // A burst of commands uses up the appends that may wait for a disk, before the disk counts as stalled.
+        var burst = Task.WhenAll(Enumerable.Range(0, drill.Pick(0, 300)).Select(ProposeAsync));
+        await Task.Delay(1_000);
+        var early = Expect.FailureOfAsync(FindsNoBriefAsync());
+        await Expect.WithinAsync(3, GetAsync());
+        await leader.ShowsAsync(drill.Nodes.Count == 1 ? ConditionKind.DiskStalled : ConditionKind.QuorumCannotStore, seconds: 2);
+        for (var second = 0; second < 25; second++)
+        {
+            await Expect.WithinAsync(0.5, GetAsync());
+            await Task.Delay(1_000);
+        }
+
+        Expect.That(leader.Leads && leader.Groups[0].Term == term);
+        hung.ForEach(static node => node.Host.DiskLatency = TimeSpan.FromMilliseconds(1));
+        if (await early is { } failure)
+        {
+            Expect.Says("a key has expired", failure.Message);
+        }
+
+        await Expect.PassesAsync(s_hang.TotalSeconds * SyncFactorMax, FindsNoBriefAsync);
+        await burst;
+        await drill.SettleAsync(seconds: s_hang.TotalSeconds * SyncFactorMax);
         await ReadAsync(drill);
 
-        async Task GetAsync() => Expect.That(await leader.Host.RunAsync(static node => node.Session.Keys.GetAsync("lasting")) is not null);
+        async Task GetAsync()
+        {
+            var own = leader.Host.RunAsync(static node => node.Session.Keys.GetAsync("lasting"));
+            Expect.That(await drill.Session.Keys.GetAsync("lasting") is not null && await own is not null);
+        }
+
+        async Task FindsNoBriefAsync()
+        {
+            if (await drill.Session.Keys.GetAsync("brief") is not null)
+            {
+                // PassesAsync would retry a violation.
+                throw new InvalidOperationException("a read has found the expired key");
+            }
+        }
+
+        async Task ProposeAsync(int number)
+        {
+            await Task.Delay(number);
+            await leader.Host.RunAsync(static node =>
+                node.Consensus.Loop.ProposeAsync(GroupInfo.First, GroupCalls.Encode(QueueCommand.Tick), Drill.Timeout).AsTask()
+            );
+        }
     }
 
     private static async Task StartAsync(Drill drill, int nodes)

@@ -21,6 +21,7 @@ internal static class RemedyTable
         (ConditionKind.ReplicaPending, "SlowReturn", "wait"),
         (ConditionKind.DiskFull, "DiskWithoutByte", "free disk space"),
         (ConditionKind.DiskStalled, "HangingDisk", "repair the disk"),
+        (ConditionKind.ConsensusBlocked, "BlockedLoop", "reduce the load"),
         (ConditionKind.QuorumCannotStore, "FullMajority", "repair the disks of these members"),
         (ConditionKind.MemoryFull, "FullMemory", "add memory"),
         (ConditionKind.LimitNear, "FullMemory", "add memory"),

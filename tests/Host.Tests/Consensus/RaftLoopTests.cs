@@ -61,7 +61,7 @@ public sealed class RaftLoopTests
             return disk.Wait(s_patience, Limit);
         }
 
-        bool IsStalled() => node.CheckHealth().Conditions.Any(static one => one.Kind == ConditionKind.DiskStalled);
+        bool IsStalled() => node.CheckHealth().Conditions.Any(static one => one.Kind == ConditionKind.ConsensusBlocked);
     }
 
     [Fact]

@@ -27,9 +27,20 @@ internal sealed class TurnWatchdog(ILogger logger)
     private long _found;
     private int _checks;
     private long _blocked;
+    private volatile bool _diskAnswers;
 
     /// <summary>Whether the loop is blocked. It becomes false as soon as that turn ends. Safe for concurrent use.</summary>
     public bool IsBlocked => Volatile.Read(ref _blocked) is not NoTurn and var turn && turn == Volatile.Read(ref _running);
+
+    /// <summary>Whether the last two checks have found the same turn, so that the disk should be probed.</summary>
+    public bool IsSlow => _found != NoTurn && _checks > 1;
+
+    /// <summary>Whether the disk has answered a probe during the slow turn. An overloaded host blocks the loop too.</summary>
+    public bool DiskAnswers
+    {
+        get => _diskAnswers;
+        set => _diskAnswers = value;
+    }
 
     public void BeginTurn() => Volatile.Write(ref _running, ++_turns);
 
@@ -49,7 +60,14 @@ internal sealed class TurnWatchdog(ILogger logger)
         if (turn != NoTurn && _checks == BlockedChecks)
         {
             Volatile.Write(ref _blocked, turn);
-            Log.LoopBlocked(logger);
+            if (DiskAnswers)
+            {
+                Log.LoopBusy(logger);
+            }
+            else
+            {
+                Log.LoopBlocked(logger);
+            }
         }
     }
 }

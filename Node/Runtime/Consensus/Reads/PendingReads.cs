@@ -64,7 +64,9 @@ internal sealed class PendingReads(RawNode node, long retryMilliseconds, ulong f
                 read.Fail(
                     new WetwareException(
                         FailureReason.Unavailable,
-                        "there is no majority: no leader confirmed in time that this node is up to date"
+                        read.Index == LogIndex.Zero
+                            ? "there is no majority: no leader confirmed in time that this node is up to date"
+                            : "this node has not stored and applied the latest entries in time"
                     )
                 );
             }

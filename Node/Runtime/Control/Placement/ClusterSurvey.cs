@@ -63,7 +63,11 @@ internal sealed class ClusterSurvey
     public bool CanStore(NodeId node) =>
         Find(node)
             ?.Conditions.Any(static one =>
-                one.Kind is ConditionKind.DiskFull or ConditionKind.DiskStalled or ConditionKind.ConsensusStopped
+                one.Kind
+                    is ConditionKind.DiskFull
+                        or ConditionKind.DiskStalled
+                        or ConditionKind.ConsensusStopped
+                        or ConditionKind.ConsensusBlocked
             ) == false;
 
     /// <summary>The leader with the latest term; null if no replica leads.</summary>

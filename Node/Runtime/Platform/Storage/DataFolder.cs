@@ -240,9 +240,8 @@ internal sealed class DataFolder : IDisposable
         }
     }
 
-    /// <summary>Whether files can be written.</summary>
-    /// <param name="needsRoom">Whether there must also be room for two segments of the log.</param>
-    public bool CanWrite(bool needsRoom)
+    /// <summary>Creates, syncs and deletes a small file. Returns false if that fails. Safe while the log is open.</summary>
+    public bool TryProbe()
     {
         try
         {
@@ -251,6 +250,25 @@ internal sealed class DataFolder : IDisposable
                 PrivateFile.Write(ProbeFile, new byte[1]);
                 File.Delete(ProbeFile);
             });
+            return true;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or StorageException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Whether files can be written.</summary>
+    /// <param name="needsRoom">Whether there must also be room for two segments of the log.</param>
+    public bool CanWrite(bool needsRoom)
+    {
+        try
+        {
+            if (!TryProbe())
+{
+return false;
+}
+
             foreach (var file in Directory.GetFiles(LogFolder).Where(static file => Path.GetFileName(file) != LockName))
             {
                 File.OpenHandle(file, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete).Dispose();

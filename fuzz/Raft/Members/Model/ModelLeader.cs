@@ -140,7 +140,8 @@ internal sealed class ModelLeader
     {
         if (_member.Elapsed >= Config.ElectionTicks)
         {
-            if (Config.CheckQuorum && (_member.IsStalled || !_member.IsQuorum(id => this[id].IsActive)))
+            var isAlone = !_member.Members.IsJoint && _member.Members.Voters.SequenceEqual([_member.Id]);
+            if (Config.CheckQuorum && ((_member.IsStalled && !isAlone) || !_member.IsQuorum(id => this[id].IsActive)))
             {
                 _member.Become(Role.Follower, _member.Term);
                 return;

@@ -17,6 +17,9 @@ internal sealed class LoopQuery
     private readonly List<ColdRead> _fetched = [];
     private bool _mayWait;
 
+    // Taken from the first attempt that needs a tick. A key that expires later was alive during the read.
+    private ulong? _expiredBy;
+
     public LoopQuery() => Ask = Answer;
 
     /// <summary>Answers the query from the current state. Must be called on the Raft loop.</summary>
@@ -29,6 +32,10 @@ internal sealed class LoopQuery
 
     /// <summary>Whether the answer may show data that has expired, because the replicated clock is behind.</summary>
     public bool NeedsTick { get; private set; }
+
+    /// <summary>Whether the answer shows a key that had expired before the read.</summary>
+    public bool ShowsExpired =>
+        NeedsTick && _expiredBy is { } date && OverdueTicks.ShowsExpired(Request.Query, Request.Answer.Written, date);
 
     /// <summary>The damaged payload that prevented an answer; null if there is none.</summary>
     public DamagedPayload? Damaged { get; private set; }
@@ -55,6 +62,7 @@ internal sealed class LoopQuery
         _fetched.ForEach(static read => read.Release());
         _fetched.Clear();
         _mayWait = false;
+        _expiredBy = null;
         Request = default;
         Ticks = null;
         Pool<LoopQuery>.Return(this);
@@ -64,6 +72,7 @@ internal sealed class LoopQuery
     {
         var (state, query, answer) = Request;
         NeedsTick = Ticks?.IsOverdue(state.Current) == true;
+        _expiredBy ??= NeedsTick ? Ticks!.ExpiredBy(state.Current) : null;
         try
         {
             Damaged = null;

@@ -1,3 +1,4 @@
+using Wetware.Capnp;
 using Wetware.Core;
 using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Platform.Loops;
@@ -5,6 +6,7 @@ using Wetware.Host.Replication;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 using Wetware.Queue;
+using Wire = Wetware.Protocol.Queues.Generated;
 
 namespace Wetware.Host.Services.Queues.Local;
 
@@ -15,7 +17,8 @@ namespace Wetware.Host.Services.Queues.Local;
 /// <remarks>
 /// A key expires at 9:30. All nodes stop at 9:00, and start again at 9:45. An election applies no command, so the replicated clock still
 /// shows 9:00, and a read would find the key. The replica cannot hide the key by its own clock, because another replica, whose clock is a
-/// little behind, could then show the key again. So the read commits a tick command first.
+/// little behind, could then show the key again. So the read commits a tick command first. If it cannot, it fails if its answer
+/// has such a key. Other reads succeed, so that they work while disks hang.
 /// </remarks>
 internal sealed class OverdueTicks(GroupReplica replica)
 {
@@ -25,7 +28,7 @@ internal sealed class OverdueTicks(GroupReplica replica)
     /// </summary>
     private const ulong LateMillisecondsMax = 250;
 
-    /// <summary>How long reads wait for the command. Then they are answered without it, so that they work while disks hang.</summary>
+    /// <summary>How long reads wait for the command.</summary>
     private static readonly TimeSpan s_waitMax = TimeSpan.FromSeconds(2);
 
     private readonly ReadCoalescer<bool> _ticks = new(() => ProposeAsync(replica));
@@ -49,6 +52,34 @@ internal sealed class OverdueTicks(GroupReplica replica)
         }
 
         return _next.Due > 0 && now > _next.Due + LateMillisecondsMax;
+    }
+
+    /// <summary>The latest expiry, as a date, of a key that a read must not show any more. Must be called on the Raft loop.</summary>
+    public ulong ExpiredBy(QueueMachine machine) => machine.Dates.DateOf(replica.Group.ReadClock(replica.Loop.Now) - LateMillisecondsMax);
+
+    /// <summary>Whether an answer shows a client's key as present whose expiry is at or before a date.</summary>
+    public static bool ShowsExpired(ReadOnlyMemory<byte> query, ReadOnlyMemory<byte> answer, ulong date)
+    {
+        using var answered = new MessageReader();
+        answered.Open(answer);
+        var wire = answered.GetRoot<Wire.Answer.Reader>();
+        if (wire.Which != Wire.Answer.Which.Keys)
+        {
+            return false;
+        }
+
+        foreach (var key in wire.Keys.List)
+        {
+            if (key.Expires > 0 && key.Expires <= date && !key.Key.Span.StartsWith(QueueLimits.ReservedNames))
+            {
+                // A past change stays true after its key has expired.
+                using var asked = new MessageReader();
+                asked.Open(query);
+                return asked.GetRoot<Wire.Query.Reader>().Which != Wire.Query.Which.Changes;
+            }
+        }
+
+        return false;
     }
 
     /// <summary>Proposes a tick command. Returns false if the group cannot store it, so that there is no point in reading again.</summary>

@@ -222,7 +222,16 @@ internal sealed class ReplicaQueues(GroupReplica replica, ReplicatedQueues state
 
             if (asked.Damaged is not { } damaged)
             {
+                var showsExpired = asked.ShowsExpired;
                 asked.Return();
+                if (showsExpired)
+                {
+                    throw new WetwareException(
+                        FailureReason.Unavailable,
+                        $"a key has expired, and group {Group.Id} cannot store that; see 'ww health'"
+                    );
+                }
+
                 return;
             }
 
