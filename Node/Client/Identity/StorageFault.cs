@@ -18,7 +18,7 @@ internal static class StorageFault
         {
             UnauthorizedAccessException => "permission denied; the user that runs this node must be able to write there",
             IOException io when DiskSync.IsFull(io) =>
-                "no space is left on the disk; free some, or choose a folder on another disk with --data",
+                "no space is left on the disk; free some, or choose a folder on another disk with --data (option DataFolder)",
             IOException { HResult: ReadOnlyFileSystem } => "the file system is read-only; check the disk, and mount it for writing",
             _ => failure.Message,
         };

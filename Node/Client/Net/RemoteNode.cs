@@ -114,7 +114,7 @@ internal sealed class RemoteNode : IAsyncDisposable
         {
             throw new WetwareException(
                 FailureReason.Unavailable,
-                $"cannot connect to {address}: {failure.Message} (if it speaks TLS, leave out --insecure)",
+                $"cannot connect to {address}: {failure.Message} (if it speaks TLS, leave out --insecure or the option Insecure)",
                 failure
             );
         }

@@ -131,7 +131,7 @@ internal sealed class TlsSecurity : IConnectionSecurity
             || text.Contains("reason(1120)", StringComparison.Ordinal)
             ? new HandshakeException(OtherProtocol, failure)
             : new HandshakeException(
-                $"no TLS handshake: {text}{(failure is IOException ? " (it has stopped or is overloaded, or it runs with --insecure)" : "")}",
+                $"no TLS handshake: {text}{(failure is IOException ? " (it has stopped or is overloaded, or it runs with --insecure or the option Insecure)" : "")}",
                 failure
             );
     }

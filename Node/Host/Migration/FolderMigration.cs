@@ -48,7 +48,7 @@ internal sealed class FolderMigration(DataFolder folder, ILogger logger, Cancell
         {
             var advice = ConsensusStore.DamageIn(failure) is null
                 ? "nothing is lost; remove the cause, and start the node again"
-                : "keep the folder; if the cluster has other members, start this node with an empty data folder and --join";
+                : "keep the folder; if the cluster has other members, start this node with an empty data folder and --join (option Join)";
             var cause = failure is IOException or UnauthorizedAccessException ? StorageFault.Explain(failure) : failure.Message;
             throw new StorageException($"data folder {folder.FullPath} has format 2, and cannot be migrated: {cause}; {advice}", failure);
         }

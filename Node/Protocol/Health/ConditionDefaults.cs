@@ -15,7 +15,7 @@ internal static class ConditionDefaults
             ConditionKind.NoLeader => (ConditionSeverity.Error, "wait for an election; if none ends, run 'ww health --cluster'"),
             ConditionKind.LinkRefused => (
                 ConditionSeverity.Warning,
-                "check the certificates, revocations, --namespace and --insecure of both nodes; the member's log has the reason"
+                "check the certificates, revocations, --namespace and --insecure of both nodes (options Namespace, Insecure); the member's log has the reason"
             ),
             ConditionKind.LinkUnreachable => (
                 ConditionSeverity.Warning,
@@ -33,13 +33,16 @@ internal static class ConditionDefaults
                 ConditionSeverity.Warning,
                 "free space on that member's disk, or repair it; see docs/operate/disks.md"
             ),
-            ConditionKind.NotJoined => (ConditionSeverity.Warning, "check --join and 'ww member ls'"),
+            ConditionKind.NotJoined => (ConditionSeverity.Warning, "check --join (option Join) and 'ww member ls'"),
             ConditionKind.CatchingUp => (ConditionSeverity.Error, "wait"),
             ConditionKind.LogRepairing => (ConditionSeverity.Error, "keep the other members running"),
             ConditionKind.ReplicaPending => (ConditionSeverity.Error, "wait; if it lasts, check 'ww group ls' and the free disk space"),
             ConditionKind.DiskFull => (ConditionSeverity.Critical, "free disk space, or remove data; see docs/operate/disks.md"),
-            ConditionKind.ConsensusBlocked => (ConditionSeverity.Critical, "reduce the load of the host, unless the log names a read that hangs"),
-ConditionKind.DiskStalled => (ConditionSeverity.Critical, "repair the disk; see docs/operate/disks.md"),
+            ConditionKind.ConsensusBlocked => (
+                ConditionSeverity.Critical,
+                "reduce the load of the host, unless the log names a read that hangs"
+            ),
+            ConditionKind.DiskStalled => (ConditionSeverity.Critical, "repair the disk; see docs/operate/disks.md"),
             ConditionKind.QuorumCannotStore => (ConditionSeverity.Error, "repair the disks of these members; see docs/operate/disks.md"),
             ConditionKind.MemoryFull => (ConditionSeverity.Critical, "remove data, or add memory; see docs/operate/memory.md"),
             ConditionKind.LimitNear => (
@@ -53,7 +56,7 @@ ConditionKind.DiskStalled => (ConditionSeverity.Critical, "repair the disk; see 
             ConditionKind.Superseded => (ConditionSeverity.Error, "keep the data folder, and join with an empty one"),
             ConditionKind.OtherCluster => (ConditionSeverity.Warning, "see docs/operate/recovery.md"),
             ConditionKind.MajorityLost => (ConditionSeverity.Warning, "see 'ww recover --help'"),
-            ConditionKind.Unreachable => (ConditionSeverity.Warning, "start it with another '--advertise'"),
+            ConditionKind.Unreachable => (ConditionSeverity.Warning, "start it with another '--advertise' (option Advertise)"),
             ConditionKind.MemberFailed => (ConditionSeverity.Warning, "run 'ww status' on that member"),
             ConditionKind.DuplicateMember => (ConditionSeverity.Warning, "give each process its own data folder and key"),
             // Only Info: a warning would mark all other instances of the application as degraded during each restart.

@@ -58,7 +58,7 @@ internal sealed class Authorities(string ns, PeerId first)
         var refusal = statement switch
         {
             _ when IsNone =>
-                "this cluster has no authority; take the peer out of --allow on every node, or restrict it with 'ww policy set'",
+                "this cluster has no authority; take the peer out of --allow (option Allow) on every node, or restrict it with 'ww policy set'",
             _ when statement is null || !keys.Contains(statement.Signer) => "the statement is not signed by this cluster's authority",
             { IsRevocation: false } when keys is [.., var last, var next] && (last, next) == (statement.Signer, statement.Peer) => null,
             _ when statement.Signer != keys[^1] => $"key {statement.Signer} was replaced; sign with its successor {keys[^1]}",

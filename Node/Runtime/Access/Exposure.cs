@@ -23,7 +23,7 @@ internal static class Exposure
         {
             throw new WetwareOptionsException(
                 $"every machine that can reach {address} could join this cluster. Restrict the access with --authority ('ww auth init' "
-                    + "creates one) or --allow, or use --open if the network itself is protected"
+                    + "creates one) or --allow, or use --open if the network itself is protected (options Authority, Allow, Open)"
             )
             {
                 Options = [nameof(RuntimeOptions.Listen)],

@@ -9,7 +9,7 @@ internal static partial class Log
         90,
         LogLevel.Warning,
         "this cluster is open: every peer that can reach {Address} can become a member, read everything and run programs; "
-            + "--authority or --allow close it"
+            + "--authority or --allow close it (options Authority, Allow)"
     )]
     public static partial void Open(ILogger logger, string address);
 

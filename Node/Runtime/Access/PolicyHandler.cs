@@ -30,7 +30,7 @@ internal sealed class PolicyHandler(GrantRules rules, PolicyWatch watch, PolicyB
         List<Effect> effects = [];
         if (watch.OwnFile is { } file)
         {
-            var message = $"this node keeps using {file}, like every node with --policy";
+            var message = $"this node keeps using {file}, like every node with --policy (option PolicyFile)";
             effects.Add(new(EffectKind.Unchecked, ConditionSeverity.Info, "policy", message));
         }
 
@@ -76,7 +76,7 @@ internal sealed class PolicyHandler(GrantRules rules, PolicyWatch watch, PolicyB
             throw new WetwareException(
                 FailureReason.Conflict,
                 rules.IsOpen
-                    ? "an open cluster has no policy, because every peer can be a node; start the nodes with --authority or --allow"
+                    ? "an open cluster has no policy, because every peer can be a node; start the nodes with --authority or --allow (options Authority, Allow)"
                     : "the application that embeds this node decides about the rights of clients"
             );
         }

@@ -61,6 +61,6 @@ internal sealed class RestrictedPeers(DataFolder folder, IReadOnlySet<PeerId> li
     private static WetwareOptionsException Refuse(ClusterPolicy policy, string opening) =>
         new(
             $"{policy.Source} may be cut off, and would open the cluster: {opening}. If you intend that, give the peer a section with "
-                + "'all = true', or confirm with --drop-security policy"
+                + "'all = true', or confirm with --drop-security policy (option DropSecurity)"
         );
 }

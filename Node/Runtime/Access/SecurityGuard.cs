@@ -183,7 +183,9 @@ internal sealed class SecurityGuard
     }
 
     private static WetwareOptionsException StillClosed(string what) =>
-        new($"{what}, and this node would let every peer in. Start it with the cluster's --authority or --allow, or reopen it with --open");
+        new(
+            $"{what}, and this node would let every peer in. Start it with the cluster's --authority or --allow, or reopen it with --open (options Authority, Allow, Open)"
+        );
 
     /// <summary>Infers the record from the files of a data folder that release 0.1.0 wrote. That release stored no record.</summary>
     private SecurityRecord Infer() =>
@@ -205,12 +207,12 @@ internal sealed class SecurityGuard
         }
         else if (!known.Authority.IsNone && !Continues(known.Authority, successions))
         {
-            Drop(Authority, $"--authority {known.Authority}");
+            Drop(Authority, $"--authority {known.Authority} (option Authority)");
         }
 
         if (known.HasPolicy && !_now.HasPolicy)
         {
-            Drop(Policy, "--policy or a session policy");
+            Drop(Policy, "--policy or a session policy (options PolicyFile, SessionPolicy)");
         }
 
         if (known.HasHttpLogin && _options.HasHttpLogin == false)
@@ -224,7 +226,7 @@ internal sealed class SecurityGuard
                 Drops(name, known)
                     ? option
                     : throw new WetwareOptionsException(
-                        $"{folder} was protected with {option}. Start the node with that again, or confirm with --drop-security {name}"
+                        $"{folder} was protected with {option}. Start the node with that again, or confirm with --drop-security {name} (option DropSecurity)"
                     )
             );
     }

@@ -29,7 +29,7 @@ internal sealed class ForkedHistory(GroupId group, RawNode node, IPeerLinks link
 
     private const string Advice =
         "A node with an older copy of its data folder has voted, so acknowledged writes may exist only there. Wait until a majority of the "
-        + "voters is ready ('ww health'). If this message remains, stop the diverged node, keep its data folder, and start it with --join "
+        + "voters is ready ('ww health'). If this message remains, stop the diverged node, keep its data folder, and start it with --join (option Join) "
         + "and a new, empty one (docs/operate/backup.md says how to read the old one)";
 
     // The leaders that this member ignores, and the members that refuse this leader, each with the tick at which that expires.
@@ -96,7 +96,7 @@ internal sealed class ForkedHistory(GroupId group, RawNode node, IPeerLinks link
             throw new WetwareException(
                 FailureReason.Conflict,
                 "this node led alone with an older copy of its data folder, while its cluster continued without it; the two cannot be "
-                    + "merged. Keep the folder if something is only there, and start the node with an empty one and --join"
+                    + "merged. Keep the folder if something is only there, and start the node with an empty one and --join (option Join)"
             );
         }
 

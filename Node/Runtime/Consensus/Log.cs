@@ -14,7 +14,7 @@ internal static partial class Log
     [LoggerMessage(
         248,
         LogLevel.Warning,
-        "this node votes despite --votes=false, which applies only when a node joins; "
+        "this node votes despite --votes=false (option Votes), which applies only when a node joins; "
             + "'ww member replace' and 'ww group move' move its votes to others"
     )]
     public static partial void StillVotes(ILogger logger);
@@ -122,7 +122,7 @@ internal static partial class Log
         225,
         LogLevel.Warning,
         "no other member can connect to this node at {Addresses} ({Reason}); it works only over connections that it opens. Restart it with "
-            + "another '--advertise'"
+            + "another '--advertise' (option Advertise)"
     )]
     public static partial void Unreached(ILogger logger, string addresses, string reason);
 

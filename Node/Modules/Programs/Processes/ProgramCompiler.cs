@@ -129,7 +129,7 @@ internal sealed class ProgramCompiler
                 ? refused is { Fault: ModuleFault.Malformed, Offset: > sizeof(long) } && !Says("unexpected end")
                 : refused.Fault == ModuleFault.Invalid;
         return !mayBeNewer ? ""
-            : !_options.Version3 ? "; if it uses WebAssembly 3.0, it needs --processes-wasm-version 3"
+            : !_options.Version3 ? "; if it uses WebAssembly 3.0, it needs --processes-wasm-version 3 (option Processes.WasmVersion)"
             : engine is ManagedEngine ? "; if it uses memory64, typed references, GC or relaxed SIMD, it needs --engine wasmtime"
             : "";
 

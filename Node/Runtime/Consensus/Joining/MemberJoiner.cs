@@ -56,7 +56,7 @@ internal sealed class MemberJoiner(
     private const string Outside = "not a member of the cluster: ";
 
     private const string Unfounded =
-        "the nodes that answer have no leader. If there is no cluster yet, start all with --expected-nodes, or one without --join";
+        "the nodes that answer have no leader. If there is no cluster yet, start all with --expected-nodes, or one without --join (options ExpectedNodes, Join)";
 
     /// <summary>
     /// How long a member must be without a leader before it asks other nodes whether it is still a member. This is longer than an election

@@ -61,7 +61,7 @@ internal sealed class ReachabilityProbe(
     private void Tell(Reachability.Failed? failed, bool isMember)
     {
         var own = string.Join(" or ", addresses());
-        var message = $"no other member can connect to this node at {own}; restart it with another '--advertise'";
+        var message = $"no other member can connect to this node at {own}; restart it with another '--advertise' (option Advertise)";
         report(failed is null ? null : new(ConditionKind.Unreachable, default, message) { Replica = group.Topology.Node });
         if (failed is not null && !_isTold)
         {

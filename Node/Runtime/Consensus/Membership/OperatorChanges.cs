@@ -112,7 +112,7 @@ internal sealed class OperatorChanges(RawNode node, MemberDirectory directory, M
         if (substitute is null)
         {
             return Verdict.Refused(
-                $"no running node can replace member {voter}: start another one with --join and an empty data folder, or, if there is "
+                $"no running node can replace member {voter}: start another one with --join (option Join) and an empty data folder, or, if there is "
                     + "none, remove the member"
             );
         }

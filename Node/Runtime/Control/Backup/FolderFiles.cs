@@ -63,7 +63,9 @@ internal sealed class FolderFiles(List<string> found, List<string> problems, Act
         using var key = File.Exists(file) ? IdentityFile.Load(file, isOfNode: true) : null;
         if (key is null || !MemberInfo.IsOf(owner, key.Peer))
         {
-            problems.Add($"{file} is {(key is null ? "missing" : "the key of another node")}; restore it, or name the key with --identity");
+            problems.Add(
+                $"{file} is {(key is null ? "missing" : "the key of another node")}; restore it, or name the key with --identity (option IdentityFile)"
+            );
         }
         else if (!key.Certificate.IsEmpty)
         {
@@ -214,7 +216,10 @@ internal sealed class FolderFiles(List<string> found, List<string> problems, Act
     private static (Func<byte[], bool> IsValid, string Advice)? FormOf(string name, string? ns) =>
         name switch
         {
-            "peers" => (static bytes => GossipEndpoint.IsPeersFile(bytes), "the node starts without these peers, so give it --join"),
+            "peers" => (
+                static bytes => GossipEndpoint.IsPeersFile(bytes),
+                "the node starts without these peers, so give it --join (option Join)"
+            ),
             "sequence" or "alone" => (IsNumber, "the node writes it again"),
             Revocations => (bytes => AreStatements(bytes, ns), "restore or remove it; the node then learns them from the cluster"),
             PolicyCopy.FileName => (

@@ -126,7 +126,12 @@ internal sealed class AccessAssessor(
         foreach (var site in survey.Sites.Where(static site => !site.IsUp))
         {
             var message = $"member {site.Node} is down, and misses the rotation";
-            yield return Depends(ConditionSeverity.Warning, $"member {site.Node}", message, "start it once with its former --authority");
+            yield return Depends(
+                ConditionSeverity.Warning,
+                $"member {site.Node}",
+                message,
+                "start it once with its former --authority (option Authority)"
+            );
         }
     }
 

@@ -8,7 +8,7 @@ namespace Wetware.Host.Control.Founding;
 /// </summary>
 internal static class ClusterAdvice
 {
-    private const string Leave = "stop it, keep its data folder, and start it again with --join and a new, empty one";
+    private const string Leave = "stop it, keep its data folder, and start it again with --join and a new, empty one (option Join)";
 
     /// <summary>
     /// The advice for when another cluster has the same name. An empty cluster "gives way": its nodes restart and join the other one.

@@ -85,8 +85,8 @@ internal sealed class FounderElection(PeerId self, int expected, Func<ulong> new
 
     private static string ExplainShortage(int present, int quorum, int unlike, string? silence) =>
         $"{present} of the {quorum} nodes that found the cluster are there"
-        + (unlike > 0 ? $"; {unlike} more have another --expected-nodes, or no vote" : "")
-        + (silence is null ? "; --join leads to no further one" : $"; {silence}");
+        + (unlike > 0 ? $"; {unlike} more have another --expected-nodes (option ExpectedNodes), or no vote" : "")
+        + (silence is null ? "; --join leads to no further one (option Join)" : $"; {silence}");
 
     /// <summary>
     /// Updates which addresses have a cluster, and frees this node's vote if its candidate has another ballot or is no longer

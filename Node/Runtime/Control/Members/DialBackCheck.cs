@@ -56,7 +56,7 @@ internal sealed class DialBackCheck(PeerPool pool, TimeProvider clock, ILogger l
         var addresses = string.Join(" or ", joiner.Addresses);
         Tell(way, $"node {joiner.Peer} does not become a member, because it cannot be reached at {addresses}", "start", why);
         return new Reachability.Failed(
-            $"the leader cannot reach this node at {addresses} ({why}); set its reachable address or a relay with '--advertise'"
+            $"the leader cannot reach this node at {addresses} ({why}); set its reachable address or a relay with '--advertise' (option Advertise)"
         );
     }
 
@@ -115,7 +115,7 @@ internal sealed class DialBackCheck(PeerPool pool, TimeProvider clock, ILogger l
             Log.NodeUnreached(logger, what, reason, verb);
         }
 
-        way.Condition = new(ConditionKind.Unreachable, default, $"{what}; {verb} it with another '--advertise'");
+        way.Condition = new(ConditionKind.Unreachable, default, $"{what}; {verb} it with another '--advertise' (option Advertise)");
     }
 
     /// <summary>

@@ -14,14 +14,14 @@ internal static partial class Log
     [LoggerMessage(
         5310,
         LogLevel.Warning,
-        "discovery stays on this machine, although the node listens on a network; to find other machines, use --discover lan"
+        "discovery stays on this machine, although the node listens on a network; to find other machines, use --discover lan (option Discover)"
     )]
     public static partial void SearchIsLocal(ILogger logger);
 
     [LoggerMessage(
         5311,
         LogLevel.Warning,
-        "discovery stays on this machine, because the node listens only on loopback; to find other machines, add --listen :8822"
+        "discovery stays on this machine, because the node listens only on loopback; to find other machines, add --listen :8822 (option Listen)"
     )]
     public static partial void NodeIsLocal(ILogger logger);
 

@@ -102,7 +102,9 @@ internal sealed class DataFolder : IDisposable
             // Report these cases explicitly, because .NET's own error messages for them are misleading.
             if (File.Exists(above))
             {
-                throw new StorageException($"data folder {full}: {above} is a file, not a folder; choose another with --data");
+                throw new StorageException(
+                    $"data folder {full}: {above} is a file, not a folder; choose another with --data (option DataFolder)"
+                );
             }
         }
 
@@ -265,9 +267,9 @@ internal sealed class DataFolder : IDisposable
         try
         {
             if (!TryProbe())
-{
-return false;
-}
+            {
+                return false;
+            }
 
             foreach (var file in Directory.GetFiles(LogFolder).Where(static file => Path.GetFileName(file) != LockName))
             {
