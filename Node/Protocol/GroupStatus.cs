@@ -93,6 +93,9 @@ public sealed record GroupStatus
     /// <summary>The free bytes on the node's disk. It is set only in the statuses that members collect from each other.</summary>
     internal long FreeBytes { get; init; } = long.MaxValue;
 
+    /// <summary>Identifies the founding from which the replica's data descends. Only a status that was received has it.</summary>
+    internal ulong History { get; init; }
+
     internal bool HasMember(NodeId node) => Voters.Contains(node) || Learners.Contains(node);
 
     internal static List<GroupStatus> ReadAll(Capnp.StructListReader<Wire.GroupStatus.Reader> list)
@@ -124,6 +127,7 @@ public sealed record GroupStatus
                     Conditions = ConditionCodec.Read(wire.Conditions),
                     IsLegacy = !wire.HasConditions,
                     IsJoint = wire.IsJoint,
+                    History = wire.History,
                     Departure = (Departure)wire.Departure,
                     LeavesOnStop = wire.LeavesOnStop,
                 }

@@ -3,6 +3,7 @@ using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Joining;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Health;
 using Wetware.Host.Platform.Net;
@@ -112,23 +113,17 @@ internal sealed class GroupPeers(
         return _pulses.GetOrAdd(
             member,
             new MemberPulse(
-                time => CallAsync(member, time, static (remote, limit) => ReadAsync(remote, all: false, limit), default),
+                time => CallAsync(member, time, static (remote, limit) => PeerStatus.AskAsync(remote, all: false, limit), default),
                 pool.Time
             )
         );
-    }
-
-    private static async Task<List<GroupStatus>> ReadAsync(Wire.Consensus.Client member, bool all, CancellationToken limit)
-    {
-        using var answer = member.Status(all, limit);
-        return GroupStatus.ReadAll((await answer.ConfigureAwait(false)).Groups);
     }
 
     private async Task<List<GroupStatus>> AskAsync(NodeId member, CancellationToken stop)
     {
         try
         {
-            var replicas = await CallAsync(member, Patience, static (remote, limit) => ReadAsync(remote, all: true, limit), stop)
+            var replicas = await CallAsync(member, Patience, static (remote, limit) => PeerStatus.AskAsync(remote, all: true, limit), stop)
                 .ConfigureAwait(false);
             _silent.TryRemove(member, out _);
             // A host that has lost its disk answers with a new member number. Its replicas must not count for the old member.

@@ -1,5 +1,6 @@
 using Wetware.Core;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Joining;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Host.Replication;
 using Wetware.Protocol;
@@ -91,8 +92,7 @@ internal sealed class DigestExchange(RaftLoop loop, GroupPeers peers, Release re
         {
             // Release 0.1.0 reports only its latest digests, without their entries' terms. So use only ready replicas: their last applied
             // entry has the current term.
-            using var answer = remote.Status(all: true, limit);
-            var replicas = GroupStatus.ReadAll((await answer.ConfigureAwait(false)).Groups);
+            var replicas = await PeerStatus.AskAsync(remote, all: true, limit).ConfigureAwait(false);
             return (
                 Release.First,
                 [

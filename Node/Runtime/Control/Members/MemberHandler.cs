@@ -3,6 +3,7 @@ using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Joining;
 using Wetware.Host.Consensus.Links;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Health;
@@ -257,10 +258,9 @@ internal sealed class MemberHandler(NodeEnvironment env, ILocalMember consensus,
         }
 
         var remote = await pool.GetAsync(order.Peer, addresses).WaitAsync(cancellationToken).ConfigureAwait(false);
-        using var answer = remote.Consensus.Status(all: false, cancellationToken);
-        foreach (var status in (await answer.ConfigureAwait(false)).Groups)
+        foreach (var status in await PeerStatus.AskAsync(remote.Consensus, all: false, cancellationToken).ConfigureAwait(false))
         {
-            if (status.Group == order.Group.Value)
+            if (status.Group == order.Group)
             {
                 if (status.History != 0 && status.History != history)
                 {
@@ -270,7 +270,7 @@ internal sealed class MemberHandler(NodeEnvironment env, ILocalMember consensus,
                     );
                 }
 
-                return new NodeId(status.Node);
+                return status.Node;
             }
         }
 

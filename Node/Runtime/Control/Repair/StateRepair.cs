@@ -7,7 +7,6 @@ using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Joining;
 using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Platform.Net;
-using Wetware.Protocol;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
 using Wetware.Raft.Log;
@@ -250,7 +249,7 @@ internal sealed class StateRepair(
     private async Task RequireLeaderAsync(RemoteNode member, CancellationToken cancellationToken)
     {
         using var limit = cancellationToken.WithTimeout(s_ledFirst, pool.Time);
-        if (await PeerStatus.AskAsync(member, limit.Token).ConfigureAwait(false) is not [{ IsReady: true }, ..])
+        if (await PeerStatus.AskAsync(member.Consensus, all: false, limit.Token).ConfigureAwait(false) is not [{ IsReady: true }, ..])
         {
             throw new IOException("it has no leader");
         }
@@ -281,8 +280,7 @@ internal sealed class StateRepair(
     private async Task<bool> CanHelpAsync(RemoteNode member, NodeId self, CancellationToken stop)
     {
         using var limit = stop.WithTimeout(s_ledFirst, pool.Time);
-        using var answer = member.Consensus.Status(all: true, limit.Token);
-        var groups = GroupStatus.ReadAll((await answer.ConfigureAwait(false)).Groups);
+        var groups = await PeerStatus.AskAsync(member.Consensus, all: true, limit.Token).ConfigureAwait(false);
         return groups is [{ IsReady: true }, ..]
             && (
                 _unrepaired.Count == 0

@@ -181,7 +181,7 @@ internal static class LinkTrials
         for (var call = 0; call < 10; call++)
         {
             await PassAsync(0.7);
-            await PeerStatus.AskAsync(link.Remote, default);
+            await PeerStatus.AskAsync(link.Remote.Consensus, all: false, default);
         }
 
         net[2].IsFrozen = true;
