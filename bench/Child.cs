@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Bench;
 
@@ -13,7 +14,7 @@ internal sealed class Child : IDisposable
     /// <param name="arguments">Its arguments.</param>
     /// <param name="environment">Variables besides those of this process.</param>
     public Child(string program, IEnumerable<string> arguments, IReadOnlyDictionary<string, string>? environment = null)
-        : this(With(environment, new ProcessStartInfo(program, arguments) { RedirectStandardError = true, UseShellExecute = false }))
+        : this(With(environment, ChildProcess.Describe(program, arguments, Pipes.All)))
     {
         // Standard error must be read, because the program waits when the pipe is full. Only its last line is kept, ignoring empty lines
         // and indented ones, which are stack frames.
@@ -32,13 +33,7 @@ internal sealed class Child : IDisposable
     public Child(IEnumerable<string> arguments, bool isOneOfMany = false)
         : this(Again(arguments, isOneOfMany)) { }
 
-    private Child(ProcessStartInfo start)
-    {
-        start.UseShellExecute = false;
-        start.RedirectStandardInput = true;
-        start.RedirectStandardOutput = true;
-        _process = Process.Start(start) ?? throw new InvalidOperationException($"{start.FileName} did not start");
-    }
+    private Child(ProcessStartInfo start) => _process = ChildProcess.Start(start);
 
     private static ProcessStartInfo With(IReadOnlyDictionary<string, string>? environment, ProcessStartInfo start)
     {
@@ -58,11 +53,7 @@ internal sealed class Child : IDisposable
 
     private static ProcessStartInfo Again(IEnumerable<string> arguments, bool isOneOfMany)
     {
-        var start = new ProcessStartInfo(Self[0], Self[1..]);
-        foreach (var argument in arguments)
-        {
-            start.ArgumentList.Add(argument);
-        }
+        var start = ChildProcess.Describe(Self[0], [.. Self[1..], .. arguments], Pipes.Input | Pipes.Output);
 
         if (isOneOfMany)
         {

@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Bench.Capnp;
 
@@ -26,21 +26,14 @@ internal static class Rival
             return null;
         }
 
-        using var build = Process.Start(
-            new ProcessStartInfo("bash", [Script, source, .. schemas])
-            {
-                WorkingDirectory = root,
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-                UseShellExecute = false,
-            }
-        )!;
+        var start = ChildProcess.Describe("bash", [Script, source, .. schemas]);
+        start.WorkingDirectory = root;
+        var build = ChildProcess.Run(start);
+        var path = build.Output.Trim();
+
         // The script's standard error names the C++ release, or says why none was found. It is printed with the results.
-        var note = build.StandardError.ReadToEndAsync();
-        var path = build.StandardOutput.ReadToEnd().Trim();
-        build.WaitForExit();
-        Console.Write(note.GetAwaiter().GetResult());
-        if (build.ExitCode != 0)
+        Console.Write(build.Error);
+        if (build.Code != 0)
         {
             Console.WriteLine("C++: skipped");
             return null;

@@ -1,9 +1,9 @@
 using System.CommandLine.Parsing;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
-using Wetware.Fuzz.Processes;
 using Wetware.Host;
 using Wetware.Tooling;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Bench.Reports;
 
@@ -17,12 +17,12 @@ internal static class AreaProcess
         Console.WriteLine($"-- bench {line}");
         var run = Begin(line);
         var output = new List<string>();
-        var start = new ProcessStartInfo("dotnet", [typeof(AreaProcess).Assembly.Location, .. CommandLineParser.SplitCommandLine(line)])
-        {
-            RedirectStandardOutput = true,
-            UseShellExecute = false,
-        };
-        using var process = Process.Start(start)!;
+        var start = ChildProcess.Describe(
+            "dotnet",
+            [typeof(AreaProcess).Assembly.Location, .. CommandLineParser.SplitCommandLine(line)],
+            Pipes.Output
+        );
+        using var process = ChildProcess.Start(start);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
         limit.CancelAfter(time);
         using var grace = new CancellationTokenSource();
@@ -53,7 +53,7 @@ internal static class AreaProcess
     }
 
     /// <summary>Sends SIGTERM, so that the area can stop its nodes and delete its folders. Returns whether the signal was sent.</summary>
-    private static bool TryTerminate(Process area) => !OperatingSystem.IsWindows() && Shell.TryRun("sh", "-c", $"kill {area.Id}") is null;
+    private static bool TryTerminate(Process area) => !OperatingSystem.IsWindows() && ChildProcess.Signal("TERM", area.Id);
 
     private static string[] SystemLines(string file) => File.Exists(file) ? File.ReadAllLines(file) : [];
 }

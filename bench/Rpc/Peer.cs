@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Bench.Rpc;
 
@@ -25,9 +26,7 @@ internal sealed record Peer(string[] Command)
         using var text = new StreamReader(typeof(Peer).Assembly.GetManifestResourceStream(Path.GetFileName(source))!);
         File.WriteAllText(source, text.ReadToEnd());
         var output = Path.Combine(folder, "out");
-        using var build = Process.Start("dotnet", ["build", source, "-c", "Release", "-o", output, "-v", "q", "-nologo"]);
-        build.WaitForExit();
-        if (build.ExitCode != 0)
+        if (ChildProcess.Run("dotnet", ["build", source, "-c", "Release", "-o", output, "-v", "q", "-nologo"], Pipes.None).Code != 0)
         {
             Console.WriteLine("Orleans: skipped, it needs the SDK and a package source");
             return null;
@@ -69,6 +68,6 @@ internal sealed record Peer(string[] Command)
     private Process Start(string[] arguments)
     {
         string[] all = [.. Command, .. arguments];
-        return Process.Start(new ProcessStartInfo(all[0], all[1..]) { RedirectStandardOutput = true, UseShellExecute = false })!;
+        return ChildProcess.Start(all[0], all[1..], Pipes.Output);
     }
 }

@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using System.Runtime.InteropServices;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Tooling;
 
@@ -29,14 +29,15 @@ internal static class OwnNetwork
     private static int Run(string[] command)
     {
         const string Script = "command -v ip > /dev/null && exec unshare --net sh -c 'ip link set lo up && exec \"$@\"' sh \"$@\"";
-        var start = new ProcessStartInfo("sh", ["-c", Script, "sh", .. command]) { Environment = { [OuterVariable] = Current } };
-        using var child = Process.Start(start)!;
+        var start = ChildProcess.Describe("sh", ["-c", Script, "sh", .. command], Pipes.None);
+        start.Environment[OuterVariable] = Current;
+        using var child = ChildProcess.Start(start);
         // A terminal interrupts the child too. This process ignores the signal, and waits until the child has cleaned up.
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, static signal => signal.Cancel = true);
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal =>
         {
             signal.Cancel = true;
-            Process.Start("sh", ["-c", $"kill {child.Id}"]).Dispose();
+            ChildProcess.Signal("TERM", child.Id);
         });
         child.WaitForExit();
         return child.ExitCode;

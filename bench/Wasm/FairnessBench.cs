@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Wetware.Client;
 using Wetware.Host;
+using Wetware.Tooling.Processes;
 using Wetware.Wasmtime;
 
 namespace Wetware.Bench.Wasm;
@@ -23,11 +24,9 @@ internal static class FairnessBench
         if (!smoke && Environment.GetEnvironmentVariable(SpinLimit) is null)
         {
             Console.WriteLine($"with {SpinLimit}=0, as in ww; set it to 46 for the default of .NET");
-            var again = new ProcessStartInfo("dotnet", [typeof(FairnessBench).Assembly.Location, "wasm", "fairness"]);
+            var again = ChildProcess.Describe("dotnet", [typeof(FairnessBench).Assembly.Location, "wasm", "fairness"], Pipes.None);
             again.Environment[SpinLimit] = "0";
-            using var child = Process.Start(again)!;
-            child.WaitForExit();
-            return child.ExitCode;
+            return ChildProcess.Run(again).Code;
         }
 
         var folder = Directory.CreateTempSubdirectory("ww-bench-");

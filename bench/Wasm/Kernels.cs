@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using Wetware.Tooling.Processes;
 using Wetware.Wasm;
 
 namespace Wetware.Bench.Wasm;
@@ -46,10 +46,9 @@ internal static class Kernels
                 output,
                 Source,
             ];
-            using var clang = Process.Start(new ProcessStartInfo("clang", arguments));
-            clang!.WaitForExit();
-            reason = $"clang ended with {clang.ExitCode}; it needs lld and wasi-libc";
-            return clang.ExitCode == 0 ? File.ReadAllBytes(output) : null;
+            var clang = ChildProcess.Run("clang", arguments, Pipes.None);
+            reason = $"clang ended with {clang.Code}; it needs lld and wasi-libc";
+            return clang.Code == 0 ? File.ReadAllBytes(output) : null;
         }
         catch (System.ComponentModel.Win32Exception)
         {

@@ -1,6 +1,6 @@
 using System.ComponentModel;
-using System.Diagnostics;
 using System.Globalization;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Bench.Wasm;
 
@@ -42,17 +42,13 @@ internal static class NativeRun
     {
         try
         {
-            using var process = Process.Start(
-                new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, UseShellExecute = false }
-            )!;
-            var output = process.StandardOutput.ReadToEnd();
-            process.WaitForExit();
-            if (process.ExitCode == 0)
+            var ended = ChildProcess.Run(program, arguments, Pipes.Output);
+            if (ended.Code == 0)
             {
-                return output;
+                return ended.Output;
             }
 
-            Console.WriteLine($"{program} ended with {process.ExitCode}");
+            Console.WriteLine($"{program} ended with {ended.Code}");
             return null;
         }
         catch (Win32Exception)

@@ -1,6 +1,6 @@
 using System.ComponentModel;
-using System.Diagnostics;
 using System.Globalization;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Bench.Wasm;
 
@@ -51,15 +51,7 @@ internal static class NodeRun
     {
         try
         {
-            using var node = Process.Start(
-                new ProcessStartInfo("node", [.. options, "-e", script, .. arguments])
-                {
-                    RedirectStandardOutput = true,
-                    UseShellExecute = false,
-                }
-            )!;
-            var output = node.StandardOutput.ReadToEnd();
-            node.WaitForExit();
+            var output = ChildProcess.Run("node", [.. options, "-e", script, .. arguments], Pipes.Output).Output;
             return output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         }
         catch (Win32Exception)

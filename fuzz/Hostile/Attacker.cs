@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using Wetware.Core;
 using Wetware.Fuzz.Processes;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Fuzz.Hostile;
 
@@ -24,13 +25,8 @@ internal sealed class Attacker : IDisposable
     {
         string[] self = ["dotnet", typeof(Attacker).Assembly.Location, "hostile", Word];
         var command = OperatingSystem.IsLinux() ? ["chrt", "--idle", "0", .. self] : self;
-        var start = new ProcessStartInfo(command[0], command[1..])
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            UseShellExecute = false,
-        };
-        _process = Process.Start(start)!;
+        var start = ChildProcess.Describe(command[0], command[1..], Pipes.Input | Pipes.Output);
+        _process = ChildProcess.Start(start);
     }
 
     /// <summary>The attacks that it knows.</summary>

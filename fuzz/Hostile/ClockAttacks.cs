@@ -1,6 +1,6 @@
-using System.Diagnostics;
 using Wetware.Core;
 using Wetware.Fuzz.Processes;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Fuzz.Hostile;
 
@@ -40,20 +40,9 @@ internal static class ClockAttacks
         while (!end.IsCancellationRequested)
         {
             var command = commands[random.Below((ulong)commands.Length)];
-            var start = new ProcessStartInfo(WwCommand.Program[0], [.. WwCommand.Program[1..], .. command, "--join", address])
-            {
-                RedirectStandardError = true,
-                RedirectStandardOutput = true,
-                UseShellExecute = false,
-            };
+            var start = ChildProcess.Describe(WwCommand.Program[0], [.. WwCommand.Program[1..], .. command, "--join", address]);
             RealHost.GiveClock(start, s_offsets[random.Below((ulong)s_offsets.Length)]);
-            using var client = Process.Start(start)!;
-            await client.WaitForExitAsync(end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!client.HasExited)
-            {
-                client.Kill();
-                await client.WaitForExitAsync(CancellationToken.None).ConfigureAwait(false);
-            }
+            await ChildProcess.RunAsync(start, end).ConfigureAwait(false);
         }
     }
 }

@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using System.Globalization;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Fuzz.Mutants;
 
@@ -47,19 +47,17 @@ internal static class MutantTestRunner
         {
             Array.ForEach(files, file => File.Copy(file, Path.Combine(copy, Path.GetFileName(file))));
             File.WriteAllBytes(Path.Combine(copy, $"Wetware.{bug.Project}.dll"), MutantCompiler.Compile(bug));
-            var start = new ProcessStartInfo("dotnet", [Path.Combine(copy, $"Wetware.{project}.dll"), "-noColor", "-method", test])
-            {
-                RedirectStandardOutput = true,
-                UseShellExecute = false,
-                Environment = { ["WW_SEED"] = seed.ToString(CultureInfo.InvariantCulture) },
-            };
-            using var tests = Process.Start(start)!;
+            var start = ChildProcess.Describe(
+                "dotnet",
+                [Path.Combine(copy, $"Wetware.{project}.dll"), "-noColor", "-method", test],
+                Pipes.Output
+            );
+            start.Environment["WW_SEED"] = seed.ToString(CultureInfo.InvariantCulture);
             using var limit = new CancellationTokenSource(s_patience);
-            using var end = limit.Token.Register(tests.Kill);
-            var lines = tests.StandardOutput.ReadToEnd().Split('\n', StringSplitOptions.TrimEntries);
-            tests.WaitForExit();
+            var tests = ChildProcess.RunAsync(start, limit.Token).GetAwaiter().GetResult();
+            var lines = tests.Output.Split('\n', StringSplitOptions.TrimEntries);
             var failure = lines.SkipWhile(static line => !line.EndsWith("[FAIL]", StringComparison.Ordinal)).ElementAtOrDefault(1);
-            return tests.ExitCode == 0 ? null : failure ?? throw new MutantException($"{bug.Name}: the test ended without a result");
+            return tests.Code == 0 ? null : failure ?? throw new MutantException($"{bug.Name}: the test ended without a result");
         }
         finally
         {

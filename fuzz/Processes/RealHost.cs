@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Fuzz.Processes;
 
@@ -102,7 +103,11 @@ internal sealed class RealHost : IDisposable
         ];
         // The shell is replaced by the node, whose output goes to the file. So no process has to read it.
         var limit = DescriptorsMax == 0 ? "" : string.Create(CultureInfo.InvariantCulture, $"ulimit -n {DescriptorsMax}; ");
-        var start = new ProcessStartInfo("sh", ["-c", limit + "log=$1; shift; exec \"$@\" >>\"$log\" 2>&1", "sh", Log, .. command]);
+        var start = ChildProcess.Describe(
+            "sh",
+            ["-c", limit + "log=$1; shift; exec \"$@\" >>\"$log\" 2>&1", "sh", Log, .. command],
+            Pipes.None
+        );
         WwCommand.RemoveOptions(start);
         if (hasClock)
         {
@@ -112,7 +117,7 @@ internal sealed class RealHost : IDisposable
             SetClock("+0");
         }
 
-        _process = Process.Start(start) ?? throw new ProcessFailure("a node does not start");
+        _process = ChildProcess.Start(start);
     }
 
     /// <summary>Gives a process a clock of its own.</summary>
@@ -258,7 +263,7 @@ internal sealed class RealHost : IDisposable
     private void Signal(string name)
     {
         RequireAlive();
-        Shell.Run("sh", "-c", $"kill -s {name} {_process!.Id}");
+        Shell.Signal(name, _process!.Id);
     }
 
     /// <summary>

@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Fuzz.Processes;
 
@@ -15,13 +15,15 @@ internal static class Shell
     }
 
     /// <returns>Null; or the error output of a failed program.</returns>
-    public static string? TryRun(string program, params string[] arguments)
+    public static string? TryRun(string program, params string[] arguments) =>
+        ChildProcess.Run(program, arguments, Pipes.Error) is { Code: not 0 } failed ? failed.Error.Trim() : null;
+
+    /// <exception cref="ProcessFailure">The process has ended.</exception>
+    public static void Signal(string name, int processId)
     {
-        using var process = Process.Start(
-            new ProcessStartInfo(program, arguments) { RedirectStandardError = true, UseShellExecute = false }
-        )!;
-        var error = process.StandardError.ReadToEnd();
-        process.WaitForExit();
-        return process.ExitCode == 0 ? null : error.Trim();
+        if (!ChildProcess.Signal(name, processId))
+        {
+            throw new ProcessFailure($"process {processId} has ended before SIG{name}");
+        }
     }
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Fuzz.Processes;
 
@@ -21,13 +22,7 @@ internal static class WwCommand
     public static string[] Program { get; } = ["dotnet", Path.Combine(Folder, "ww.dll")];
 
     /// <summary>Removes the options in the environment, which would apply to all commands and nodes.</summary>
-    public static void RemoveOptions(ProcessStartInfo start)
-    {
-        foreach (var name in start.Environment.Keys.Where(static name => name.StartsWith("WW_", StringComparison.Ordinal)).ToArray())
-        {
-            start.Environment.Remove(name);
-        }
-    }
+    public static void RemoveOptions(ProcessStartInfo start) => ChildProcess.RemoveVariables(start, "WW_");
 
     /// <summary>Runs a command for a cluster with the given addresses.</summary>
     /// <returns>Null; or why it was refused.</returns>
@@ -42,27 +37,15 @@ internal static class WwCommand
             $"{s_timeout.TotalSeconds}",
             .. addresses.SelectMany(static address => new[] { "--join", address }),
         ];
-        var start = new ProcessStartInfo(Program[0], all)
-        {
-            RedirectStandardError = true,
-            RedirectStandardOutput = true,
-            UseShellExecute = false,
-        };
+        var start = ChildProcess.Describe(Program[0], all);
         RemoveOptions(start);
-        using var process = Process.Start(start)!;
         using var limit = new CancellationTokenSource(s_timeout + s_grace);
-        var (output, error) = (process.StandardOutput.ReadToEndAsync(limit.Token), process.StandardError.ReadToEndAsync(limit.Token));
-        try
+        var ended = await ChildProcess.RunAsync(start, limit.Token).ConfigureAwait(false);
+        if (ended.IsKilled)
         {
-            await Task.WhenAll(output, error).ConfigureAwait(false);
-            await process.WaitForExitAsync(limit.Token).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException)
-        {
-            process.Kill();
             throw new ProcessFailure($"ww {string.Join(' ', arguments)} still runs after {(s_timeout + s_grace).TotalSeconds} s");
         }
 
-        return process.ExitCode == 0 ? null : (await error.ConfigureAwait(false)).Trim();
+        return ended.Code == 0 ? null : ended.Error.Trim();
     }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Wetware.Fuzz.Processes;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Fuzz.Rollouts;
 
@@ -23,7 +24,7 @@ internal sealed class Copy : IDisposable
     {
         Place = place;
         Build = build;
-        var start = new ProcessStartInfo(
+        var start = ChildProcess.Describe(
             "dotnet",
             [
                 typeof(Copy).Assembly.Location,
@@ -37,18 +38,13 @@ internal sealed class Copy : IDisposable
                 $"Build:Holds={build.Holds}",
                 $"Build:Bug={build.Bug}",
                 .. settings,
-            ]
-        )
-        {
-            UseShellExecute = false,
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            // A copy does not live long enough to benefit from profile-guided optimization.
-            Environment = { ["DOTNET_TieredPGO"] = "0" },
-        };
+            ],
+            Pipes.All
+        );
+        // A copy does not live long enough to benefit from profile-guided optimization.
+        start.Environment["DOTNET_TieredPGO"] = "0";
         WwCommand.RemoveOptions(start);
-        _process = Process.Start(start)!;
+        _process = ChildProcess.Start(start);
         _process.OutputDataReceived += (_, line) => Note(line.Data);
         _process.ErrorDataReceived += (_, line) => Note(line.Data);
         _process.BeginOutputReadLine();
@@ -100,7 +96,7 @@ internal sealed class Copy : IDisposable
     public async Task StopAsync(CancellationToken stop)
     {
         _isStopping = true;
-        Shell.Run("sh", "-c", $"kill -s TERM {_process.Id}");
+        Shell.Signal("TERM", _process.Id);
         await _process.WaitForExitAsync(stop).WaitAsync(s_stopTimeout, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         stop.ThrowIfCancellationRequested();
         if (!_process.HasExited || _process.ExitCode != 0 || _crash is not null)

@@ -8,6 +8,7 @@ using Wetware.Core.Threading;
 using Wetware.Fuzz.Processes;
 using Wetware.Host;
 using Wetware.Host.Hosting;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Fuzz.Rollouts;
 
@@ -24,19 +25,14 @@ internal sealed class RestartedHost : IDisposable
 
     public RestartedHost(string folder, string address, string[] join)
     {
-        var start = new ProcessStartInfo(
+        var start = ChildProcess.Describe(
             "dotnet",
-            [typeof(RestartedHost).Assembly.Location, "operator", "restarts", "host", folder, address, .. join]
-        )
-        {
-            UseShellExecute = false,
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            Environment = { ["DOTNET_TieredPGO"] = "0" },
-        };
+            [typeof(RestartedHost).Assembly.Location, "operator", "restarts", "host", folder, address, .. join],
+            Pipes.All
+        );
+        start.Environment["DOTNET_TieredPGO"] = "0";
         WwCommand.RemoveOptions(start);
-        _process = Process.Start(start)!;
+        _process = ChildProcess.Start(start);
         _process.ErrorDataReceived += (_, line) =>
         {
             _lines.Enqueue(line.Data ?? "");

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Text.Json;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Fuzz.Wasm;
 
@@ -47,14 +48,7 @@ internal static class NodeEngine
         Process node;
         try
         {
-            node = Process.Start(
-                new ProcessStartInfo("node", ["-e", Script])
-                {
-                    RedirectStandardInput = true,
-                    RedirectStandardOutput = true,
-                    UseShellExecute = false,
-                }
-            )!;
+            node = ChildProcess.Start("node", ["-e", Script], Pipes.Input | Pipes.Output);
         }
         catch (Win32Exception)
         {

@@ -1,8 +1,8 @@
-using System.Diagnostics;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
 using Wetware.Architecture.Tests.Code;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Architecture.Tests;
 
@@ -63,18 +63,9 @@ public class PackageTests
             "-getItem:_ProjectReferencesWithVersions",
             "-nodeReuse:false",
         ];
-        using var build = Process.Start(
-            new ProcessStartInfo("dotnet", arguments)
-            {
-                WorkingDirectory = Sources.Root,
-                RedirectStandardOutput = true,
-                UseShellExecute = false,
-            }
-        )!;
-        using var result = await JsonDocument.ParseAsync(
-            build.StandardOutput.BaseStream,
-            cancellationToken: TestContext.Current.CancellationToken
-        );
+        var start = ChildProcess.Describe("dotnet", arguments, Pipes.Output);
+        start.WorkingDirectory = Sources.Root;
+        using var result = JsonDocument.Parse((await ChildProcess.RunAsync(start, TestContext.Current.CancellationToken)).Output);
         var core = Assert.Single(result.RootElement.GetProperty("Items").GetProperty("_ProjectReferencesWithVersions").EnumerateArray());
         Assert.Equal($"[{Host.RuntimeOptions.Version}]", core.GetProperty("ProjectVersion").GetString());
     }

@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Capnp.Tests;
 
@@ -9,39 +9,16 @@ internal static class CapnpTool
 {
     public static byte[] Run(byte[] input, params string[] arguments)
     {
-        var start = new ProcessStartInfo("capnp")
-        {
-            UseShellExecute = false,
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        foreach (var argument in arguments)
-        {
-            start.ArgumentList.Add(argument);
-        }
-
-        Process process;
         try
         {
-            process = Process.Start(start)!;
+            var ended = ChildProcess.Run(ChildProcess.Describe("capnp", arguments, Pipes.All), input);
+            Assert.True(ended.Code == 0, $"capnp {string.Join(' ', arguments)}: {ended.Error}");
+            return ended.Bytes;
         }
         catch (System.ComponentModel.Win32Exception)
         {
             Assert.Skip("the capnp tool is not installed");
             throw;
-        }
-
-        using (process)
-        {
-            var errors = process.StandardError.ReadToEndAsync();
-            process.StandardInput.BaseStream.Write(input);
-            process.StandardInput.Close();
-            using var output = new MemoryStream();
-            process.StandardOutput.BaseStream.CopyTo(output);
-            process.WaitForExit();
-            Assert.True(process.ExitCode == 0, $"capnp {string.Join(' ', arguments)}: {errors.GetAwaiter().GetResult()}");
-            return output.ToArray();
         }
     }
 }

@@ -1,7 +1,7 @@
-using System.Diagnostics;
 using System.Text.RegularExpressions;
 using Wetware.Fuzz.Mutants;
 using Wetware.Testing;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Fuzz.Tests;
 
@@ -27,9 +27,7 @@ public sealed partial class TrialTests
         var program = Path.Combine(fuzz, "bin", "Release", "net10.0", "fuzz.dll");
         string[] arguments = [program, "cluster", "--trials", "--runs", $"{SeedsPerTrial * trials.Length}", "--shrinks", "0"];
         var limit = TestContext.Current.CancellationToken;
-        using var run = Process.Start(
-            new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true, UseShellExecute = false }
-        )!;
+        using var run = ChildProcess.Start("dotnet", arguments, Pipes.Output);
         await using var abort = limit.Register(run.Kill);
         var lines = (await run.StandardOutput.ReadToEndAsync(limit)).Split('\n', StringSplitOptions.TrimEntries);
         await run.WaitForExitAsync(limit);

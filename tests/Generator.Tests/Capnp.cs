@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Generator.Tests;
 
@@ -41,26 +41,9 @@ internal static class Capnp
             arguments is ["convert", ..] && File.Exists("/usr/bin/prlimit")
                 ? ["prlimit", "--as=100000000", "--cpu=1", "--core=0", Program]
                 : [Program];
-        var start = new ProcessStartInfo(command[0], [.. command[1..], .. arguments])
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            UseShellExecute = false,
-        };
+        var start = ChildProcess.Describe(command[0], [.. command[1..], .. arguments], Pipes.All);
         start.Environment["PWD"] = Environment.CurrentDirectory;
-        using var process = Process.Start(start)!;
-        var bytes = input.ToArray();
-        var feeding = Task.Run(() =>
-        {
-            process.StandardInput.BaseStream.Write(bytes);
-            process.StandardInput.Close();
-        });
-        var error = process.StandardError.ReadToEndAsync();
-        using var output = new MemoryStream();
-        process.StandardOutput.BaseStream.CopyTo(output);
-        feeding.Wait();
-        process.WaitForExit();
-        return (process.ExitCode, output.ToArray(), error.Result);
+        var ended = ChildProcess.Run(start, input.ToArray());
+        return (ended.Code, ended.Bytes, ended.Error);
     }
 }

@@ -1,6 +1,6 @@
-using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Wetware.Testing;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Generator.Tests;
 
@@ -88,27 +88,18 @@ public sealed class MSBuildTests : IDisposable
 
     private (int Code, string Output) Build(string path)
     {
-        var start = new ProcessStartInfo(
+        var start = ChildProcess.Describe(
             Path.Combine(DotnetFolder, "dotnet"),
-            ["build", "-nologo", "-v", "q", "-nodeReuse:false", "-p:UseSharedCompilation=false", "-p:RunAnalyzers=false"]
-        )
-        {
-            WorkingDirectory = _folder.FullName,
-            RedirectStandardOutput = true,
-            UseShellExecute = false,
-        };
+            ["build", "-nologo", "-v", "q", "-nodeReuse:false", "-p:UseSharedCompilation=false", "-p:RunAnalyzers=false"],
+            Pipes.Output
+        );
+        start.WorkingDirectory = _folder.FullName;
         start.Environment["PATH"] = path;
         start.Environment["DOTNET_TieredPGO"] = "0";
 
         // The build must not inherit the environment variables of the test runner.
-        foreach (var name in start.Environment.Keys.Where(k => k.StartsWith("MSBUILD", StringComparison.OrdinalIgnoreCase)).ToArray())
-        {
-            start.Environment.Remove(name);
-        }
-
-        using var process = Process.Start(start)!;
-        var output = process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        return (process.ExitCode, output);
+        ChildProcess.RemoveVariables(start, "MSBUILD");
+        var ended = ChildProcess.Run(start);
+        return (ended.Code, ended.Output);
     }
 }

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
 using Wetware.Testing;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Legacy.Tests;
 
@@ -76,14 +77,15 @@ public sealed class OldProgramTests : IDisposable
     private Process Start(string sample, params string[] arguments)
     {
         var folder = Path.Combine(Conformance.Root, "tests", "Released", "11057b5", sample, "bin", "Release", "net10.0");
-        var start = new ProcessStartInfo("dotnet", [Path.Combine(folder, $"old-{sample.ToLowerInvariant()}.dll"), .. arguments])
-        {
-            WorkingDirectory = _folder,
-            UseShellExecute = false,
-            RedirectStandardOutput = true,
-            Environment = { ["TMPDIR"] = _folder, ["XDG_CACHE_HOME"] = _folder },
-        };
-        _started.Add(Process.Start(start)!);
+        var start = ChildProcess.Describe(
+            "dotnet",
+            [Path.Combine(folder, $"old-{sample.ToLowerInvariant()}.dll"), .. arguments],
+            Pipes.Output
+        );
+        start.WorkingDirectory = _folder;
+        start.Environment["TMPDIR"] = _folder;
+        start.Environment["XDG_CACHE_HOME"] = _folder;
+        _started.Add(ChildProcess.Start(start));
         return _started[^1];
     }
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Wetware.Fuzz.Processes;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Orleans.Tests;
 
@@ -29,7 +30,7 @@ internal sealed class SampleSilo(SampleSilo? founder) : IDisposable
             "--Logging:LogLevel:Default=Warning",
             .. founder is null ? [] : new[] { $"--Wetware:Join:0={founder._address}" },
         ];
-        _process = Process.Start(new ProcessStartInfo("dotnet", arguments) { UseShellExecute = false, RedirectStandardOutput = true })!;
+        _process = ChildProcess.Start("dotnet", arguments, Pipes.Output);
         _process.OutputDataReceived += (_, line) => _log.Enqueue(line.Data);
         _process.BeginOutputReadLine();
         await GetAsync("ready");

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Rpc.Tests;
 
@@ -17,19 +18,5 @@ internal static class Programs
     }
 
     /// <summary>Starts a program. The caller must end it.</summary>
-    public static Process Start(string program, string[] arguments)
-    {
-        var info = new ProcessStartInfo(program)
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            UseShellExecute = false,
-        };
-        foreach (var argument in arguments)
-        {
-            info.ArgumentList.Add(argument);
-        }
-
-        return Process.Start(info)!;
-    }
+    public static Process Start(string program, string[] arguments) => ChildProcess.Start(program, arguments);
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Wetware.Samples.Scheduler;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Scheduler.Tests;
 
@@ -10,24 +11,19 @@ internal sealed class SchedulerProcess : IDisposable
     private readonly Process _process;
 
     public SchedulerProcess(string folder, int workers) =>
-        _process = Process.Start(
-            new ProcessStartInfo(
-                Environment.ProcessPath is { } path && Path.GetFileNameWithoutExtension(path) == "dotnet" ? path : "dotnet",
-                [
-                    typeof(SchedulerNode).Assembly.Location,
-                    "--data",
-                    Path.Combine(folder, "a"),
-                    "--urls",
-                    "http://127.0.0.1:0",
-                    "--workers",
-                    workers.ToString(CultureInfo.InvariantCulture),
-                ]
-            )
-            {
-                RedirectStandardOutput = true,
-                UseShellExecute = false,
-            }
-        )!;
+        _process = ChildProcess.Start(
+            Environment.ProcessPath is { } path && Path.GetFileNameWithoutExtension(path) == "dotnet" ? path : "dotnet",
+            [
+                typeof(SchedulerNode).Assembly.Location,
+                "--data",
+                Path.Combine(folder, "a"),
+                "--urls",
+                "http://127.0.0.1:0",
+                "--workers",
+                workers.ToString(CultureInfo.InvariantCulture),
+            ],
+            Pipes.Output
+        );
 
     /// <summary>The URL of its REST service, once it has started.</summary>
     public async Task<Uri> UrlAsync(CancellationToken cancellationToken)

@@ -1,15 +1,11 @@
-using System.Diagnostics;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Testing;
 
-/// <summary>Sends signals through the shell, because a system need not have the program <c>kill</c>.</summary>
+/// <summary>Sends signals to processes that may have ended already.</summary>
 internal static class Signals
 {
     /// <param name="name">The name of the signal, without SIG.</param>
     /// <param name="processId">A process that the test has started.</param>
-    public static void Send(string name, int processId)
-    {
-        using var shell = Process.Start("sh", ["-c", $"kill -s {name} {processId}"]);
-        shell.WaitForExit();
-    }
+    public static void Send(string name, int processId) => ChildProcess.Signal(name, processId);
 }

@@ -1,3 +1,4 @@
+using Wetware.Tooling.Processes;
 using Wetware.Wasmtime;
 
 namespace Wetware.Wasm.Tests;
@@ -42,7 +43,7 @@ public sealed class CodeCacheTests : IDisposable
         Run(1);
         var path = Assert.Single(_folder.GetFiles()).FullName;
         File.Delete(path);
-        using var maker = System.Diagnostics.Process.Start("mkfifo", ["-m", "600", path]);
+        using var maker = ChildProcess.Start("mkfifo", ["-m", "600", path], Pipes.None);
         await maker.WaitForExitAsync(limit.Token);
         Assert.Equal(1, await Task.Run(() => Run(1), limit.Token).WaitAsync(limit.Token));
         Assert.Equal(1, Run(1));

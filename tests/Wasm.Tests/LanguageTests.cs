@@ -1,6 +1,6 @@
-using System.Diagnostics;
 using System.Text;
 using Wetware.Testing;
+using Wetware.Tooling.Processes;
 using Wetware.Wasm.Wasi;
 
 namespace Wetware.Wasm.Tests;
@@ -79,9 +79,7 @@ public class LanguageTests
         var output = Directory.CreateTempSubdirectory();
         try
         {
-            using var build = Process.Start(Path.Combine(folder, "build.sh"), [language, output.FullName]);
-            build.WaitForExit();
-            Assert.Equal(0, build.ExitCode);
+            Assert.Equal(0, ChildProcess.Run(Path.Combine(folder, "build.sh"), [language, output.FullName], Pipes.None).Code);
             var built = File.ReadAllBytes(Path.Combine(output.FullName, language + ".wasm"));
             if (language == "go" && Environment.GetEnvironmentVariable("WW_GOLDEN") == "rewrite")
             {
@@ -100,12 +98,7 @@ public class LanguageTests
     {
         try
         {
-            using var process = Process.Start(
-                new ProcessStartInfo(program, argument) { RedirectStandardOutput = true, UseShellExecute = false }
-            )!;
-            var text = process.StandardOutput.ReadToEnd();
-            process.WaitForExit();
-            return text;
+            return ChildProcess.Run(program, [argument], Pipes.Output).Output;
         }
         catch (System.ComponentModel.Win32Exception)
         {

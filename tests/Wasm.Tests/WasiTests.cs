@@ -1,6 +1,6 @@
-using System.Diagnostics;
 using System.Text;
 using Wetware.Testing;
+using Wetware.Tooling.Processes;
 using Wetware.Wasm.Wasi;
 
 namespace Wetware.Wasm.Tests;
@@ -123,9 +123,7 @@ public class WasiTests
         var output = Directory.CreateTempSubdirectory();
         try
         {
-            using var build = Process.Start(Path.Combine(folder, "build.sh"), output.FullName);
-            build.WaitForExit();
-            Assert.Equal(0, build.ExitCode);
+            Assert.Equal(0, ChildProcess.Run(Path.Combine(folder, "build.sh"), [output.FullName], Pipes.None).Code);
             foreach (var built in output.GetFiles("*.wasm"))
             {
                 Assert.Equal(File.ReadAllBytes(Path.Combine(folder, built.Name)), File.ReadAllBytes(built.FullName));
@@ -148,18 +146,12 @@ public class WasiTests
         var output = Path.GetTempFileName();
         try
         {
-            var start = new ProcessStartInfo("/usr/bin/clang", ["--target=wasm32-wasi", "-x", "c", "-", "-o", output])
-            {
-                RedirectStandardInput = true,
-                RedirectStandardError = true,
-                UseShellExecute = false,
-            };
-            using var clang = Process.Start(start)!;
-            clang.StandardInput.Write("int main(void) { return 0; }");
-            clang.StandardInput.Close();
-            clang.StandardError.ReadToEnd();
-            clang.WaitForExit();
-            return clang.ExitCode == 0;
+            var start = ChildProcess.Describe(
+                "/usr/bin/clang",
+                ["--target=wasm32-wasi", "-x", "c", "-", "-o", output],
+                Pipes.Input | Pipes.Error
+            );
+            return ChildProcess.Run(start, "int main(void) { return 0; }"u8.ToArray()).Code == 0;
         }
         finally
         {
@@ -167,13 +159,5 @@ public class WasiTests
         }
     }
 
-    private static string Version()
-    {
-        using var clang = Process.Start(
-            new ProcessStartInfo("clang", "--version") { RedirectStandardOutput = true, UseShellExecute = false }
-        )!;
-        var text = clang.StandardOutput.ReadToEnd();
-        clang.WaitForExit();
-        return text;
-    }
+    private static string Version() => ChildProcess.Run("clang", ["--version"]).Output;
 }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.WolverineServers.Tests;
 
@@ -11,20 +12,14 @@ internal sealed class Server : IDisposable
 
     public Server(string[] command, Dictionary<string, string>? environment = null)
     {
-        var start = new ProcessStartInfo(command[0], command[1..])
-        {
-            UseShellExecute = false,
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            WorkingDirectory = Path.GetTempPath(),
-        };
+        var start = ChildProcess.Describe(command[0], command[1..], Pipes.All);
+        start.WorkingDirectory = Path.GetTempPath();
         foreach (var (name, value) in environment ?? [])
         {
             start.Environment[name] = value;
         }
 
-        _process = Process.Start(start)!;
+        _process = ChildProcess.Start(start);
         _process.OutputDataReceived += (_, line) => _output.Enqueue(line.Data);
         _process.ErrorDataReceived += (_, line) => _output.Enqueue(line.Data);
         _process.BeginOutputReadLine();

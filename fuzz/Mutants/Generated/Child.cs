@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Fuzz.Mutants.Generated;
 
@@ -17,24 +18,15 @@ internal sealed class Child : IDisposable
 
     public Child(IEnumerable<string> arguments)
     {
-        var start = new ProcessStartInfo("dotnet", arguments)
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            UseShellExecute = false,
-            Environment =
-            {
-                ["DOTNET_GCHeapHardLimit"] = HeapMax,
-                ["DOTNET_gcConcurrent"] = "0",
-                // Simulated files are large and short-lived. On the large object heap, they would cause a full collection every few runs.
-                ["DOTNET_GCLOHThreshold"] = "200000",
-                ["DOTNET_GCgen0size"] = "4000000",
-                ["DOTNET_TieredPGO"] = "0",
-                ["WW_SEED"] = "1",
-            },
-        };
-        _process = Process.Start(start)!;
+        var start = ChildProcess.Describe("dotnet", arguments, Pipes.All);
+        start.Environment["DOTNET_GCHeapHardLimit"] = HeapMax;
+        start.Environment["DOTNET_gcConcurrent"] = "0";
+        // Simulated files are large and short-lived. On the large object heap, they would cause a full collection every few runs.
+        start.Environment["DOTNET_GCLOHThreshold"] = "200000";
+        start.Environment["DOTNET_GCgen0size"] = "4000000";
+        start.Environment["DOTNET_TieredPGO"] = "0";
+        start.Environment["WW_SEED"] = "1";
+        _process = ChildProcess.Start(start);
         _process.BeginErrorReadLine();
     }
 

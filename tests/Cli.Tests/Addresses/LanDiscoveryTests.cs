@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
 using Wetware.Cli.Tests.Programs;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Cli.Tests.Addresses;
 
@@ -73,15 +74,7 @@ public sealed class LanDiscoveryTests : IDisposable
         Assert.Contains("listens only on loopback", nodes[1].Error.ToString(), StringComparison.Ordinal);
         Assert.Single((await RunAsync(_net.Left, "ls", "--discover")).Succeeded().OutputLines);
 
-        var counters = await Ww.RunAsync(
-            new ProcessStartInfo("ip", ["netns", "exec", _net.Middle, "cat", "/proc/net/snmp"])
-            {
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-                UseShellExecute = false,
-            },
-            "cat"
-        );
+        var counters = await Ww.RunAsync(ChildProcess.Describe("ip", ["netns", "exec", _net.Middle, "cat", "/proc/net/snmp"]), "cat");
         Assert.Equal("0", counters.OutputLines.Last(static line => line.StartsWith("Udp:", StringComparison.Ordinal)).Split(' ')[2]);
         await RunAsync(_net.Left, "ls", "--discover", "lan", "--namespace", "marker", "--timeout", "2");
         Assert.Equal("marker", (string?)JsonNode.Parse(await watch.SaysAsync("{", ""))!["namespace"]);

@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Cli.Tests.Addresses;
 
@@ -36,8 +36,7 @@ internal sealed class Namespaces : IDisposable
     {
         foreach (var name in new[] { Left, Right, Middle })
         {
-            using var delete = Process.Start("ip", ["netns", "del", name]);
-            delete.WaitForExit();
+            ChildProcess.Run("ip", ["netns", "del", name]);
         }
     }
 
@@ -57,9 +56,7 @@ internal sealed class Namespaces : IDisposable
 
     private static void Run(params string[] arguments)
     {
-        using var process = Process.Start(new ProcessStartInfo("ip", arguments) { RedirectStandardError = true, UseShellExecute = false })!;
-        var error = process.StandardError.ReadToEnd();
-        process.WaitForExit();
-        Assert.SkipUnless(process.ExitCode == 0, $"ip {string.Join(' ', arguments)}: {error}");
+        var ended = ChildProcess.Run("ip", arguments);
+        Assert.SkipUnless(ended.Code == 0, $"ip {string.Join(' ', arguments)}: {ended.Error}");
     }
 }

@@ -1,6 +1,6 @@
-using System.Diagnostics;
 using Wetware.Cli.Tests.Programs;
 using Wetware.Testing;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Cli.Tests.Compatibility;
 
@@ -40,13 +40,10 @@ public sealed class RecordTests : IDisposable
     {
         Tools.Require("git");
         Tools.Require("shasum");
-        var start = new ProcessStartInfo(Tools.Require("bash"), ["-ec", $"{Repository}\n{change}\nbash .ci/compatibility"])
-        {
-            WorkingDirectory = _folder.FullPath,
-            UseShellExecute = false,
-            RedirectStandardError = true,
-            Environment = { ["SCRIPT"] = Path.Combine(Conformance.Root, ".ci", "compatibility"), ["GIT_CONFIG_GLOBAL"] = "/dev/null" },
-        };
+        var start = ChildProcess.Describe(Tools.Require("bash"), ["-ec", $"{Repository}\n{change}\nbash .ci/compatibility"], Pipes.Error);
+        start.WorkingDirectory = _folder.FullPath;
+        start.Environment["SCRIPT"] = Path.Combine(Conformance.Root, ".ci", "compatibility");
+        start.Environment["GIT_CONFIG_GLOBAL"] = "/dev/null";
         using var process = Ww.Start(start);
         var error = await Patience.For(process.StandardError.ReadToEndAsync(CancellationToken.None), "the check");
         await process.WaitForExitAsync(TestContext.Current.CancellationToken);

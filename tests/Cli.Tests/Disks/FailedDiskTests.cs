@@ -1,8 +1,8 @@
-using System.Diagnostics;
 using System.Globalization;
 using Wetware.Cli.Tests.Programs;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Cli.Tests.Disks;
 
@@ -96,11 +96,11 @@ public sealed class FailedDiskTests : IDisposable
 
     private static void LimitFiles(WwNode node, string bytes)
     {
-        using var prlimit = Process.Start(
-            "prlimit",
-            ["--pid", node.ProcessId.ToString(CultureInfo.InvariantCulture), $"--fsize={bytes}:unlimited"]
+        Assert.Equal(
+            0,
+            ChildProcess
+                .Run("prlimit", ["--pid", node.ProcessId.ToString(CultureInfo.InvariantCulture), $"--fsize={bytes}:unlimited"], Pipes.None)
+                .Code
         );
-        prlimit.WaitForExit();
-        Assert.Equal(0, prlimit.ExitCode);
     }
 }

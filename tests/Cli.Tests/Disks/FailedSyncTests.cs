@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using Wetware.Cli.Tests.Programs;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Cli.Tests.Disks;
 
@@ -18,7 +18,7 @@ public sealed class FailedSyncTests : IDisposable
         Assert.SkipUnless(OperatingSystem.IsLinux() && File.Exists(Compiler), "needs a C compiler on Linux");
         var (source, library, limit) = (_folder.File("fsync.c"), _folder.File("fsync.so"), TestContext.Current.CancellationToken);
         await File.WriteAllTextAsync(source, "#include <errno.h>\nint fsync(int file) { errno = EIO; return -1; }\n", limit);
-        using var compiler = Process.Start(Compiler, ["-shared", "-fPIC", "-o", library, source]);
+        using var compiler = ChildProcess.Start(Compiler, ["-shared", "-fPIC", "-o", library, source], Pipes.None);
         using var node = new WwNode("a", _folder.FullPath);
         await node.StartAsync();
         await compiler.WaitForExitAsync(limit);

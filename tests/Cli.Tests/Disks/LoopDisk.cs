@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Cli.Tests.Disks;
 
@@ -58,14 +58,7 @@ internal sealed class LoopDisk : IDisposable
         }
     }
 
-    private static bool Run(string program, params string[] arguments)
-    {
-        using var process = Process.Start(
-            new ProcessStartInfo(program, arguments) { RedirectStandardError = true, UseShellExecute = false }
-        )!;
-        process.WaitForExit();
-        return process.ExitCode == 0;
-    }
+    private static bool Run(string program, params string[] arguments) => ChildProcess.Run(program, arguments).Code == 0;
 
     internal readonly struct Frozen(LoopDisk disk) : IDisposable
     {

@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using Wetware.Core.Files;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Cli.Tests.Disks;
 
@@ -51,12 +51,5 @@ internal sealed class SmallDisk : IDisposable
         }
     }
 
-    private static int Run(string program, params string[] arguments)
-    {
-        using var process = Process.Start(
-            new ProcessStartInfo(program, arguments) { RedirectStandardError = true, UseShellExecute = false }
-        )!;
-        process.WaitForExit();
-        return process.ExitCode;
-    }
+    private static int Run(string program, params string[] arguments) => ChildProcess.Run(program, arguments).Code;
 }

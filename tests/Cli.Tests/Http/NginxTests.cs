@@ -7,6 +7,7 @@ using Wetware.Core.Identity;
 using Wetware.Fuzz.Processes;
 using Wetware.Host.Sessions;
 using Wetware.Testing;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Cli.Tests.Http;
 
@@ -83,13 +84,6 @@ public sealed class NginxTests
             folder.File("nginx.conf"),
             $"daemon off; master_process off; pid pid; events {{}} http {{ access_log off; {temporary} {local} }}"
         );
-        return new(
-            new System.Diagnostics.ProcessStartInfo(Nginx, ["-p", folder.FullPath, "-e", "stderr", "-c", "nginx.conf"])
-            {
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-                UseShellExecute = false,
-            }
-        );
+        return new(ChildProcess.Describe(Nginx, ["-p", folder.FullPath, "-e", "stderr", "-c", "nginx.conf"]));
     }
 }

@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using Wetware.Cli.Tests.Programs;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Cli.Tests.Members;
 
@@ -84,7 +84,7 @@ public class OldFolderTests
 
     private static async Task CopyAsync(string from, string to)
     {
-        using var copying = Process.Start("cp", ["-r", from, to]);
+        using var copying = ChildProcess.Start("cp", ["-r", from, to], Pipes.None);
         await copying.WaitForExitAsync(TestContext.Current.CancellationToken);
     }
 }

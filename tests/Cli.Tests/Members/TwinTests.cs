@@ -1,7 +1,7 @@
-using System.Diagnostics;
 using Wetware.Cli.Tests.Crashes;
 using Wetware.Cli.Tests.Programs;
 using Wetware.Fuzz.Processes;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Cli.Tests.Members;
 
@@ -17,7 +17,7 @@ public class TwinTests
         var original = trio.Nodes[2];
         var copy = folder.File("copy");
         Assert.Equal(0, await original.StopAsync());
-        using (var copying = Process.Start("cp", ["-r", original.Data, copy]))
+        using (var copying = ChildProcess.Start("cp", ["-r", original.Data, copy], Pipes.None))
         {
             await copying.WaitForExitAsync(TestContext.Current.CancellationToken);
         }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.IO.Compression;
 using System.Text.Json;
 using System.Xml.Linq;
@@ -122,11 +121,8 @@ public sealed class PackageTests : IDisposable
             start.ArgumentList.Add(argument);
         }
 
-        using var process = Process.Start(start)!;
-        var errors = process.StandardError.ReadToEndAsync(CancellationToken.None);
-        var output = await Patience.For(process.StandardOutput.ReadToEndAsync(CancellationToken.None), $"dotnet {arguments[0]}");
-        await process.WaitForExitAsync(TestContext.Current.CancellationToken);
-        Assert.True(process.ExitCode == 0, $"dotnet {string.Join(' ', arguments)}\n{output}\n{await errors}");
-        return output;
+        var ended = await Ww.RunAsync(start, $"dotnet {arguments[0]}");
+        Assert.True(ended.Code == 0, $"dotnet {string.Join(' ', arguments)}\n{ended.Output}\n{ended.Error}");
+        return ended.Output;
     }
 }

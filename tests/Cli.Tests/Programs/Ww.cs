@@ -1,5 +1,5 @@
-using System.Collections;
 using System.Diagnostics;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Cli.Tests.Programs;
 
@@ -55,51 +55,26 @@ internal static class Ww
     /// <summary>Runs any program to its end.</summary>
     public static async Task<Ended> RunAsync(ProcessStartInfo start, string command)
     {
-        using var process = Start(start);
-        var output = process.StandardOutput.ReadToEndAsync(CancellationToken.None);
-        var error = process.StandardError.ReadToEndAsync(CancellationToken.None);
-        try
-        {
-            await Patience.For(Task.WhenAll(output, error), $"the end of {command}");
-            await process.WaitForExitAsync(TestContext.Current.CancellationToken);
-        }
-        catch (TimeoutException late)
-        {
-            process.Kill();
-            throw new TimeoutException($"{command} hangs\n-- output\n{await output}\n-- error\n{await error}", late);
-        }
-
-        return new Ended(command, process.ExitCode, await output, await error);
+        var stop = TestContext.Current.CancellationToken;
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        limit.CancelAfter(Patience.Limit);
+        var ended = await ChildProcess.RunAsync(start, limit.Token);
+        stop.ThrowIfCancellationRequested();
+        return ended.IsKilled
+            ? throw new TimeoutException($"{command} hangs\n-- output\n{ended.Output}\n-- error\n{ended.Error}")
+            : new Ended(command, ended.Code, ended.Output, ended.Error);
     }
 
     /// <summary>The start info, without environment variables of the test runner.</summary>
     public static ProcessStartInfo StartInfo(IEnumerable<string> arguments)
     {
-        var start = new ProcessStartInfo("dotnet")
-        {
-            UseShellExecute = false,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        foreach (DictionaryEntry variable in Environment.GetEnvironmentVariables())
-        {
-            if (variable.Key is string name && name.StartsWith("WW_", StringComparison.Ordinal))
-            {
-                start.Environment.Remove(name);
-            }
-        }
+        var start = ChildProcess.Describe("dotnet", [s_program, .. arguments]);
+        ChildProcess.RemoveVariables(start, "WW_");
 
         // The developer's own ww configuration, such as saved contexts, must not apply.
         start.Environment["XDG_CONFIG_HOME"] = Path.Combine(AppContext.BaseDirectory, "no-configuration");
-        start.ArgumentList.Add(s_program);
-        foreach (var argument in arguments)
-        {
-            start.ArgumentList.Add(argument);
-        }
-
         return start;
     }
 
-    public static Process Start(ProcessStartInfo start) =>
-        Process.Start(start) ?? throw new InvalidOperationException($"{start.FileName} did not start");
+    public static Process Start(ProcessStartInfo start) => ChildProcess.Start(start);
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Wetware.Fuzz.Processes;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Host.Tests.Extensions;
 
@@ -34,10 +35,7 @@ internal sealed class RedisServer : IDisposable
             "--dbfilename",
             $"{Guid.NewGuid():N}.rdb",
         ];
-        var server = new RedisServer(
-            Process.Start(new ProcessStartInfo(program, arguments) { UseShellExecute = false, RedirectStandardOutput = true })!,
-            port
-        );
+        var server = new RedisServer(ChildProcess.Start(program, arguments, Pipes.Output), port);
         try
         {
             for (var said = ""; !said.Contains("Ready to accept connections", StringComparison.Ordinal); )

@@ -1,10 +1,10 @@
-using System.Diagnostics;
 using System.Text;
 using Wetware.Client;
 using Wetware.Client.Net;
 using Wetware.Host.Services.Processes;
 using Wetware.Host.Services.PubSub;
 using Wetware.Protocol.Wire;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Host.Tests.Processes;
 
@@ -89,13 +89,9 @@ public class RustGuestTests
 
     private static string Run(string program, params string[] arguments)
     {
-        using var process = System.Diagnostics.Process.Start(
-            new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, UseShellExecute = false }
-        )!;
-        var text = process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        Assert.Equal(0, process.ExitCode);
-        return text;
+        var ended = ChildProcess.Run(program, arguments, Pipes.Output);
+        Assert.Equal(0, ended.Code);
+        return ended.Output;
     }
 
     private static string Root()

@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using Wetware.Testing;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Host.Tests.Stories;
 
@@ -10,16 +10,11 @@ public sealed class EmbedTests
     [Long]
     public async Task The_sample_prints_what_was_published_and_finds_its_node()
     {
-        var start = new ProcessStartInfo(
+        var start = ChildProcess.Describe(
             "dotnet",
             [Path.Combine(Conformance.Root, "samples", "Embed", "bin", "Release", "net10.0", "embed.dll")]
-        )
-        {
-            UseShellExecute = false,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        using var process = Process.Start(start)!;
+        );
+        using var process = ChildProcess.Start(start);
         var errors = process.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken);
         var output = await process.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken).WaitAsync(TimeSpan.FromSeconds(90));
         Assert.Equal(("hello\nTrue\n", ""), (output, await errors));
