@@ -14,8 +14,7 @@ internal sealed class TrialFailure(string message) : Exception(message)
     }
 
     /// <summary>
-    /// Checks a rule about progress or resources, not safety. The failure's message contains "no progress", so a mutant that it kills does
-    /// not count towards the mutation score for safety.
+    /// Checks a rule about progress or resources, not safety. The failure's message contains "no progress".
     /// </summary>
     public static void UnlessLive(
         bool holds,

@@ -34,7 +34,9 @@ internal static class MutantFuzz
             Run(parsed.GetValue(names)!, parsed.GetValue(seed), (ulong)parsed.GetValue(seeds), parsed.GetValue(table))
         );
         var check = new Command("check", "Checks that each planted bug still has its passage, and that 'generated' can load its tests.");
-        check.SetAction(_ => CheckPassages() | CheckTests());
+        check.SetAction(_ =>
+            CheckPassages() | Generated.MutationScope.Simulated.Select(static part => part.Scope.Tests).OfType<string>().Max(CheckTests)
+        );
         command.Add(check);
         command.Add(new Generated.MutationCommand());
         command.Add(ClusterMutants.Command());
@@ -108,18 +110,18 @@ internal static class MutantFuzz
         return missing == 0 ? 0 : 1;
     }
 
-    private static int CheckTests()
+    private static int CheckTests(string project)
     {
-        if (!Generated.RaftTests.IsBuilt)
+        if (!Generated.LibraryTests.IsBuilt(project))
         {
-            Console.WriteLine("the tests of Raft are not built, so they are unchecked");
+            Console.WriteLine($"the tests of {project} are not built, so they are unchecked");
             return 0;
         }
 
         try
         {
-            var count = new Generated.RaftTests(new("tests")).Names.Count();
-            Console.WriteLine($"{count} tests of Raft loaded");
+            var count = new Generated.LibraryTests(new("tests"), project).Names.Count();
+            Console.WriteLine($"{count} tests of {project} loaded");
             return count > 0 ? 0 : 1;
         }
         catch (MutantException failure)

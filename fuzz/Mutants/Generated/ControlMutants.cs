@@ -109,8 +109,6 @@ internal static class ControlMutants
     /// <summary>Lists the survivors, and returns the score.</summary>
     private static double Report(List<Mutation> mutants, ControlHunt hunt)
     {
-        var labels = Label.ReadAll();
-        var equivalent = 0;
         foreach (
             var number in hunt.Alive()
                 .OrderBy(number => mutants[number].File, StringComparer.Ordinal)
@@ -118,14 +116,12 @@ internal static class ControlMutants
         )
         {
             var mutant = mutants[number];
-            var label = labels.GetValueOrDefault(mutant.Id);
-            equivalent += label is { IsEquivalent: true } ? 1 : 0;
-            Console.WriteLine($"{label?.Kind ?? (hunt.Reached.Contains(number) ? "survived" : "not reached"), -11} {mutant}");
+            Console.WriteLine($"{(hunt.Reached.Contains(number) ? "survived" : "not reached"), -11} {mutant}");
         }
 
-        var changing = mutants.Count(hunt.Includes) - equivalent;
-        Console.WriteLine($"killed {hunt.Killed.Count} of {changing}; {equivalent} more are labelled as equivalent");
-        return (double)hunt.Killed.Count / changing;
+        var total = mutants.Count(hunt.Includes);
+        Console.WriteLine($"killed {hunt.Killed.Count} of {total}");
+        return (double)hunt.Killed.Count / total;
     }
 
     /// <summary>

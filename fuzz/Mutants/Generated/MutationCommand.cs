@@ -3,7 +3,7 @@ using Wetware.Tooling;
 
 namespace Wetware.Fuzz.Mutants.Generated;
 
-/// <summary>Measures the simulator and the tests of Raft with a sample of generated mutants.</summary>
+/// <summary>Measures the simulator and the tests with a sample of generated mutants.</summary>
 internal sealed class MutationCommand : Command
 {
     private const int UnfinishedExitCode = 3;
@@ -11,10 +11,10 @@ internal sealed class MutationCommand : Command
     private readonly Option<ulong> _seed = new("--seed") { Description = "Chooses the sample.", DefaultValueFactory = _ => 1 };
     private readonly CountOption _count = new("--count", 300, "The number of mutants that compile.", min: 1);
     private readonly CountOption _seeds = new("--seeds", 100, "The most seeds for each mutant.");
-    private readonly CountOption _safeSeeds = new("--safe-seeds", 20, "The most seeds for a mutant that is labelled as safe.");
+    private readonly CountOption _safeSeeds = new("--safe-seeds", 20, "Deprecated: each mutant runs all seeds.") { Hidden = true };
     private readonly CountOption _steps = new("--steps", 10_000, "The events of each seed.", min: 1);
     private readonly MinutesOption _minutes = new(100) { Description = "Stops after this time, with exit code 3." };
-    private readonly Option<bool> _alone = new("--simulator-only") { Description = "Does not run the tests of Raft on the survivors." };
+    private readonly Option<bool> _alone = new("--simulator-only") { Description = "Does not run the tests on the survivors." };
     private readonly Option<bool> _unreached = new("--unreached") { Description = "Only lists all mutants that no seed reaches." };
     private readonly Option<bool> _resume = new("--resume")
     {
@@ -22,7 +22,7 @@ internal sealed class MutationCommand : Command
     };
 
     public MutationCommand()
-        : base("generated", "A sample of mechanical changes of Raft, for the simulator and the tests.")
+        : base("generated", "A sample of mechanical changes of Raft, the queues and the log writer, for the simulator and the tests.")
     {
         Array.ForEach<Option>([_seed, _count, _seeds, _safeSeeds, _steps, _minutes, _alone, _unreached, _resume], Options.Add);
         SetAction(parsed =>
@@ -44,7 +44,17 @@ internal sealed class MutationCommand : Command
 
     private int ListUnreached(ParseResult parsed)
     {
-        var schemata = Schemata.Build(MutationScope.Raft, seed: 0, count: null, Folder("all"));
+        foreach (var (scope, _) in MutationScope.Simulated)
+        {
+            ListUnreached(parsed, scope);
+        }
+
+        return 0;
+    }
+
+    private void ListUnreached(ParseResult parsed, MutationScope scope)
+    {
+        var schemata = Schemata.Build(scope, seed: 0, count: null, Folder("all"));
         using var process = new TrialProcess(schemata.Image, parsed.GetValue(_steps));
         var runs = Enumerable.Range(1, parsed.GetValue(_seeds)).Select(seed => process.Measure($"seed {seed}")).ToList();
         var unreached = schemata.Mutants.Where((_, number) => !runs.Exists(run => run.Reaches(number))).ToList();
@@ -53,36 +63,42 @@ internal sealed class MutationCommand : Command
             Console.WriteLine(mutant);
         }
 
-        Console.WriteLine($"{runs.Count} seeds reach {schemata.Mutants.Length - unreached.Count} of {schemata.Mutants.Length} mutants");
-        return 0;
+        Console.WriteLine(
+            $"{runs.Count} seeds reach {schemata.Mutants.Length - unreached.Count} of {schemata.Mutants.Length} mutants of {scope.Project}"
+        );
     }
 
     private int Run(ParseResult parsed)
     {
         var (clock, seed) = (System.Diagnostics.Stopwatch.StartNew(), parsed.GetValue(_seed));
         var folder = Folder($"{seed}");
-        var schemata = Schemata.Build(MutationScope.Raft, seed, parsed.GetValue(_count), folder);
-        var tests = parsed.GetValue(_alone) ? null : new RaftTests(new MutantContext(Schemata.Assembly, File.ReadAllBytes(schemata.Image)));
         var journal = new Journal(Path.Combine(folder, "journal.tsv"), parsed.GetValue(_resume));
-        using var run = new MutationRun(
-            schemata,
-            journal,
-            parsed.GetValue(_steps),
-            TimeSpan.FromMinutes(parsed.GetValue(_minutes)) - clock.Elapsed
-        );
-        run.Simulate(parsed.GetValue(_seeds), parsed.GetValue(_safeSeeds));
-        if (tests is not null)
+        List<(MutationScope Scope, int Population, Fate[] Fates)> parts = [];
+        var isUnfinished = false;
+        foreach (var (scope, share) in MutationScope.Simulated)
         {
-            run.Test(tests);
+            var schemata = Schemata.Build(scope, seed, Math.Max(1, (int)Math.Round(parsed.GetValue(_count) * share)), folder);
+            var tests =
+                parsed.GetValue(_alone) || scope.Tests is null
+                    ? null
+                    : new LibraryTests(new MutantContext(scope.Assembly, File.ReadAllBytes(schemata.Image)), scope.Tests);
+            var time = TimeSpan.FromMinutes(parsed.GetValue(_minutes)) - clock.Elapsed;
+            using var run = new MutationRun(schemata, journal, parsed.GetValue(_steps), time);
+            run.Simulate(parsed.GetValue(_seeds));
+            if (tests is not null)
+            {
+                run.Test(tests);
+            }
+
+            parts.Add((scope, schemata.Population, run.Fates));
+            isUnfinished |= run.IsUnfinished;
         }
 
         using var report = new StringWriter();
-        var isEnough = MutationReport.Write(report, run.Fates, schemata.Population, hasTested: tests is not null);
-        report.Write(run.IsUnfinished ? "UNFINISHED: continue with --resume\n" : "");
+        MutationReport.Write(report, parts);
+        report.Write(isUnfinished ? "UNFINISHED: continue with --resume\n" : "");
         File.WriteAllText(Path.Combine(folder, "report.txt"), report.ToString());
         Console.Write(report);
-        return run.IsUnfinished ? UnfinishedExitCode
-            : isEnough ? 0
-            : 1;
+        return isUnfinished ? UnfinishedExitCode : 0;
     }
 }

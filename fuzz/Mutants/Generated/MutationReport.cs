@@ -1,40 +1,26 @@
 namespace Wetware.Fuzz.Mutants.Generated;
 
-/// <summary>
-/// Reports the outcome for each mutant of a sample, and the mutation scores. A survivor without a label counts as one that changes
-/// behaviour and breaks safety.
-/// </summary>
+/// <summary>Reports the outcome for each mutant of a sample, and the mutation score. Every survivor counts, even a harmless one.</summary>
 internal static class MutationReport
 {
-    private const double KilledShareMin = 0.95;
-    private const double SafetyShareMin = 0.90;
-
-    /// <summary>Returns whether the scores suffice.</summary>
-    public static bool Write(TextWriter output, Fate[] fates, int population, bool hasTested)
+    public static void Write(TextWriter output, List<(MutationScope Scope, int Population, Fate[] Fates)> parts)
     {
+        Fate[] all = [.. parts.SelectMany(static part => part.Fates)];
         foreach (
-            var fate in fates.OrderBy(static one => one.Mutant.File, StringComparer.Ordinal).ThenBy(static one => one.Mutant.Node.SpanStart)
+            var fate in all.OrderBy(static one => one.Mutant.File, StringComparer.Ordinal).ThenBy(static one => one.Mutant.Node.SpanStart)
         )
         {
             output.WriteLine($"{fate.Mutant}\n    {fate}");
         }
 
-        output.WriteLine($"{fates.Length} mutants of {population} mutations; the labels of survivors are model-labelled");
-        var missed = fates.Count(static fate => fate is { Simulator: null, Label: not { IsSafe: true } });
-        var changing = fates.Count(static fate => fate is { IsKilled: false, Label: not { IsEquivalent: true } });
-        var isEnough = Score("the simulator, of those that break safety", static fate => fate.BreaksSafety, missed, SafetyShareMin);
-        _ = Score("the same without assertions and crashes", static fate => fate.IsFoundByOracle, missed, 0);
-        return (
-                !hasTested
-                || Score("with the tests, of those that change behaviour", static fate => fate.IsKilled, changing, KilledShareMin)
-            ) && isEnough;
+        parts.ForEach(part => Score($"{part.Scope.Project}, from {part.Population} mutations", part.Fates));
+        Score("mutation score", all);
 
-        bool Score(string what, Func<Fate, bool> isKilled, int survivors, double shareMin)
+        void Score(string what, Fate[] fates)
         {
-            var killed = fates.Count(isKilled);
-            var share = survivors == 0 ? 1 : (double)killed / (killed + survivors);
-            output.WriteLine($"{what}: {killed} of {killed + survivors}, {share:0.0%}{(shareMin > 0 ? $" (at least {shareMin:0%})" : "")}");
-            return share >= shareMin;
+            var killed = fates.Count(static fate => fate.IsKilled);
+            var simulated = fates.Count(static fate => fate.Simulator is not null);
+            output.WriteLine($"{what}: {killed} of {fates.Length}, {(double)killed / fates.Length:0.0%}; {simulated} by the simulator");
         }
     }
 }

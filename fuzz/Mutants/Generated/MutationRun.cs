@@ -16,7 +16,6 @@ internal sealed class MutationRun(Schemata schemata, Journal journal, int steps,
     /// <summary>Each process JIT-compiles the code for itself, and may take 2 GiB.</summary>
     private const int ProcessesMax = 4;
 
-    private readonly Dictionary<string, Label> _labels = Label.ReadAll();
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private readonly TrialProcess[] _processes =
     [
@@ -28,26 +27,18 @@ internal sealed class MutationRun(Schemata schemata, Journal journal, int steps,
 
     /// <summary>The outcome for each mutant so far, in the order of the mutants' numbers.</summary>
     public Fate[] Fates =>
-        Array.ConvertAll(schemata.Mutants, one => new Fate(
-            one,
-            journal.Find(one.Id, BySimulator),
-            journal.Find(one.Id, ByTests),
-            _labels.GetValueOrDefault(one.Id)
-        ));
+        Array.ConvertAll(schemata.Mutants, one => new Fate(one, journal.Find(one.Id, BySimulator), journal.Find(one.Id, ByTests)));
 
     /// <summary>Runs one seed after another against all mutants that are still alive. Most mutants fail the first seed.</summary>
     /// <param name="seeds">The number of seeds.</param>
-    /// <param name="safeSeeds">
-    /// The number of seeds for a mutant that is labelled as safe. It still runs, because a seed could refute the label.
-    /// </param>
-    public void Simulate(int seeds, int safeSeeds)
+    public void Simulate(int seeds)
     {
         var build = BuildOf($"{steps} {typeof(Testing.Simulator).Module.ModuleVersionId} {typeof(Raft.Worlds).Module.ModuleVersionId}");
         for (var seed = 1; seed <= seeds && !IsUnfinished; seed++)
         {
             var left = Fates
                 .Index()
-                .Where(one => one.Item.Simulator is null && (seed <= safeSeeds || one.Item.Label is not { IsSafe: true }))
+                .Where(one => one.Item.Simulator is null)
                 .Where(one => int.Parse(journal.Find(one.Item.Mutant.Id, build) ?? "0", CultureInfo.InvariantCulture) < seed)
                 .ToArray();
             Console.Error.WriteLine($"{_clock.Elapsed:hh\\:mm\\:ss} seed {seed}: {left.Length} mutants to try");
@@ -60,15 +51,13 @@ internal sealed class MutationRun(Schemata schemata, Journal journal, int steps,
     }
 
     /// <summary>Each survivor runs the tests that reach it, the quickest first.</summary>
-    public void Test(RaftTests tests)
+    public void Test(LibraryTests tests)
     {
         var (build, baselines) = (BuildOf($"{tests.Build}"), new ConcurrentBag<Baseline>());
         ForEach(tests.Names, (process, name) => baselines.Add(Measure(process, name, build)));
         var left = Fates
             .Index()
-            .Where(one =>
-                one.Item is { IsKilled: false, Label: not { IsEquivalent: true } } && journal.Find(one.Item.Mutant.Id, build) is null
-            )
+            .Where(one => !one.Item.IsKilled && journal.Find(one.Item.Mutant.Id, build) is null)
             .OrderBy(one => baselines.Where(test => test.Reaches(one.Index)).Sum(static test => test.Time.Ticks))
             .ToArray();
         Console.Error.WriteLine($"{_clock.Elapsed:hh\\:mm\\:ss} {baselines.Count} tests: {left.Length} mutants to try");

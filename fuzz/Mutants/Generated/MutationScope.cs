@@ -5,7 +5,15 @@ namespace Wetware.Fuzz.Mutants.Generated;
 /// <param name="Paths">The starts of the paths of its files, below that folder.</param>
 internal sealed record MutationScope(string Project, params string[] Paths)
 {
-    public static MutationScope Raft { get; } = new("Raft", "Consensus/", "Tracking/", "Quorums/", "Log/") { UsesMax = 50_000_000 };
+    public static MutationScope Raft { get; } =
+        new("Raft", "Consensus/", "Tracking/", "Quorums/", "Log/") { UsesMax = 50_000_000, Tests = "Raft.Tests" };
+
+    public static MutationScope Queue { get; } = new("Queue", "") { UsesMax = 50_000_000, Tests = "Queue.Tests" };
+
+    public static MutationScope LogWriter { get; } = new("Node/Runtime", "Consensus/Storage/LogWriter.cs");
+
+    /// <summary>The code that the Raft simulator runs, with each part's share of a sample.</summary>
+    public static (MutationScope Scope, double Share)[] Simulated { get; } = [(Raft, 0.45), (Queue, 0.45), (LogWriter, 0.1)];
 
     public static MutationScope ControlPlane { get; } =
         new(
@@ -40,10 +48,14 @@ internal sealed record MutationScope(string Project, params string[] Paths)
     /// </summary>
     public int UsesMax { get; private init; } = 2_000_000;
 
+    /// <summary>The project whose tests run against the survivors of the simulator; null if there is none.</summary>
+    public string? Tests { get; private init; }
+
     public string Assembly => $"Wetware.{Path.GetFileName(Project)}";
 
     /// <summary>The real files of the log are left out, because the Raft simulator replaces them.</summary>
     public bool Contains(string file) =>
         Paths.Any(path => file.StartsWith($"{Project}/{path}", StringComparison.Ordinal))
+        && !file.StartsWith($"{Project}/obj/", StringComparison.Ordinal)
         && !file.StartsWith("Raft/Log/Files/", StringComparison.Ordinal);
 }

@@ -15,8 +15,6 @@ namespace Wetware.Fuzz.Mutants.Generated;
 /// <param name="Image">The path of the assembly. Its name differs between samples and between versions of the sources.</param>
 internal sealed record Schemata(Mutation[] Mutants, int Population, string Image)
 {
-    public const string Assembly = "Wetware.Raft";
-
     /// <summary>Takes the first mutations of the seed's order that compile. A build of the same ones in the folder is used again.</summary>
     /// <param name="scope">What is mutated.</param>
     /// <param name="seed">Decides the order.</param>

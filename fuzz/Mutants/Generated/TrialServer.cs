@@ -24,10 +24,12 @@ internal static class TrialServer
 
     private static void Serve(string path, long events)
     {
-        var (context, answers) = (new MutantContext(Schemata.Assembly, File.ReadAllBytes(path)), Console.Out);
+        var assembly = System.Reflection.AssemblyName.GetAssemblyName(path).Name;
+        var scope = MutationScope.Simulated.Single(part => part.Scope.Assembly == assembly).Scope;
+        var (context, answers) = (new MutantContext(scope.Assembly, File.ReadAllBytes(path)), Console.Out);
         var hunt = context.LoadFromAssemblyName(typeof(RaftHunt).Assembly.GetName()).GetType(typeof(RaftHunt).FullName!)!;
-        var activate = context.LoadFromAssemblyName(new(Schemata.Assembly)).GetType("MutantSwitch")!.GetMethod("Activate")!;
-        var tests = new Lazy<RaftTests>(() => new(context));
+        var activate = context.LoadFromAssemblyName(new(scope.Assembly)).GetType("MutantSwitch")!.GetMethod("Activate")!;
+        var tests = new Lazy<LibraryTests>(() => new(context, scope.Tests!));
         Console.SetOut(TextWriter.Null);
         while (Console.ReadLine()?.Split(' ') is [var mutant, .. var trial])
         {

@@ -3,31 +3,30 @@ using System.Runtime.Loader;
 
 namespace Wetware.Fuzz.Mutants.Generated;
 
-/// <summary>Calls the built tests of Raft directly. Their own runner would need a process, and seconds, for each mutant.</summary>
-internal sealed class RaftTests
+/// <summary>Calls the built tests of a library directly. Their own runner would need a process, and seconds, for each mutant.</summary>
+internal sealed class LibraryTests
 {
     private readonly Dictionary<string, (MethodInfo Method, object?[] Arguments)> _tests;
 
-    /// <param name="context">Has the build of Raft to test.</param>
+    /// <param name="context">Has the build of the library to test.</param>
+    /// <param name="project">The folder of the tests, below tests/.</param>
     /// <exception cref="MutantException">The tests are not built.</exception>
-    public RaftTests(AssemblyLoadContext context)
+    public LibraryTests(AssemblyLoadContext context, string project)
     {
-        var folder = Folder;
+        var folder = FolderOf(project);
         context.Resolving += (_, name) => Load(name.Name);
-        var assembly = Load("Wetware.Raft.Tests") ?? throw new MutantException("build tests/Raft.Tests first, or add --simulator-only");
+        var assembly = Load($"Wetware.{project}") ?? throw new MutantException($"build tests/{project} first, or add --simulator-only");
         Build = assembly.ManifestModule.ModuleVersionId;
         _tests = (
             from type in assembly.GetExportedTypes()
             from method in type.GetMethods()
             from row in RowsOf(method).Index()
-            select KeyValuePair.Create($"{type.Name}.{method.Name}#{row.Index}", (method, row.Item))
+            select KeyValuePair.Create($"{type.FullName}.{method.Name}#{row.Index}", (method, row.Item))
         ).ToDictionary(StringComparer.Ordinal);
 
         Assembly? Load(string? name) =>
             Path.Combine(folder, name + ".dll") is var path && File.Exists(path) ? context.LoadFromAssemblyPath(path) : null;
     }
-
-    public static bool IsBuilt => File.Exists(Path.Combine(Folder, "Wetware.Raft.Tests.dll"));
 
     /// <summary>Differs between builds of the tests.</summary>
     public Guid Build { get; }
@@ -35,8 +34,10 @@ internal sealed class RaftTests
     /// <summary>Each fact, and each inline row of a theory.</summary>
     public IEnumerable<string> Names => _tests.Keys;
 
-    private static string Folder =>
-        Path.Combine(Sources.Root(), "tests/Raft.Tests/bin/Release", new DirectoryInfo(AppContext.BaseDirectory).Name);
+    public static bool IsBuilt(string project) => File.Exists(Path.Combine(FolderOf(project), $"Wetware.{project}.dll"));
+
+    private static string FolderOf(string project) =>
+        Path.Combine(Sources.Root(), $"tests/{project}/bin/Release", new DirectoryInfo(AppContext.BaseDirectory).Name);
 
     /// <summary>Returns how a test fails; null if it passes or is skipped.</summary>
     public string? Run(string name)
