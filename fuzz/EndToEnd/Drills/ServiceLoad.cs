@@ -169,7 +169,10 @@ internal sealed class ServiceLoad : IAsyncDisposable
                 await visitor.Session.Topics.PublishAsync(Topic + name, data);
                 Expect.That(await news.MoveNextAsync());
                 await visitor.Session.Blobs.GetAsync(blob, Stream.Null);
-                Expect.Equal(_drill.Nodes.Count, await visitor.Session.QueryAsync(Query.All).CountAsync());
+
+                // The routing table is eventually consistent, and no part of readiness. A node that has missed a change of the authority
+                // learns the new key just before it is ready, and only then can gossip bring it the records that depend on that key.
+                await Expect.UntilAsync(3, async () => await visitor.Session.QueryAsync(Query.All).CountAsync() == _drill.Nodes.Count);
                 using var search = visitor.Session.Services.Find(name);
                 Expect.That(await search.ReadAsync().AnyAsync());
             }
