@@ -69,11 +69,14 @@ internal static class MonitorHooks
             interruption = failure;
         }
 
+        // From .NET 11 on, a wait that has timed out can still be pulsed until it has the lock again (System.Threading.Condition).
+        thread.EndingWait = Environment.Version.Major > 10 ? pulse : null;
         for (; depth > 0; depth--)
         {
             Enter(gate);
         }
 
+        thread.EndingWait = null;
         return interruption is null ? pulse.IsPulsed : throw interruption;
     }
 
@@ -211,7 +214,7 @@ internal static class MonitorHooks
 
     private static IEnumerable<PulseWait> WaitsFor(object gate) =>
         (ControlledThread.Current?.Scheduler.Threads ?? [])
-            .Select(static thread => thread.Resource)
+            .Select(static thread => thread.EndingWait ?? thread.Resource)
             .OfType<PulseWait>()
             .Where(wait => wait.Gate == gate && !wait.IsPulsed);
 

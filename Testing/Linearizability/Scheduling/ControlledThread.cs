@@ -56,6 +56,9 @@ internal sealed class ControlledThread(Scheduler scheduler, int id, string name,
     /// <summary>The lock, task or other object that it waits for.</summary>
     public object? Resource { get; set; }
 
+    /// <summary>A wait for a pulse that still counts while the thread takes its lock again; null if there is none.</summary>
+    public object? EndingWait { get; set; }
+
     /// <summary>The mode, such as read or write, in which the thread is waiting for a lock that has several modes.</summary>
     public object? Request { get; set; }
 
