@@ -105,7 +105,9 @@ public sealed class WithoutModelTests
             ShrinkTimeout = TimeSpan.FromSeconds(1),
             ReportFolder = null,
         };
-        Assert.Throws<LinearizabilityException>(() => AccountOf(isAtomic: false).Fuzz(options, Stop));
+
+        // A mere yield lets calls overlap only while a second core is free.
+        Assert.Throws<LinearizabilityException>(() => AccountOf(isAtomic: false, isSlow: true).Fuzz(options, Stop));
         Assert.NotEqual(0, AccountOf(isAtomic: true).Fuzz(options with { Programs = 10 }, Stop).OverlappingRuns);
     }
 
@@ -144,11 +146,11 @@ public sealed class WithoutModelTests
     private static string Fails<T>(Linearizable<T> test) =>
         Assert.Throws<LinearizabilityException>(() => test.Explore(s_search, Stop)).Message;
 
-    private static Linearizable<Account> AccountOf(bool isAtomic)
+    private static Linearizable<Account> AccountOf(bool isAtomic, bool isSlow = false)
     {
         var amounts = Gen.Choose(1, 2).ToArbitrary();
         return Linearizable
-            .Of(() => new Account(isAtomic))
+            .Of(() => new Account(isAtomic, isSlow))
             .Operation(amounts, static (account, amount) => account.Deposit(amount))
             .Operation(amounts, static (account, amount) => account.WithdrawAsync(amount));
     }
@@ -156,7 +158,7 @@ public sealed class WithoutModelTests
     /// <summary>FsCheck generates only public types.</summary>
     public sealed record Key(string Name);
 
-    private sealed class Account(bool isAtomic)
+    private sealed class Account(bool isAtomic, bool isSlow = false)
     {
         private readonly Lock _gate = new();
         private int _balance;
@@ -167,6 +169,7 @@ public sealed class WithoutModelTests
         {
             var isCovered = Volatile.Read(ref _balance) >= amount;
             await Task.Yield();
+            await (isSlow ? Task.Delay(1) : Task.CompletedTask);
             lock (_gate)
             {
                 isCovered = isAtomic ? Volatile.Read(ref _balance) >= amount : isCovered;
