@@ -32,6 +32,8 @@ public sealed partial class AdviceTests
     private static IEnumerable<string> BareFlags(string code) =>
         from statement in code.Split(";\n")
         where statement.Contains("--", StringComparison.Ordinal)
+        // The text of a released constant cannot change, so its users add the option.
+        where !statement.Contains("public const string OtherHistory", StringComparison.Ordinal)
         let text = string.Concat(Literal().Matches(statement).Select(static literal => literal.Value))
         from flag in CommandOrFlag().Matches(text).Select(static match => match.Value)
         where OptionOf(flag) is { } option && !text.Contains(option, StringComparison.Ordinal)

@@ -9,7 +9,7 @@ public static class QuorumAdvice
     /// <summary>Why a node whose log belongs to another cluster is not admitted.</summary>
     public const string OtherHistory =
         "it has the data of another cluster, which cannot be merged. Stop it, keep its data folder, and start it again with --join and a "
-        + "new, empty one (option Join)";
+        + "new, empty one";
 
     /// <summary>Why a group has no leader.</summary>
     /// <param name="voters">The number of voters.</param>

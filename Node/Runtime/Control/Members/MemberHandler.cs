@@ -266,7 +266,7 @@ internal sealed class MemberHandler(NodeEnvironment env, ILocalMember consensus,
                 {
                     throw new WetwareException(
                         FailureReason.Conflict,
-                        $"node {order.Peer} cannot be a member: {QuorumAdvice.OtherHistory}"
+                        $"node {order.Peer} cannot be a member: {QuorumAdvice.OtherHistory} (option Join)"
                     );
                 }
 
