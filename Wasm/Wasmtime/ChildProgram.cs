@@ -21,6 +21,15 @@ internal static class ChildProgram
 
     public static bool CanStart { get; } = Array.TrueForAll([s_assembly, s_libraries, s_runtime, s_dotnet], File.Exists);
 
+    /// <summary>
+    /// The child's standard input, without a buffer. The stream that .NET offers on Windows has one: it holds short writes back, and lets
+    /// asynchronous writes overtake them. <see cref="End"/> closes the pipe.
+    /// </summary>
+    public static Stream InputOf(Process child) =>
+        child.StandardInput.BaseStream is FileStream buffered
+            ? new FileStream(buffered.SafeFileHandle, FileAccess.Write, bufferSize: 0)
+            : child.StandardInput.BaseStream;
+
     /// <summary>Kills a child, and releases its pipes.</summary>
     public static void End(Process child)
     {

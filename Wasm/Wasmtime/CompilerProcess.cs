@@ -71,7 +71,7 @@ internal sealed class CompilerProcess : IDisposable
             using var checks = Guard.Unowned.CreateTimer(TimeProvider.System, Check);
             checks.Change(TimeSpan.FromMilliseconds(CheckMilliseconds), TimeSpan.FromMilliseconds(CheckMilliseconds));
             using var cancellation = Guard.Unowned.Register(_child.Kill, options.Cancellation);
-            var (request, answer) = (new BinaryWriter(_child.StandardInput.BaseStream), new BinaryReader(_child.StandardOutput.BaseStream));
+            var (request, answer) = (new BinaryWriter(ChildProgram.InputOf(_child)), new BinaryReader(_child.StandardOutput.BaseStream));
             request.Write(Outline.IsComponent(bytes));
             settings.Write(request);
             request.Write(bytes.Length);

@@ -39,8 +39,9 @@ internal sealed class ComponentInstance(Store store, ComponentJob job) : IInstan
         {
             store.ChildProcessId = child.Id;
             using var stop = Guard.Unowned.Register(child.Kill, store.Stopping);
-            job.Write(new BinaryWriter(child.StandardInput.BaseStream));
-            _ = FeedAsync(child.StandardInput.BaseStream, over.Token);
+            var input = ChildProgram.InputOf(child);
+            job.Write(new BinaryWriter(input));
+            _ = FeedAsync(input, over.Token);
             var code = Follow(child);
             return _reading?.Exception?.InnerException is { } broken ? throw Trap($"broken input ({broken.Message})")
                 : code != 0 ? throw new WasiExitException(code)
