@@ -33,7 +33,7 @@ public sealed class ManifestTests : IDisposable
 
         var file = manifest.Generate(manifest.Entries[1]);
 
-        Assert.Equal("two/b.g.cs", file.Path);
+        Assert.Equal(Path.Combine("two", "b.g.cs"), file.Path);
         Assert.Contains("namespace Second.Names;", file.Text, StringComparison.Ordinal);
         Assert.Contains("internal static class B", file.Text, StringComparison.Ordinal);
         Assert.Contains("global::First.Names.A.Reader A ", file.Text, StringComparison.Ordinal);

@@ -46,7 +46,9 @@ public class CrowdTests
         var (stacks, other) = (new GuestStacks(), new Runtime.StackShare(new(), 0, static () => Assert.Fail("evicted by strangers")));
         other.Fit(4 << 20);
         var stores = Array.ConvertAll(ends, _ => new Store(StoreOptions.Default with { Stacks = stacks }));
-        var threads = Enumerable.Range(0, Count).Select(i => Descend(i, i is 0 or Count - 1 ? 1_000 : 15_000)).ToList();
+
+        // Each guest alone must fit its stack, also on Windows x64, where a frame has 32 more bytes of shadow space.
+        var threads = Enumerable.Range(0, Count).Select(i => Descend(i, i is 0 or Count - 1 ? 1_000 : 10_000)).ToList();
         Array.ForEach(stores, static store => store.Interrupt());
         threads.ForEach(static thread => thread.Join());
         Assert.Equal((TrapKind.Interrupted, TrapKind.Interrupted), (ends[0], ends[^1]));

@@ -62,6 +62,8 @@ public class LanguageTests
     [InlineData("go", "/usr/lib/go-1.23/bin/go", "go1.23.5 ", "/usr/lib/go-1.23/bin/go")]
     public void Its_binary_matches_its_source(string language, string compiler, string version, string library)
     {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "the build needs a POSIX shell");
+
         // npm has no fixed install folder, so NODE_PATH specifies it.
         var path =
             language == "assemblyscript" ? Path.Combine(Environment.GetEnvironmentVariable("NODE_PATH") ?? "/nowhere", library) : library;

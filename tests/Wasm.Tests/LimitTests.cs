@@ -117,6 +117,7 @@ public class LimitTests
     [MemberData(nameof(Modules))]
     public void A_module_beyond_a_limit_is_refused_by_its_name(string name, ModuleLimits limits, byte[] module)
     {
+        Assert.SkipWhen(OperatingSystem.IsWindows() && limits.CompileTimeMax.Ticks == 1, "Windows counts processor time in steps of 16 ms");
         var refusal = Assert.Throws<ModuleException>(() => CompiledModule.Compile(module, new CompileOptions { Limits = limits }));
         Assert.Equal(ModuleFault.LimitExceeded, refusal.Fault);
         Assert.Contains(name, refusal.Reason, StringComparison.Ordinal);

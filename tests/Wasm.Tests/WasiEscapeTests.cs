@@ -74,6 +74,7 @@ public sealed class WasiEscapeTests : IDisposable
     [InlineData("link2/../secret", "link")]
     public void A_link_that_leads_outside_may_be_made_and_is_not_followed(string target, string path)
     {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "symbolic links need a privilege there");
         _guest.Change("path_create_directory", Data, "a");
         Assert.Equal(Errno.Success, _guest.Link("..", Data, "link2"));
         Assert.Equal(Errno.Success, _guest.Link(target, Data, "link"));
@@ -109,6 +110,7 @@ public sealed class WasiEscapeTests : IDisposable
     [Fact]
     public void A_link_to_itself_is_a_loop()
     {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "symbolic links need a privilege there");
         _guest.Link("link", Data, "link");
         Assert.Equal(Errno.Loop, _guest.Open(Data, "link"));
         Assert.Equal(Errno.Loop, _guest.Open(Data, "link", follow: false));
@@ -118,6 +120,7 @@ public sealed class WasiEscapeTests : IDisposable
     [Fact]
     public void A_folder_replaced_by_a_link_after_it_was_opened_leads_nowhere()
     {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "symbolic links need a privilege there");
         _guest.Change("path_create_directory", Data, "a");
         _guest.Change("path_create_directory", Data, "a/b");
         Assert.Equal(Errno.Success, _guest.Open(Data, "a/b", Folder));
@@ -142,6 +145,7 @@ public sealed class WasiEscapeTests : IDisposable
     [Fact]
     public void An_open_file_stays_itself_when_a_link_takes_its_place()
     {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "symbolic links need a privilege there");
         Assert.Equal(Errno.Success, _guest.Open(Data, "file", Create, WriteRight));
         var file = _guest.Result;
         Assert.Equal(Errno.Success, _guest.Rename(Data, "file", Data, "moved"));

@@ -63,7 +63,7 @@ public class ListenerPairTests
         Assert.ThrowsAny<WetwareException>(() => ListenerPair.Listen(_network, "anywhere", s_anyPort, _ =>
             {
                 tries++;
-                throw new SocketException((int)SocketError.AccessDenied);
+                throw new SocketException((int)SocketError.AddressNotAvailable);
             }));
         Assert.Equal(1, tries);
     }

@@ -118,8 +118,9 @@ internal sealed class Cluster : IDisposable
             BinaryPrimitives.WriteUInt64LittleEndian(secret.AsSpan(at), _prng.Next() >> 1);
         }
 
-        using var key = ECDsa.Create(new ECParameters { Curve = ECCurve.NamedCurves.nistP256, D = secret });
-        return PeerKey.FromPem(key.ExportPkcs8PrivateKeyPem());
+        // The DER of RFC 5915, which needs no cryptography of the system: version 1, the secret, and the name of the curve P-256.
+        byte[] der = [.. Convert.FromHexString("30310201010420"), .. secret, .. Convert.FromHexString("A00A06082A8648CE3D030107")];
+        return PeerKey.FromPem(PemEncoding.WriteString("EC PRIVATE KEY", der));
     }
 
     /// <summary>Delivers frames until none are left.</summary>
