@@ -301,7 +301,7 @@ internal static class Limits
         Core.Invariant.Check(QueueLimits.PayloadBytesMax + (TransferCountMax * SavedMessageFormat.BytesMax) < QueueLimits.CommandBytesMax);
         Core.Invariant.Check(QueueLimits.ValueBytesMax <= ArenaChunkBytes);
         Core.Invariant.Check(QueueLimits.PayloadBytesMax + QueueLimits.KeyBytesMax < QueueLimits.CommandBytesMax);
-        Core.Invariant.Check(QueueLimits.ReplyBytesMax <= ArenaChunkBytes); // The arena stores a reply as one block.
+        Core.Invariant.Check(QueueLimits.ReplyBytesMax <= ArenaChunkBytes); // The arena allocates an array for each larger reply.
         Core.Invariant.Check(QueueLimits.TimeMillisecondsMax < ulong.MaxValue - QueueLimits.DelayMillisecondsMax);
         Core.Invariant.Check(QueueLimits.SessionWindow <= 32);
         Core.Invariant.Check(QueueLimits.SessionBytesTotalMax > (long)QueueLimits.SessionWindow * QueueLimits.ReplyBytesMax);

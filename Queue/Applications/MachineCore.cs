@@ -638,8 +638,7 @@ public sealed class MachineCore
         }
 
         _resultBytes = Math.Max(_reply.WrittenCount / Math.Max(1, count), _resultBytes - (_resultBytes / 8));
-        var kept = _reply.WrittenCount <= QueueLimits.ReplyBytesMax ? _reply.WrittenSpan : [];
-        _sessions.Keep(session, request.Number, kept, endsSessions: !sizesCanDiffer);
+        _sessions.Keep(session, request.Number, _reply.WrittenSpan, endsSessions: !sizesCanDiffer);
         return _reply.WrittenSpan;
     }
 

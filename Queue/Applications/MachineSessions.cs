@@ -36,7 +36,8 @@ internal static class MachineSessions
             var session = sessions.Restore(input.ReadUInt64(), input.ReadUInt64(), input.ReadUInt32());
             for (var place = 0; place < QueueLimits.SessionWindow; place++)
             {
-                var (number, reply) = (input.ReadUInt64(), input.ReadBytes(Math.Min(input.ReadInt32(), QueueLimits.ReplyBytesMax)));
+                var number = input.ReadUInt64();
+                var reply = input.ReadBytes(Math.Min(input.ReadInt32(), (int)QueueLimits.SessionBytesTotalMax));
                 if (number != 0)
                 {
                     sessions.Keep(session, number, reply);

@@ -190,11 +190,12 @@ internal sealed class SessionTable
         _hashSum += session.Seal();
     }
 
+    /// <summary>Empties the replies of a session, the oldest first, until all stored replies fit into their limit.</summary>
     private void DropReplies(CommandSession session)
     {
-        for (var place = 0; place < QueueLimits.SessionWindow; place++)
+        foreach (var place in Enumerable.Range(0, QueueLimits.SessionWindow).OrderBy(place => session.Sequences[place]))
         {
-            if (session.Replies[place].Length > 0)
+            if (session.Replies[place].Length > 0 && _replies.BytesUsed > QueueLimits.SessionBytesTotalMax)
             {
                 Store(session, place, session.Sequences[place], []);
             }

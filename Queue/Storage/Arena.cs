@@ -8,7 +8,7 @@ namespace Wetware.Queue.Storage;
 /// Stores byte strings, such as the replies of command sessions, in chunks, so that the garbage collector does not track each of them.
 /// Blocks have sizes of powers of two, and each chunk has blocks of one size. The first chunks are small, because a node can have thousands
 /// of arenas. The place of a block is not replicated state. Invariant: the first four bytes of a free block refer to the next free block of
-/// its chunk. Each size has at most one empty chunk.
+/// its chunk. Each size has at most one empty chunk. A block beyond the largest size is a chunk of its own.
 /// </summary>
 internal sealed class Arena
 {
@@ -43,13 +43,12 @@ internal sealed class Arena
     /// <summary>Stores a copy of <paramref name="bytes"/> until <see cref="Free"/>.</summary>
     public Block Store(ReadOnlySpan<byte> bytes)
     {
-        Invariant.Check(bytes.Length <= Limits.ArenaChunkBytes);
         if (bytes.IsEmpty)
         {
             return Block.Empty;
         }
 
-        var block = Take(bytes.Length);
+        var block = bytes.Length > Limits.ArenaChunkBytes ? new(Allocate(bytes.Length).Number, 0, bytes.Length) : Take(bytes.Length);
         bytes.CopyTo(_chunks[block.Chunk].AsSpan(block.Start));
         BytesUsed += bytes.Length;
         return block;
@@ -140,6 +139,12 @@ internal sealed class Arena
 
     private void Recycle(in Block block)
     {
+        if (block.Length > Limits.ArenaChunkBytes)
+        {
+            Deallocate(_slabs[block.Chunk]);
+            return;
+        }
+
         var (slab, size) = (_slabs[block.Chunk], _sizes[SizeOf(block.Length)]!);
         MemoryMarshal.Write(_chunks[block.Chunk].AsSpan(block.Start), slab.Free);
         (slab.Free, slab.Used) = (block.Start, slab.Used - (1 << (SizeOf(block.Length) + SmallestLog)));
@@ -164,24 +169,37 @@ internal sealed class Arena
 
     private Slab AddChunk(SizeClass size, int blockBytes)
     {
+        var wanted = Math.Clamp(4 * size.Bytes, Math.Max(blockBytes, FirstChunkBytes), Limits.ArenaChunkBytes);
+        var bytes = (int)BitOperations.RoundUpToPowerOf2((uint)wanted);
+        size.Bytes += bytes;
+        return Allocate(bytes);
+    }
+
+    private void Drop(SizeClass size, Slab slab)
+    {
+        size.Bytes -= _chunks[slab.Number].Length;
+        Deallocate(slab);
+    }
+
+    private Slab Allocate(int bytes)
+    {
         if (!_unused.TryPop(out var slab))
         {
             _slabs.Add(slab = new Slab(_slabs.Count));
             _chunks.Add([]);
         }
 
-        var wanted = Math.Clamp(4 * size.Bytes, Math.Max(blockBytes, FirstChunkBytes), Limits.ArenaChunkBytes);
-        var bytes = (int)BitOperations.RoundUpToPowerOf2((uint)wanted);
-        (_chunks[slab.Number], slab.Free) = (GC.AllocateUninitializedArray<byte>(bytes), NoBlock);
-        (size.Bytes, BytesHeld) = (size.Bytes + bytes, BytesHeld + bytes);
+        _chunks[slab.Number] = GC.AllocateUninitializedArray<byte>(bytes);
+        slab.Free = NoBlock;
+        BytesHeld += bytes;
         return slab;
     }
 
-    private void Drop(SizeClass size, Slab slab)
+    private void Deallocate(Slab slab)
     {
         Invariant.Check(slab is { Used: 0, Link.List: null });
-        var bytes = _chunks[slab.Number].Length;
-        (size.Bytes, BytesHeld, _chunks[slab.Number]) = (size.Bytes - bytes, BytesHeld - bytes, []);
+        BytesHeld -= _chunks[slab.Number].Length;
+        _chunks[slab.Number] = [];
         _unused.Push(slab);
     }
 

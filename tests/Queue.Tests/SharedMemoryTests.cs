@@ -15,7 +15,7 @@ public sealed class SharedMemoryTests
         {
             if (stored.Count == 0 || (step < 20_000 && random.Chance(step / 2_000 % 2 == 0 ? 0.8 : 0.25)))
             {
-                var bytes = new byte[random.Between(1, 1 << random.Between(1, 15))];
+                var bytes = new byte[step % 1_000 == 0 ? (1 << 20) + random.Between(0, 2) : random.Between(1, 1 << random.Between(1, 15))];
                 random.Fill(bytes);
                 stored.Add((arena.Store(bytes), bytes));
                 continue;

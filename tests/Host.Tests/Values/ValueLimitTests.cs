@@ -49,16 +49,17 @@ public sealed class ValueLimitTests
     }
 
     [Theory]
-    [InlineData(4_000, 100, MachineStatus.Ok)]
-    [InlineData(20_000, 100, MachineStatus.SessionStale)]
-    [InlineData(200_000, 1, MachineStatus.Ok)]
-    public void Results_that_the_proposer_did_not_expect_cut_no_batch(int chars, int count, MachineStatus retried)
+    [InlineData(4_000, 100)]
+    [InlineData(20_000, 100)]
+    [InlineData(200_000, 1)]
+    public void Results_that_the_proposer_did_not_expect_cut_no_batch_and_answer_its_retry(int chars, int count)
     {
         var text = new string('a', chars);
         var replica = Replica.Start(() => new Echo<int, Before.Note>(_ => new(text), false));
-        Assert.True(replica.Propose(s_zero, count).Length > chars * count);
-        Assert.Equal(retried, (MachineStatus)replica.Reload().Retry()[0]);
-        Assert.Equal(retried, (MachineStatus)replica.Retry()[0]);
+        var reply = replica.Propose(s_zero, count);
+        Assert.True(reply.Length > chars * count);
+        Assert.Equal(reply, replica.Reload().Retry());
+        Assert.Equal(reply, replica.Retry());
         replica.Checkpoint();
         var next = replica.Replay(() => new Echo<int, After.Note>(_ => new(text, text), false));
         Assert.Equal(("", (ulong)count, (ulong)count), (next.Core.Mismatch, replica.Core.Commands, next.Core.Commands));
@@ -82,6 +83,22 @@ public sealed class ValueLimitTests
         next.Core.CheckInvariants();
         Assert.Equal(301UL, next.Core.Commands);
         Assert.InRange(next.Core.BytesHeld, 60 << 20, 65 << 20);
+    }
+
+    [Fact]
+    public void A_session_that_fills_the_limit_alone_keeps_its_latest_reply()
+    {
+        var text = new string('a', 250_000);
+        var replica = Replica.Start(static () => new Echo<int, Before.Note>(static _ => new(""), false));
+        for (var i = 0; i < 3; i++)
+        {
+            replica.Propose(s_zero, count: 100);
+        }
+
+        var next = replica.Replay(() => new Echo<int, After.Note>(_ => new("", text), false));
+        Assert.True(next.Retry().Length > 100 * text.Length);
+        Assert.Equal(300UL, next.Core.Commands);
+        next.Core.CheckInvariants();
     }
 
     private static class Before
