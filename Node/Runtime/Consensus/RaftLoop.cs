@@ -122,15 +122,15 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
     /// Checks regularly whether the Raft loop is blocked. If so, it fails the proposals and reads that the loop has not taken yet, because
     /// a blocked loop cannot enforce their deadlines.
     /// </summary>
-    /// <param name="probeDisk">Writes to the disk, and returns when that has succeeded or failed.</param>
+    /// <param name="probeDisk">Writes to the disk, and returns whether that has succeeded.</param>
     /// <param name="stop">Canceled when the node stops.</param>
-    public async Task RunWatchdogAsync(Action probeDisk, CancellationToken stop)
+    public async Task RunWatchdogAsync(Func<bool> probeDisk, CancellationToken stop)
     {
-        Task? probe = null;
+        Task<bool>? probe = null;
         while (true)
         {
             await Jobs.Pulse.NextAsync(TurnWatchdog.Interval, stop).ConfigureAwait(false);
-            _watchdog.DiskAnswers = probe is { IsCompletedSuccessfully: true };
+            _watchdog.DiskAnswers = probe is { IsCompleted: true } && await probe.ConfigureAwait(false);
             _watchdog.Check();
             if (_watchdog.IsSlow)
             {
@@ -138,7 +138,6 @@ internal sealed class RaftLoop : ILoopBody<RaftEvent>, IDisposable
             }
             else if (probe is { IsCompleted: true })
             {
-                await probe.ConfigureAwait(false);
                 probe = null;
             }
 

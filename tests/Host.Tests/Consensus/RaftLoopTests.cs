@@ -34,11 +34,20 @@ public sealed class RaftLoopTests
         Assert.Null(await old.Session.Keys.GetAsync("lost", Limit));
     }
 
-    [Fact]
-    public async Task A_node_whose_loop_is_blocked_reports_it_and_refuses_commands_until_the_loop_continues()
+    [Theory]
+    [InlineData(ConditionKind.ConsensusBlocked)]
+    [InlineData(ConditionKind.DiskStalled)]
+    public async Task A_node_whose_loop_is_blocked_reports_it_and_refuses_commands_until_the_loop_continues(ConditionKind reported)
     {
-        await using var cluster = await TestCluster.StartAsync(1, cancellationToken: Limit);
+        var folder = "";
+        await using var cluster = await TestCluster.StartAsync(1, NoteFolder, null, Limit);
         var node = await cluster.GetLeaderAsync(Limit);
+        if (reported == ConditionKind.DiskStalled)
+        {
+            // The probe of the disk cannot create its file.
+            Directory.CreateDirectory(Path.Combine(folder, "log", "probe"));
+        }
+
         using var disk = new SemaphoreSlim(0);
         using var entered = new SemaphoreSlim(0);
         var blocked = Task.Run(() => node.Consensus.Loop.CallAsync(GroupInfo.First, Block), Limit);
@@ -55,13 +64,19 @@ public sealed class RaftLoopTests
         Assert.Equal(OutcomeKind.Committed, (await PutAsync(node, "kept")).Kind);
         Assert.Null(await node.Session.Keys.GetAsync("waiting", Limit));
 
+        WetwareOptions NoteFolder(WetwareOptions options, int _)
+        {
+            folder = options.DataFolder;
+            return options;
+        }
+
         bool Block()
         {
             entered.Release();
             return disk.Wait(s_patience, Limit);
         }
 
-        bool IsStalled() => node.CheckHealth().Conditions.Any(static one => one.Kind == ConditionKind.ConsensusBlocked);
+        bool IsStalled() => node.CheckHealth().Conditions.Any(one => one.Kind == reported);
     }
 
     [Fact]

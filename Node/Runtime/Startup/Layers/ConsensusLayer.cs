@@ -230,7 +230,7 @@ internal sealed class ConsensusLayer : IFoundingMember, IRaftOutputs, IDisposabl
         Replicas.StartStored(_env.Folder.LogFolder);
         Folder.Raise(States.All.Max(static one => one.Level));
         Loop.Start();
-        _env.Run("the watchdog of the Raft loop", stop => Loop.RunWatchdogAsync(() => _env.Folder.TryProbe(), stop));
+        _env.Run("the watchdog of the Raft loop", stop => Loop.RunWatchdogAsync(_env.Folder.TryProbe, stop));
         if (!StoredLog.Recovery.IsFresh)
         {
             // Compact the heap, because loading the state has allocated much more memory than the state keeps.
