@@ -28,7 +28,7 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
         _machine = machine;
         Types = types;
         Contract = types.ContractOf<TCommand, TQuery, TReply>(name: "");
-        JsonStateCheck.RefuseOutsideState(machine.GetType(), typeof(TState));
+        TypeReview.RefuseOutsideState(machine.GetType(), typeof(TState));
         _state = new(types);
         _earlier = new(
             this,

@@ -30,7 +30,7 @@ internal sealed class JsonMachineState<TState>
     {
         _earlier = types.TypeOf<TState>();
         _types = types;
-        _earlierRefusal = JsonStateCheck.FindLost(_earlier);
+        _earlierRefusal = EarlierStateFormat.FindLost(_earlier);
         if (_earlierRefusal is not null && types.Whole is null)
         {
             throw new InvalidOperationException(_earlierRefusal);

@@ -13,6 +13,7 @@ namespace Wetware.Client.Serialization;
 internal static class Declarations
 {
     public const string Trimmed = "A member without metadata is not restored, so the round trip refuses a value that needs it.";
+    public const string Unchecked = "A member without metadata is not checked.";
     public const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
     public static bool IsOfApplication(Type type) =>
@@ -24,6 +25,10 @@ internal static class Declarations
     public static IEnumerable<FieldInfo> FieldsOf(Type? type, BindingFlags flags = Declared) =>
         type is not null && IsOfApplication(type) ? type.GetFields(flags).Concat(FieldsOf(type.BaseType, flags)) : [];
 
+    /// <summary>Those of <see cref="FieldsOf"/> that are not marked as ignored.</summary>
+    public static IEnumerable<FieldInfo> StateFieldsOf(Type type, BindingFlags flags) =>
+        FieldsOf(type, flags).Where(static field => DeclarationOf(field) is { } member && !IsIgnored(member));
+
     /// <summary>The fields of any type, without those of its bases.</summary>
     public static FieldInfo[] OwnFieldsOf(Type type) => type.GetFields(Declared);
 
@@ -31,6 +36,11 @@ internal static class Declarations
 
     /// <summary>The name in the source: that of the property or the constructor's parameter, if the compiler has made the field.</summary>
     public static string NameOf(FieldInfo field) => field.Name[0] == '<' ? field.Name[1..field.Name.LastIndexOf('>')] : field.Name;
+
+    /// <summary>The name of the property of a backing field, or else that of the field.</summary>
+    public static string MemberOf(FieldInfo field) => IsBacking(field) ? NameOf(field) : field.Name;
+
+    public static string PathOf(FieldInfo field) => $"{field.DeclaringType!.Name}.{MemberOf(field)}";
 
     /// <summary>Whether a field is named like <c>_lines</c>, <c>m_lines</c> or <c>lines</c> for a property <c>Lines</c>.</summary>
     public static bool IsNamedAfter(FieldInfo field, string property)

@@ -1,3 +1,5 @@
+using System.Collections;
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
@@ -7,6 +9,8 @@ namespace Wetware.Client.Serialization;
 /// <summary>What the declarations alone say about a type, before any value is known.</summary>
 internal static class TypeReview
 {
+    public const string Exemption = "If it holds no state, mark it with [JsonIgnore]";
+
     /// <summary>
     /// Whether each value of exactly these types comes back from a message, so that none needs a round trip as its proof.
     /// </summary>
@@ -55,6 +59,37 @@ internal static class TypeReview
     /// <summary>Describes the members that may lose data, depending on their values and on what they are for.</summary>
     public static IEnumerable<string> FindRisks(Shape root, bool isState) =>
         FindRiskyMembers(root, isState).Concat(RuntimeFeature.IsDynamicCodeSupported ? [] : UnseenFields.Find(root, isState));
+
+    /// <exception cref="InvalidOperationException">A JSON machine has a field beside its state that can change.</exception>
+    [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = Declarations.Unchecked)]
+    public static void RefuseOutsideState(Type machine, Type state)
+    {
+        var injected = machine
+            .GetConstructors(Declarations.Declared)
+            .SelectMany(static one => one.GetParameters())
+            .Select(static one => one.ParameterType);
+        var outside = Declarations
+            .StateFieldsOf(machine, Declarations.Declared | BindingFlags.Static)
+            .FirstOrDefault(field => CanChange(field) && (field.IsStatic || !injected.Contains(field.FieldType)));
+        if (outside is not null)
+        {
+            throw new InvalidOperationException(
+                $"{Declarations.PathOf(outside)} is outside the machine's State, so a snapshot would lose it; "
+                    + $"move it into {state.Name}. {Exemption}"
+            );
+        }
+    }
+
+    /// <summary>Whether a field can hold changing state. A static read-only array counts as a table of constants.</summary>
+    private static bool CanChange(FieldInfo field) =>
+        !(field.IsInitOnly || field.IsLiteral)
+        || (
+            field.FieldType.IsAssignableTo(typeof(IEnumerable))
+            && field.FieldType != typeof(string)
+            && !(field.IsStatic && field.FieldType.IsArray)
+            && field.FieldType.Namespace is not ("System.Collections.Immutable" or "System.Collections.Frozen")
+            && !field.FieldType.Name.Contains("ReadOnly", StringComparison.Ordinal)
+        );
 
     private static IEnumerable<string> FindRiskyMembers(Shape root, bool isState) =>
         from shape in root.Reachable(isState)
