@@ -71,6 +71,7 @@ public sealed class ApplicationHealthTests : IAsyncDisposable
     }
 
     [Fact]
+    [NeedsVirtualTime]
     public async Task A_singleton_in_a_crash_loop_stops_the_rollout_of_a_strict_host()
     {
         _copies.IsStrict = true;

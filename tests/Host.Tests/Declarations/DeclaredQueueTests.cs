@@ -104,6 +104,7 @@ public sealed class DeclaredQueueTests : IAsyncDisposable
     }
 
     [Fact]
+    [NeedsVirtualTime]
     public async Task Two_builds_neither_fail_nor_undo_each_other_and_a_rollback_restores_the_options()
     {
         await _copies.StartAsync();
@@ -164,6 +165,7 @@ public sealed class DeclaredQueueTests : IAsyncDisposable
     }
 
     [Fact]
+    [NeedsVirtualTime]
     public async Task A_recurring_value_arrives_and_an_earlier_build_does_not_undo_a_later_schedule()
     {
         await _copies.StartAsync();

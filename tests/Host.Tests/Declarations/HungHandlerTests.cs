@@ -62,6 +62,7 @@ public sealed class HungHandlerTests : IAsyncDisposable
     }
 
     [Fact]
+    [NeedsVirtualTime]
     public async Task Slow_handlers_keep_the_order()
     {
         await _copies.StartAsync();

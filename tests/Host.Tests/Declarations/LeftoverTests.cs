@@ -6,7 +6,7 @@ using static Wetware.Host.Tests.Declarations.Copies;
 namespace Wetware.Host.Tests.Declarations;
 
 /// <summary>What no running build declares any more is a condition, and nothing else is.</summary>
-[Simulated, Long]
+[Simulated, NeedsVirtualTime, Long]
 public sealed class LeftoverTests : IAsyncDisposable
 {
     private readonly Copies _copies = new();

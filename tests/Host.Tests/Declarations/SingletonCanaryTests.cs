@@ -11,6 +11,7 @@ namespace Wetware.Host.Tests.Declarations;
 /// for one build.
 /// </summary>
 [Simulated]
+[NeedsVirtualTime]
 public sealed class SingletonCanaryTests : IAsyncDisposable
 {
     private const string BuildsKey = "declarations/singletons/job";

@@ -9,6 +9,7 @@ namespace Wetware.Host.Tests.Extensions;
 
 /// <summary>When a read of a sliding entry writes it again. The delays are in virtual time.</summary>
 [Simulated]
+[NeedsVirtualTime]
 public sealed class SlidingCacheTests
 {
     private static readonly TimeSpan s_window = TimeSpan.FromSeconds(10);

@@ -6,6 +6,7 @@ namespace Wetware.Host.Tests.Queues;
 
 /// <summary>Consumers without a <c>Prefetch</c>. The delays are the handlers' work, in virtual time.</summary>
 [Simulated]
+[NeedsVirtualTime]
 public sealed class AdaptiveConsumerTests
 {
     public enum Way

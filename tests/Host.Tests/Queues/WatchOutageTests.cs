@@ -11,6 +11,7 @@ public sealed class WatchOutageTests
 
     [Fact]
     [Simulated]
+    [NeedsVirtualTime]
     public async Task Each_watch_reports_the_outage_and_continues_after_it_unless_it_is_cancelled()
     {
         await using var cluster = await TestCluster.StartAsync(3, null, null, Limit);

@@ -175,6 +175,7 @@ public sealed class AssessmentTests : IAsyncDisposable
     }
 
     [Fact]
+    [NeedsVirtualTime]
     public async Task A_recovery_names_the_folder_that_has_a_private_folder_or_a_blob_and_health_names_the_old_node()
     {
         Cid blob;
@@ -256,6 +257,7 @@ public sealed class AssessmentTests : IAsyncDisposable
     }
 
     [Fact]
+    [NeedsVirtualTime]
     public async Task A_revoked_voter_is_a_warning_until_it_is_removed()
     {
         await using var one = await _cluster.StartClosedAsync("one");
@@ -304,8 +306,13 @@ public sealed class AssessmentTests : IAsyncDisposable
         Assert.Equal(EffectKind.NotMoved, Assert.Single((await session.DryRun.ReplaceMemberAsync(dead)).Effects).Kind);
         await session.Programs.StartAsync(new("store") { FolderBytes = 1 << 20, Node = $"{three.Peer}" }, Roms.Load("service"));
         await session.Programs.WhenStartedAsync("store");
+
         await three.DisposeAsync();
 
+        // Until the leader counts a stopping voter as down, it hands its vote to any learner that arrives.
+        await Eventually.TrueAsync(async () =>
+            (await session.Members.ListAsync()).Where(static member => !member.IsLive).ToArray() is [var down] && down.Node == dead
+        );
         await using var four = await _cluster.StartClosedAsync("four", one);
         await Eventually.TrueAsync(() => one.Groups[0].Learners.Length == 1 && four.Groups[0].IsReady);
         var replacement = await session.DryRun.ReplaceMemberAsync(dead);

@@ -11,6 +11,9 @@ namespace Wetware.Host.Tests.Simulation;
 /// <summary>Makes xunit call <see cref="TestSimulator"/> in place of each test with the <see cref="SimulatedAttribute"/>.</summary>
 public sealed class SimulatingFramework : XunitTestFramework
 {
+    private static bool Simulates =>
+        ClusterSimulator.UnsupportedReason is null && Environment.GetEnvironmentVariable("WW_SIMULATE") is not "false";
+
     protected override ITestFrameworkExecutor CreateExecutor(Assembly assembly) => new Executor(new XunitTestAssembly(assembly, null));
 
     private sealed class Executor(IXunitTestAssembly assembly) : XunitTestFrameworkExecutor(assembly)
@@ -27,8 +30,7 @@ public sealed class SimulatingFramework : XunitTestFramework
 
             IXunitTestCase Redirect(IXunitTestCase test) =>
                 test.Traits.GetValueOrDefault(SimulatedAttribute.Trait)?.ToArray() is [SimulatedAttribute.On]
-                && ClusterSimulator.UnsupportedReason is null
-                && Environment.GetEnvironmentVariable("WW_SIMULATE") is not "false"
+                && (Simulates || test.Traits.ContainsKey(NeedsVirtualTimeAttribute.Trait))
                     ? new Redirected(test, simulator)
                     : test;
         }
@@ -41,7 +43,11 @@ public sealed class SimulatingFramework : XunitTestFramework
         public override async ValueTask<IReadOnlyCollection<IXunitTest>> CreateTests() =>
             [.. (await original.CreateTests()).Select(Redirect)];
 
-        private static Task RunAsync(TestSimulator simulator, IXunitTest test) => simulator.RunAsync(test);
+        private static Task RunAsync(TestSimulator simulator, IXunitTest test)
+        {
+            Assert.SkipUnless(Simulates, "it needs the virtual time of the simulator");
+            return simulator.RunAsync(test);
+        }
 
         private XunitTest Redirect(IXunitTest test, int index) =>
             new(

@@ -5,6 +5,7 @@ namespace Wetware.Host.Tests.Stories;
 
 [Long]
 [Simulated]
+[NeedsVirtualTime]
 public sealed class HeartbeatTtlTests
 {
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
