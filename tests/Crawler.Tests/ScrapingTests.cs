@@ -38,6 +38,7 @@ public class ScrapingTests
     [InlineData("#a :not(b)::text", "3 |EUR| net|more")]
     [InlineData("#a::attr(id), #a *::attr(CLASS)", "item|a|price")]
     [InlineData("html:first-child i", "EUR")]
+    [InlineData("html:only-child i", "EUR")]
     [InlineData("a:link", "more")]
     [InlineData("b + a, p > b", "")]
     public void A_selector_takes_its_values(string selector, string values)

@@ -22,7 +22,11 @@ PSEUDO_CLASSES = ":first-child :last-child :nth-child(2n+1) :nth-of-type(2) :las
 
 def compound(chance: random.Random, element: Element) -> str:
     tag = element.tag if NAME.match(element.tag) else "div"
-    forms = [tag, tag, tag.upper(), tag + chance.choice(PSEUDO_CLASSES)]
+    pseudo_class = chance.choice(PSEUDO_CLASSES)
+    # In Selectors Level 4, the root is an only child. parsel counts the children of a parent element, and so finds none.
+    if (tag, pseudo_class) == ("html", ":only-child"):
+        pseudo_class = ":first-child"
+    forms = [tag, tag, tag.upper(), tag + pseudo_class]
     forms += [chance.choice(["", tag]) + "." + name for name in element.get("class", "").split()[:2] if NAME.match(name)]
     for name, value in element.items()[:2]:
         if NAME.match(name) and re.fullmatch(r"[\w /.:#-]{1,40}", value):
