@@ -76,8 +76,10 @@ class Release:
         for name in ADAPTERS:
             shutil.copy2(next(ROOT.glob(f"tests/Host.Tests/**/{name}")), next(self.tree.glob(f"tests/Host.Tests/**/{name}")))
         shutil.copy2(Path(__file__).with_name("NodeWaits.cs"), self.tree / "tests/Host.Tests/Hosting")
-        if not (self.tree / "Cli/bin").is_symlink():
-            (self.tree / "Cli/bin").symlink_to(ROOT / "Cli/bin")
+        ww = self.tree / "Cli" / OUTPUT
+        if not ww.is_symlink():
+            ww.parent.mkdir(parents=True)
+            ww.symlink_to(os.environ.get("WETWARE_BIN", ROOT / "Cli" / OUTPUT))
 
     @cached_property
     def internals(self) -> set[str]:
