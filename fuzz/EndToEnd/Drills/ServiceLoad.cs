@@ -171,7 +171,7 @@ internal sealed class ServiceLoad : IAsyncDisposable
                 await visitor.Session.Blobs.GetAsync(blob, Stream.Null);
 
                 // The routing table is eventually consistent, and no part of readiness. A node that has missed a change of the authority
-                // learns the new key just before it is ready, and only then can gossip bring it the records that depend on that key.
+                // at first refuses the certificates of its peers. So its first frames of gossip are lost, and the table fills a second later.
                 await Expect.UntilAsync(3, async () => await visitor.Session.QueryAsync(Query.All).CountAsync() == _drill.Nodes.Count);
                 using var search = visitor.Session.Services.Find(name);
                 Expect.That(await search.ReadAsync().AnyAsync());
