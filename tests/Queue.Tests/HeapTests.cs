@@ -29,7 +29,7 @@ public sealed class HeapTests
         var (heap, needed) = (GC.GetTotalMemory(true), _replica.Machine.BytesNeeded);
         Fill(queue, fields, Batches);
         var bytes = (GC.GetTotalMemory(true) - heap) / (double)(Batch * Batches);
-        TestContext.Current.TestOutputHelper!.WriteLine($"{bytes:0.0} bytes");
+        TestContext.Current.TestOutputHelper?.WriteLine($"{bytes:0.0} bytes");
         Assert.InRange(bytes, 0, bytesMax);
         Assert.InRange((_replica.Machine.BytesNeeded - needed) / (double)(Batch * Batches), bytes - 4, bytesMax);
     }
@@ -81,7 +81,7 @@ public sealed class HeapTests
         }
 
         (heap, held) = (GC.GetTotalMemory(true) - heap, _replica.Machine.BytesHeld - held);
-        TestContext.Current.TestOutputHelper!.WriteLine($"{heap} bytes, counted {held}");
+        TestContext.Current.TestOutputHelper?.WriteLine($"{heap} bytes, counted {held}");
         Assert.InRange(held, heap * 0.8, heap * 1.25);
     }
 

@@ -101,7 +101,7 @@ public sealed class PrefetchTests : IDisposable
         load();
         var plain = Waits(_plainFiles) - before.Plain;
         var ahead = Waits(_aheadFiles) - before.Ahead;
-        TestContext.Current.TestOutputHelper!.WriteLine($"{ahead} of {plain} reads have waited");
+        TestContext.Current.TestOutputHelper?.WriteLine($"{ahead} of {plain} reads have waited");
         Assert.InRange(plain, 100, int.MaxValue);
         Assert.InRange(ahead, 0, plain / 10);
     }
