@@ -41,7 +41,8 @@ Area[] areas =
     new(Wetware.Bench.Pages.LinkBench.Command(), "--smoke"),
     new(Wetware.Bench.Wasm.WasmBench.Command(), "--smoke"),
     new(Wetware.Bench.Wasm.SingletonBench.Command(), "--kills 1 --ttl 2"),
-    new(Wetware.Bench.Suites.Suites.Command(), "--smoke"),
+    // Finalizers allocate after each full collection, the more the more areas have run. BenchmarkDotNet would count that.
+    new(Wetware.Bench.Suites.Suites.Command(), "--smoke") { HasOwnProcess = true },
 ];
 
 return Areas.Run(

@@ -17,4 +17,7 @@ internal sealed record Area(Command Command, params string[] Smoke)
 
     /// <summary>Whether it runs in simulated time, so that it can share a busy host.</summary>
     public bool IsSimulated { get; init; }
+
+    /// <summary>Whether its smoke runs get a new process, because earlier areas would disturb them.</summary>
+    public bool HasOwnProcess { get; init; }
 }

@@ -3,6 +3,7 @@ using System.CommandLine.Invocation;
 using System.CommandLine.Parsing;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using Wetware.Tooling.Processes;
 
 namespace Wetware.Tooling;
 
@@ -109,7 +110,10 @@ internal static class Areas
         {
             Console.WriteLine($"-- {root.Name} {area.Command.Name} {line}");
             var clock = Stopwatch.StartNew();
-            var code = Run(root, areas, root.Parse($"{area.Command.Name} {line}"));
+            string[] words = [area.Command.Name, .. CommandLineParser.SplitCommandLine(line)];
+            var code = area.HasOwnProcess
+                ? ChildProcess.Run("dotnet", [typeof(Areas).Assembly.Location, .. words], Pipes.None).Code
+                : Run(root, areas, root.Parse(words));
             Console.WriteLine($"-- {area.Command.Name}: {(code == 0 ? "ok" : $"exit code {code}")} in {clock.Elapsed.TotalSeconds:0.0} s");
             if (code == InterruptedExitCode)
             {
