@@ -123,7 +123,8 @@ class Release:
         """Builds a project, and those of this release that it refers to."""
         if self.built.get(folder, "") is not None:
             for reference in re.findall(r'<ProjectReference Include="([^/][^"]*)"', next(folder.glob("*.csproj")).read_text()):
-                self.build((folder / reference).resolve().parent)
+                for project in folder.glob(reference):
+                    self.build(project.resolve().parent)
             options = ["--no-dependencies", "-p:Analyze=false;CompileAhead=false;TreatWarningsAsErrors=false", "-v:q"]
             self.built[folder] = run(["dotnet", "build", *options, *(["--no-restore"] if folder in self.built else [])], folder)
         return self.built[folder]
