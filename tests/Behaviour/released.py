@@ -69,8 +69,10 @@ class Release:
         subprocess.run(
             ["tar", "-x"], cwd=self.tree, input=subprocess.check_output(["git", "archive", COMMITS[version]], cwd=ROOT), check=True
         )
-        for project in [*self.tree.glob("samples/**/*.csproj"), *self.tree.glob("tests/**/*.csproj")]:
-            project.write_text(re.sub(r'(<ProjectReference Include=")(\.\./){2,}(?=[A-Z])', rf"\1{ROOT}/", project.read_text()))
+        to_library = re.compile(r'(<ProjectReference Include=")(\$\(MSBuildThisFileDirectory\))?(\.\./){2,}(?=[A-Z])')
+        for pattern in ("samples/**/*.csproj", "tests/**/*.csproj", "tests/**/*.targets"):
+            for project in self.tree.glob(pattern):
+                project.write_text(to_library.sub(rf"\1{ROOT}/", project.read_text()))
         for name in ("Directory.Packages.props", ".ci/page"):
             shutil.copy2(ROOT / name, self.tree / name)
         for name in ADAPTERS:
