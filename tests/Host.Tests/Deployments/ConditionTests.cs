@@ -109,5 +109,21 @@ public sealed class ConditionTests
         }
     }
 
+    [Theory]
+    [InlineData(FailureReason.Unavailable, 10, 0)]
+    [InlineData(FailureReason.Unavailable, 50, 1)]
+    [InlineData(FailureReason.Storage, 1, 1)]
+    public void A_job_warns_of_an_unavailable_group_only_if_that_lasts(FailureReason reason, int rounds, int warnings)
+    {
+        using var log = new Warnings();
+        var jobs = new JobSupervisor(log, TimeProvider.System);
+        for (var round = 1; round <= rounds; round++)
+        {
+            jobs.ReportRound("a test", new WetwareException(reason, "group 2 is being founded"), round);
+        }
+
+        Assert.Equal(warnings, log.Lines.Count);
+    }
+
     private static HealthCondition Fault(ConditionKind kind) => new(kind, new(s_other.Group, "secret"), "secret") { Replica = s_self };
 }

@@ -70,7 +70,13 @@ internal sealed class JobSupervisor(ILogger logger, TimeProvider time)
     public void ReportRound(string name, Exception failure, long rounds)
     {
         var bug = failure is WetwareException ? null : failure;
-        if (rounds == 1)
+
+        // Each healthy start has such moments: a new group has its leader before the directory says that it is founded.
+        if (rounds == 1 && failure is WetwareException { Reason: FailureReason.Unavailable })
+        {
+            Log.ChoreWaits(logger, name, failure.Message);
+        }
+        else if (rounds is 1 or FailedRoundsMax + 1)
         {
             Log.ChoreFailed(logger, name, failure.Message, bug);
         }

@@ -16,4 +16,7 @@ internal static partial class Log
 
     [LoggerMessage(1603, LogLevel.Warning, "the upkeep of {Name} failed and will be repeated: {Reason}")]
     public static partial void ChoreFailed(ILogger logger, string name, string reason, Exception? bug);
+
+    [LoggerMessage(1604, LogLevel.Information, "the upkeep of {Name} waits: {Reason}")]
+    public static partial void ChoreWaits(ILogger logger, string name, string reason);
 }
