@@ -33,7 +33,7 @@ class Test:
 
     @property
     def fingerprint(self) -> str:
-        return "".join(self.code.replace("[Long]", "").split())
+        return "".join(self.code.replace("[Long]", "").replace("[NeedsVirtualTime]", "").split())
 
 
 def code_files(folder: Path) -> list[Path]:
