@@ -126,7 +126,8 @@ public class WasiTests
             Assert.Equal(0, ChildProcess.Run(Path.Combine(folder, "build.sh"), [output.FullName], Pipes.None).Code);
             foreach (var built in output.GetFiles("*.wasm"))
             {
-                Assert.Equal(File.ReadAllBytes(Path.Combine(folder, built.Name)), File.ReadAllBytes(built.FullName));
+                string[] places = [Path.Combine(folder, built.Name), Path.Combine(Conformance.Root, "Roms", built.Name)];
+                Assert.Equal(File.ReadAllBytes(places.First(File.Exists)), File.ReadAllBytes(built.FullName));
             }
         }
         finally
