@@ -134,7 +134,7 @@ public sealed class ModuleContext
             }
             catch (Exception failure)
             {
-                Jobs.ReportRound("a module's broadcasts", failure, rounds: 1);
+                Jobs.ReportRound("a module's broadcasts", failure, rounds: 1, isRetried: false);
             }
         };
     }

@@ -125,5 +125,14 @@ public sealed class ConditionTests
         Assert.Equal(warnings, log.Lines.Count);
     }
 
+    [Fact]
+    public void Work_that_is_not_retried_warns_at_once()
+    {
+        using var log = new Warnings();
+        var failure = new WetwareException(FailureReason.Unavailable, "group 2 is being founded");
+        new JobSupervisor(log, TimeProvider.System).ReportRound("a test", failure, rounds: 1, isRetried: false);
+        Assert.Single(log.Lines);
+    }
+
     private static HealthCondition Fault(ConditionKind kind) => new(kind, new(s_other.Group, "secret"), "secret") { Replica = s_self };
 }

@@ -63,16 +63,17 @@ internal sealed class JobSupervisor(ILogger logger, TimeProvider time)
         }
     }
 
-    /// <summary>Called when one round (run) of a repeating job has failed, and will be retried.</summary>
+    /// <summary>Called when one round (run) of a repeating job has failed.</summary>
     /// <param name="name">The job.</param>
     /// <param name="failure">The reason.</param>
     /// <param name="rounds">How many have failed in a row.</param>
-    public void ReportRound(string name, Exception failure, long rounds)
+    /// <param name="isRetried">False if the work of this round is lost, which is always worth a warning.</param>
+    public void ReportRound(string name, Exception failure, long rounds, bool isRetried = true)
     {
         var bug = failure is WetwareException ? null : failure;
 
         // Each healthy start has such moments: a new group has its leader before the directory says that it is founded.
-        if (rounds == 1 && failure is WetwareException { Reason: FailureReason.Unavailable })
+        if (isRetried && rounds == 1 && failure is WetwareException { Reason: FailureReason.Unavailable })
         {
             Log.ChoreWaits(logger, name, failure.Message);
         }
