@@ -59,7 +59,7 @@ public class LanguageTests
     [InlineData("rust", "/usr/bin/rustc", "1.63.0", "/usr/lib/rustlib/wasm32-wasi")]
     [InlineData("cpp", "/usr/bin/clang++", "14.0.6", "/usr/lib/wasm32-wasi/libc++.a")]
     [InlineData("assemblyscript", "node", "v", "assemblyscript")]
-    [InlineData("go", "/usr/lib/go-1.23/bin/go", "go1.23.5 ", "/usr/lib/go-1.23/bin/go")]
+    [InlineData("go", "go", "go1.23.5 ", "")]
     public void Its_binary_matches_its_source(string language, string compiler, string version, string library)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "the build needs a POSIX shell");
@@ -67,7 +67,7 @@ public class LanguageTests
         // npm has no fixed install folder, so NODE_PATH specifies it.
         var path =
             language == "assemblyscript" ? Path.Combine(Environment.GetEnvironmentVariable("NODE_PATH") ?? "/nowhere", library) : library;
-        Assert.SkipUnless(Path.Exists(path), $"{path} is absent");
+        Assert.SkipUnless(path.Length == 0 || Path.Exists(path), $"{path} is absent");
         Assert.SkipUnless(
             Said(compiler, language == "go" ? "version" : "--version").Contains(version, StringComparison.Ordinal),
             $"another version of {compiler} than the one that built the binary"

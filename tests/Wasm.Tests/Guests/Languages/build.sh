@@ -1,7 +1,7 @@
 #!/bin/sh
 # Builds one program: build.sh rust|cpp|assemblyscript|go [FOLDER]. Another folder than this one for the output may be named. Built with Debian's rustc 1.63 and
 # libstd-rust-dev-wasm32; clang 14, lld, libc++-dev-wasm32 and libclang-rt-dev-wasm32; npm's assemblyscript 0.28.20 and @assemblyscript/wasi-shim 0.1.0,
-# which NODE_PATH names the folder of; Go 1.23.5 (golang-1.23-go of Debian 12's backports).
+# which NODE_PATH names the folder of; Go 1.23.5 on the PATH.
 set -eu
 cd "$(dirname "$0")"
 out=$(cd "${2:-.}" && pwd)
@@ -27,7 +27,7 @@ assemblyscript)
     ;;
 go)
     # The build id and the paths would tell where it was built; without symbols and with the smallest set of packages it is 2.1 MB, most of it Go's runtime.
-    GOOS=wasip1 GOARCH=wasm GO111MODULE=off GOTOOLCHAIN=local GOFLAGS= GOEXPERIMENT= /usr/lib/go-1.23/bin/go build -trimpath -ldflags="-s -w -buildid=" -o "$out/go.wasm" go.go
+    GOOS=wasip1 GOARCH=wasm GO111MODULE=off GOTOOLCHAIN=local GOFLAGS= GOEXPERIMENT= go build -trimpath -ldflags="-s -w -buildid=" -o "$out/go.wasm" go.go
     ;;
 *)
     echo "build.sh: $1 is not one of rust, cpp, assemblyscript, go" >&2
