@@ -31,6 +31,7 @@ internal sealed class UnixProcessGroup : IProcessGroup
     private readonly TaskCompletionSource<int> _exited = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Watchdog _watchdog = new();
     private readonly HashSet<int> _groups = [];
+    private readonly Lock _starting = new();
     private readonly LockHandle _held;
     private readonly ControllingTerminal _terminal;
     private readonly PosixSignalRegistration[] _forwarded;
@@ -58,7 +59,14 @@ internal sealed class UnixProcessGroup : IProcessGroup
         // Call SetDeadline once before the start, so that it is already JIT-compiled. The watchdog, a process that kills the command if ww
         // dies or hangs, then learns of the command after only one write to its pipe.
         SetDeadline(deadline);
-        _leader = PosixSpawn.Start([start.FileName, .. start.ArgumentList], environment, pipe?.ClientSafePipeHandle, stream: 1);
+        lock (_starting)
+        {
+            // The handlers come first. A SIGHUP just after the start would otherwise end ww before the watchdog knows of the command, which
+            // would then run on without the lock.
+            _forwarded = Array.ConvertAll([Posix.SigHup, Posix.SigQuit, Posix.SigUsr1, Posix.SigUsr2, Posix.SigTstp], Forward);
+            _leader = PosixSpawn.Start([start.FileName, .. start.ArgumentList], environment, pipe?.ClientSafePipeHandle, stream: 1);
+        }
+
         _groups.Add(_leader);
         SetDeadline(deadline);
         pipe?.ClientSafePipeHandle.Dispose();
@@ -68,7 +76,6 @@ internal sealed class UnixProcessGroup : IProcessGroup
         Posix.SetAction(Posix.SigTtou, Posix.Ignore);
         _terminal = new(_leader);
         Continue();
-        _forwarded = Array.ConvertAll([Posix.SigHup, Posix.SigQuit, Posix.SigUsr1, Posix.SigUsr2, Posix.SigTstp], Forward);
         new Thread(Reap) { IsBackground = true, Name = "children" }.Start();
     }
 
@@ -167,8 +174,15 @@ internal sealed class UnixProcessGroup : IProcessGroup
 
     private PosixSignalRegistration Forward(int signal) => PosixSignalRegistration.Create((PosixSignal)signal, context =>
         {
-            context.Cancel = true;
-            _ = Posix.Kill(-_leader, signal);
+            lock (_starting)
+            {
+                // There is no leader if the start has failed.
+                if (_leader != 0)
+                {
+                    context.Cancel = true;
+                    _ = Posix.Kill(-_leader, signal);
+                }
+            }
         });
 
     private void Reap()

@@ -45,6 +45,19 @@ public sealed class LockCommandTests(LiveNode live) : IClassFixture<LiveNode>
         Assert.Equal(9, await holder.EndAsync());
     }
 
+    [Theory]
+    [InlineData("HUP")]
+    [InlineData("USR1")]
+    [InlineData("USR2")]
+    public async Task A_command_gets_a_signal_that_arrives_as_it_starts(string signal)
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "the commands are those of a POSIX shell");
+        var script = $"trap 'exit 9' {signal}; kill -s {signal} $PPID; while kill -0 $PPID; do :; done";
+        using var holder = new WwWatch(["lock", $"early-{signal}", .. Join, "--", "sh", "-c", script]);
+
+        Assert.Equal(9, await holder.EndAsync());
+    }
+
     [Fact]
     public async Task The_processes_that_keep_the_lock_after_the_command_are_named_without_their_arguments()
     {
