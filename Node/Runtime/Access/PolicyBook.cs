@@ -25,12 +25,12 @@ internal sealed class PolicyBook(IQueueCommands commands, Func<ReadOnlyMemory<by
     /// <param name="text">The new policy; empty for none.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="WetwareException">There is no majority, or the queue is full.</exception>
-    public async Task SetAsync(string text, CancellationToken cancellationToken)
+    public async Task<StoredPolicy> SetAsync(string text, CancellationToken cancellationToken)
     {
         var queue = (await DoAsync(QueueCommand.CreateQueue(Queue, default), cancellationToken).ConfigureAwait(false)).Queue;
         var old = await DoAsync(QueueCommand.Lease(queue, QueueLimits.LeaseCountMax, LeaseMilliseconds), cancellationToken)
             .ConfigureAwait(false);
-        await DoAsync(
+        var stored = await DoAsync(
                 QueueCommand.Transact([
                     QueueOperation.Enqueue(queue, Encoding.UTF8.GetBytes(text)),
                     .. old.Messages.Select(message => QueueOperation.Ack(queue, message.Token)),
@@ -38,6 +38,7 @@ internal sealed class PolicyBook(IQueueCommands commands, Func<ReadOnlyMemory<by
                 cancellationToken
             )
             .ConfigureAwait(false);
+        return new(text, stored.Outcomes[0].Offset + 1);
     }
 
     /// <summary>Returns the newest policy at or after an offset in the queue, and the offset after that policy.</summary>

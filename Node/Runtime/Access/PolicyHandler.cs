@@ -55,12 +55,14 @@ internal sealed class PolicyHandler(GrantRules rules, PolicyWatch watch, PolicyB
         }
     }
 
-    /// <summary>Replaces the policy of the cluster, without checking who gains or loses rights.</summary>
+    /// <summary>
+    /// Replaces the policy of the cluster, without checking who gains or loses rights. It applies to the next login at this node.
+    /// </summary>
     /// <inheritdoc cref="CompareAsync" path="/param|/exception"/>
-    public Task SetAsync(string text, CancellationToken cancellationToken)
+    public async Task SetAsync(string text, CancellationToken cancellationToken)
     {
         Check(text);
-        return book.SetAsync(text, cancellationToken);
+        watch.Advance(await book.SetAsync(text, cancellationToken).ConfigureAwait(false));
     }
 
     private async Task<string> ReadStoredAsync(CancellationToken cancellationToken) =>

@@ -40,7 +40,7 @@ internal sealed class PolicyWatch
     private FileStamp _stamp;
     private bool _isReloadDue;
 
-    // The newest policy that was read from this node's replica. Invariant: its version never falls.
+    // The newest policy that was read from this node's replica, or stored through this node. Invariant: its version never falls.
     private volatile StoredPolicy _replicated = new("", 0);
 
     // The offer with the highest version; null if there was none since the offers were dropped. Guarded by the gate.
@@ -122,18 +122,28 @@ internal sealed class PolicyWatch
         try
         {
             // The first read is linearizable, because this replica may not have received the policy yet.
-            var (text, next) = await book.ReadAsync(_replicated.Version, isLinear: !_rules.IsKnown).ConfigureAwait(false);
-            Invariant.Check(next >= _replicated.Version);
-            _replicated = text is null ? _replicated : new(text, next);
+            var known = _replicated;
+            var (text, next) = await book.ReadAsync(known.Version, isLinear: !_rules.IsKnown).ConfigureAwait(false);
+            Invariant.Check(next >= known.Version);
+            Advance(text is null ? known : new(text, next));
         }
         catch (WetwareException) when (!_rules.IsKnown)
         {
             // No leader has answered yet.
+        }
+    }
+
+    /// <summary>Adopts a committed policy, unless this node knows a newer one or has a file. Safe for concurrent use.</summary>
+    public void Advance(StoredPolicy committed)
+    {
+        if (_file is not null)
+        {
             return;
         }
 
         lock (_gate)
         {
+            _replicated = committed.Version > _replicated.Version ? committed : _replicated;
             AdoptLatest();
         }
     }

@@ -277,6 +277,20 @@ public sealed class PolicyTests : IAsyncDisposable
         Assert.Equal((FailureReason.Denied, true), (ended.Reason, ended.Message.Contains("have changed", StringComparison.Ordinal)));
     }
 
+    [Fact]
+    public async Task The_node_that_has_stored_a_policy_applies_it_to_the_next_login()
+    {
+        await using var one = await _cluster.StartClosedAsync("one");
+        await using var two = await _cluster.StartClosedAsync("two", one);
+        await UntilReadyAsync(two);
+        foreach (var (node, service) in new[] { (one, "view"), (two, "channels"), (one, "relay"), (two, "crawls") })
+        {
+            await node.Session.Members.SetPolicyAsync($"[role.guest]\n{service} = true", Limit);
+            await using var guest = await ClosedNodes.ConnectAsync(node, _cluster.Identity(service, "guest").File);
+            Assert.Equal([service], guest.Session.Account.Grants);
+        }
+    }
+
     /// <summary>A running client uses a renewed certificate from its next connection on, which is due when the old one ends.</summary>
     [Fact]
     public async Task A_running_client_reads_its_renewed_certificate()
