@@ -7,14 +7,15 @@ namespace Wetware.Membership.Gossip;
 /// </summary>
 internal sealed class Burials(NodeState state, OwnRecord own)
 {
-    /// <summary>
-    /// This node counts as isolated once it has heard from no member for this many milliseconds. Only then can the members' records (their
-    /// signed descriptions, which have a TTL) expire.
-    /// </summary>
-    private const ulong AloneMsMin = 1_000;
-
     private readonly List<ulong> _lost = [];
     private ulong _seekAt;
+
+    /// <summary>
+    /// This node counts as isolated once it has heard from no member for this many milliseconds. Only then can the members' records (their
+    /// signed descriptions, which have a TTL) expire. It outlasts a round of probes with a random one.
+    /// For example, a node that probes every 667 ms, and whose next subject is dead, may hear nothing for 1,334 ms among live members.
+    /// </summary>
+    private ulong AloneMsMin => (ulong)(state.Options.Rings + 2) * (ulong)state.Options.ProbeMs;
 
     /// <summary>Called when this node's detector declares a member dead. Notifies all members, and the member itself.</summary>
     internal void Declare(ulong tail)

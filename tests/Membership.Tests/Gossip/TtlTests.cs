@@ -25,6 +25,34 @@ public sealed class TtlTests : IDisposable
         Assert.True(_cluster.RunUntil(() => _cluster.IsWhole(count - 1), 8_000));
     }
 
+    [Theory]
+    [InlineData(3)]
+    [InlineData(5)]
+    public void Live_nodes_with_the_shortest_TTL_stay_when_another_one_dies(int count)
+    {
+        for (var run = 0UL; run < 20; run++)
+        {
+            using var cluster = new Cluster(Property.Seed() + run) { TtlMs = 1_000 };
+            for (var number = 0; number < count; number++)
+            {
+                cluster.Start(number, number == 0 ? null : 0);
+            }
+
+            cluster.Run(10_000);
+            using var dead = cluster.Nodes[^1];
+            cluster.Nodes[^1] = null;
+            cluster.Run(10_000);
+            Assert.True(cluster.IsWhole(count - 1));
+            foreach (var node in cluster.Nodes[..^1])
+            {
+                while (node!.TryTakeChange(out var change))
+                {
+                    Assert.False(change.Kind == MemberChangeKind.Died && change.Record.Record.Peer != cluster.Peer(count - 1));
+                }
+            }
+        }
+    }
+
     [Fact]
     public void A_node_that_returns_in_time_is_never_missing_and_one_that_leaves_goes_at_once()
     {
