@@ -33,7 +33,8 @@ class Test:
 
     @property
     def fingerprint(self) -> str:
-        return "".join(self.code.replace("[Long]", "").replace("[NeedsVirtualTime]", "").split())
+        """The code without what decides only when a test runs, or where it logs."""
+        return re.sub(r"\[Long]|\[NeedsVirtualTime]|(?<=TestOutputHelper)[!?]|\s", "", self.code)
 
 
 def code_files(folder: Path) -> list[Path]:
