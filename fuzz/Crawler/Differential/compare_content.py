@@ -17,6 +17,8 @@ UNSEEN = "//head|//script|//style|//noscript|//svg|//template|//iframe|//select|
 
 
 def tree(text: str) -> Element:
+    # lxml drops what follows </html>. A browser adds it to the body.
+    text = re.sub(r"(?i)</(body|html)\s*>", "", text)
     root = html.document_fromstring((text.strip() or "<p>").encode(), html.HTMLParser(encoding="utf-8", remove_comments=True))
     for element in root.xpath(UNSEEN):
         element.drop_tree()
