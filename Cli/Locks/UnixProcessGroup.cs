@@ -54,6 +54,7 @@ internal sealed class UnixProcessGroup : IProcessGroup
 
         var pipe = start.RedirectStandardOutput ? new AnonymousPipeServerStream(PipeDirection.In) : null;
         (Output, _held) = (pipe, held);
+        _watchdog.Mark(start);
         string[] environment = [.. start.Environment.Select(static one => $"{one.Key}={one.Value}")];
 
         // Call SetDeadline once before the start, so that it is already JIT-compiled. The watchdog, a process that kills the command if ww
@@ -61,8 +62,7 @@ internal sealed class UnixProcessGroup : IProcessGroup
         SetDeadline(deadline);
         lock (_starting)
         {
-            // The handlers come first. A SIGHUP just after the start would otherwise end ww before the watchdog knows of the command, which
-            // would then run on without the lock.
+            // The handlers come first, because a SIGHUP just after the start would otherwise end ww.
             _forwarded = Array.ConvertAll([Posix.SigHup, Posix.SigQuit, Posix.SigUsr1, Posix.SigUsr2, Posix.SigTstp], Forward);
             _leader = PosixSpawn.Start([start.FileName, .. start.ArgumentList], environment, pipe?.ClientSafePipeHandle, stream: 1);
         }

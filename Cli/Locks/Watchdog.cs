@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using System.IO.Pipes;
 using System.Text;
@@ -12,6 +13,7 @@ namespace Wetware.Cli.Locks;
 internal sealed class Watchdog : IDisposable
 {
     private readonly AnonymousPipeServerStream _pipe = new(PipeDirection.Out);
+    private readonly Guid _run = Guid.NewGuid();
     private bool _isGone;
 
     /// <exception cref="System.ComponentModel.Win32Exception">The shell cannot be started.</exception>
@@ -27,6 +29,7 @@ internal sealed class Watchdog : IDisposable
         string[] environment =
         [
             $"PATH=/usr/bin:/bin:{Environment.GetEnvironmentVariable("PATH")}",
+            $"RUN={_run}",
             $"WATCHDOG={script.ReadToEnd().ReplaceLineEndings("\n")}",
         ];
         Group = PosixSpawn.Start([PosixSpawn.Shell, "-c", "eval \"$WATCHDOG\""], environment, _pipe.ClientSafePipeHandle, stream: 0);
@@ -35,6 +38,9 @@ internal sealed class Watchdog : IDisposable
 
     /// <summary>Its process group; 0 if it has not started.</summary>
     public int Group { get; }
+
+    /// <summary>Marks a command, so that the watchdog finds it even before <see cref="Watch"/> has named it.</summary>
+    public void Mark(ProcessStartInfo command) => command.Environment["WETWARE_LOCK_RUN"] = _run.ToString();
 
     public void Watch(IEnumerable<int> groups, TimeSpan left) =>
         Send(string.Create(CultureInfo.InvariantCulture, $"{Math.Max(0, left.TotalSeconds):0.000} {string.Join(' ', groups)}"));

@@ -33,15 +33,23 @@ finish() {
 while read -r seconds listed; do
   groups=$listed
   [ -z "$timer" ] || { kill -s USR1 "$timer"; wait "$timer"; }
-  [ "$seconds" != "done" ] || break
+  [ "$seconds" != "done" ] || { RUN=; break; }
   timer=
   [ -n "$groups" ] || continue
+  RUN=
   (
     sleep "$seconds" &
     trap 'kill -s KILL $!; wait; exit' USR1
     wait $! && trap '' USR1 && finish
   ) &
   timer=$!
+done
+# If ww has died between the start of the command and the line about it, Linux finds the command by its environment.
+# That is unreadable during an exec, so the search is repeated.
+for pause in ${RUN:+0 0.1 1}; do
+  sleep "$pause"
+  groups=$(grep -l "WETWARE_LOCK_RUN=$RUN" /proc/[0-9]*/environ | cut -d / -f 3 | tr '\n' ' ')
+  [ -z "$groups" ] || break
 done
 [ -z "$groups" ] || finish
 kill -s KILL -- "-$$"

@@ -59,6 +59,16 @@ public sealed class LockCommandTests(LiveNode live) : IClassFixture<LiveNode>
     }
 
     [Fact]
+    public async Task A_command_ends_if_ww_is_killed_as_it_starts()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "only Linux lists environments");
+        using var holder = new WwWatch(["lock", "early-kill", .. Join, "--", "sh", "-c", "kill -s KILL $PPID; sleep 600"]);
+
+        // This also waits for the end of the output, which the command holds open.
+        Assert.Equal(137, await holder.EndAsync());
+    }
+
+    [Fact]
     public async Task The_processes_that_keep_the_lock_after_the_command_are_named_without_their_arguments()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "only Linux lists arguments");
