@@ -46,6 +46,7 @@ public sealed class ScheduleTests
 
     [Theory]
     [InlineData("europe/zurich", "W. Europe Standard Time", "Europe/Zurich")]
+    [InlineData("us/eastern", "US/Eastern", "US/Eastern")]
     [InlineData("Asia/Calcutta", "India Standard Time", "Asia/Calcutta")]
     [InlineData("India Standard Time", "Asia/Kolkata", "Asia/Kolkata")]
     public void A_zone_that_the_system_knows_by_its_other_name_is_stored_under_the_IANA_name(string name, string known, string stored)

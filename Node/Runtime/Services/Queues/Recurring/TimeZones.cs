@@ -45,9 +45,15 @@ internal static class TimeZones
             return (ofIana, iana);
         }
 
+        // Names of zone files are case-sensitive, and the system's list lacks aliases such as US/Eastern.
+        var spelled = TZConvert.KnownIanaTimeZoneNames.FirstOrDefault(one => one.Equals(name, StringComparison.OrdinalIgnoreCase));
+        if (spelled is not null && system(spelled) is { } ofSpelled)
+        {
+            return (ofSpelled, spelled);
+        }
+
         if (TZConvert.TryIanaToWindows(name, out var windows) && system(windows) is { } ofWindows)
         {
-            var spelled = TZConvert.KnownIanaTimeZoneNames.FirstOrDefault(one => one.Equals(name, StringComparison.OrdinalIgnoreCase));
             return (ofWindows, spelled ?? name);
         }
 
