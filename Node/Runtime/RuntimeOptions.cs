@@ -564,7 +564,8 @@ public record RuntimeOptions
     {
         foreach (var peer in Allow.Concat(Authority is null ? [] : [Authority]))
         {
-            Require(PeerId.TryParse(peer, out _), $"'{peer}' is not a peer id; 'ww auth id' prints it");
+            var option = peer == Authority ? nameof(Authority) : nameof(Allow);
+            Require(PeerId.TryParse(peer, out _), $"'{peer}' is not a peer id; 'ww auth id' prints it (option {option})");
         }
 
         var twins = Allow.Select(PeerId.Parse).Distinct().GroupBy(SessionRights.NumberOf).FirstOrDefault(static same => same.Count() > 1);
