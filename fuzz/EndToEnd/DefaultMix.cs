@@ -56,6 +56,7 @@ internal static class DefaultMix
         FoundingDrills.UpgradeAsync,
         BootstrapDrills.SameSettingsAsync,
         BootstrapDrills.EmptyCopiesAsync,
+        BootstrapDrills.ClosedFoundingAsync,
         RecurringDrills.RecurringFailoversAsync,
         RecurringDrills.RecurringRestoreAsync,
         RecurringDrills.RecurringBlockedAsync,

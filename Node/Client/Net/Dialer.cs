@@ -21,6 +21,9 @@ internal sealed record Dialer(PeerKey Key, string Namespace, IConnectionSecurity
     /// <summary>Whether the key belongs to a node, which logs in as a peer of the cluster and not as a client.</summary>
     public bool IsPeer { get; init; }
 
+    /// <summary>What the first login of each connection asks for.</summary>
+    public SessionRequest Request { get; init; } = SessionRequest.Own;
+
     /// <summary>
     /// The release of this side, and the cluster level (the version of the replicated behaviour) that other nodes must support.
     /// </summary>

@@ -246,7 +246,7 @@ internal sealed class RemoteNode : IAsyncDisposable
         var signer = SignerFor(dialer, secured);
         try
         {
-            using var answer = LogIn(connection, dialer, signer, dialer.IsPeer, SessionRequest.Own, cancellationToken);
+            using var answer = LogIn(connection, dialer, signer, dialer.IsPeer, dialer.Request, cancellationToken);
             var results = await answer.ConfigureAwait(false);
             if (Protocol.Release.IsLoginOfCommit11057b5(results.Raw))
             {
@@ -260,7 +260,7 @@ internal sealed class RemoteNode : IAsyncDisposable
                 throw new WetwareException(
                     FailureReason.Denied,
                     $"{address} is not a node of this client's cluster: it has no certificate of authority {authority} "
-                        + $"for namespace '{dialer.Namespace}'; check the address"
+                        + $"for namespace '{dialer.Namespace}'; check the address, or run 'ww auth issue' for that node's key"
                 );
             }
 

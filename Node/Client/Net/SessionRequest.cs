@@ -10,4 +10,7 @@ internal sealed record SessionRequest(PeerId Client, ReadOnlyMemory<byte> Certif
 {
     /// <summary>A session with all rights of this side.</summary>
     public static SessionRequest Own { get; } = new(PeerId.None, default, []);
+
+    /// <summary>The login of a node that asks only about the election of a founder. It need not wait for the cluster's policy.</summary>
+    public static SessionRequest Founding { get; } = new(PeerId.None, default, [ServiceNames.Peering]);
 }

@@ -138,6 +138,16 @@ internal sealed class ClusterAdmission : IAdmission
         return RightsOf(peer);
     }
 
+    /// <summary>
+    /// Returns rights to no service, for an accepted node that asks about the election of a founder. Null once the policy is known.
+    /// </summary>
+    /// <remarks>
+    /// Say A, B and C start with empty folders and one allow list. Only the policy tells nodes from clients, and only a cluster has a
+    /// policy. If their logins waited for it, they would never found that cluster.
+    /// </remarks>
+    public SessionRights? RightsBeforePolicy(PeerId peer) =>
+        Rules.IsKnown ? null : new(peer, SessionGrant.Parse(ServiceNames.Peering), "the election of a founder", permits: _permits);
+
     /// <summary>Returns the rights of an accepted peer by the known policy.</summary>
     public SessionRights RightsOf(in PeerId peer)
     {

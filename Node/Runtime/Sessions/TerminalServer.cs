@@ -13,9 +13,11 @@ namespace Wetware.Host.Sessions;
 internal sealed class TerminalServer(
     NodeServices services,
     Action<SessionRights, Peering.Builder> letIn,
+    Action<SessionRights, Peering.Builder> letElect,
     Action<Terminal.LoginResults.Builder> welcome,
     IAdmission admission,
     Func<PeerId, ValueTask<SessionRights>> rightsOf,
+    Func<PeerId, SessionRights?> rightsBeforePolicy,
     ChannelBinding binding,
     Action<bool> loggedIn,
     ILogger logger,
@@ -44,6 +46,14 @@ internal sealed class TerminalServer(
         var account = isForClient ? ReadClient(login, call.Params.Client.Span) : login;
         var refusal = admission.Refuse(account, call.Params.Certificate.Span, call.Params.AsPeer);
         refusal ??= call.Params.AsPeer ? services.Node.Gate.Refuse(Protocol.Release.Read(call.Params.Release)) : null;
+        var grants = TextList.Read(call.Params.Grants, "the list of grants", ExceededLimit.Of(GrantsBytesMax));
+        var isElection = call.Params.AsPeer && !isForClient && grants.SequenceEqual(SessionRequest.Founding.Grants, StringComparer.Ordinal);
+        if (isElection && refusal is null && rightsBeforePolicy(account) is { } early)
+        {
+            AdmitToElection(early, call.Results);
+            return;
+        }
+
         var rights = refusal is null ? await rightsOf(account).ConfigureAwait(false) : null;
         if (rights is null || rights.IsNone)
         {
@@ -54,7 +64,6 @@ internal sealed class TerminalServer(
         }
 
         loggedIn(call.Params.AsPeer && !isForClient);
-        var grants = TextList.Read(call.Params.Grants, "the list of grants", ExceededLimit.Of(GrantsBytesMax));
         using var session = services.Open(rights.Restrict(grants), call.Params.TextPeerIds);
         session.Write(call.Results.InitSession());
         if (call.Params.AsPeer && !isForClient)
@@ -66,6 +75,14 @@ internal sealed class TerminalServer(
         {
             welcome(call.Results);
         }
+    }
+
+    private void AdmitToElection(SessionRights rights, Terminal.LoginResults.Builder results)
+    {
+        loggedIn(false);
+        using var session = services.Open(rights);
+        session.Write(results.InitSession());
+        letElect(rights, results.InitPeering());
     }
 
     /// <summary>

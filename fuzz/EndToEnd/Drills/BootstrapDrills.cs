@@ -1,3 +1,5 @@
+using Wetware.Client.Identity;
+using Wetware.Core.Identity;
 using Wetware.Protocol.Health;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
@@ -67,6 +69,37 @@ internal static class BootstrapDrills
         added.ForEach(static node => node.Host.Start());
         await drill.SettleAsync(seconds: 60);
         Expect.Equal(1, Foundings(drill.Nodes));
+    }
+
+    /// <summary>A closed cluster is founded as quickly as an open one, although no node knows the policy before.</summary>
+    public static async Task ClosedFoundingAsync(Drill drill)
+    {
+        using var authority = PeerKey.Create();
+        drill.Close(authority);
+        var nodes = Prepare(drill, 3, expected: 3);
+        List<string> peers = [];
+        foreach (var node in nodes)
+        {
+            using var key = PeerKey.Create();
+            var pem = key.ToPem();
+            peers.Add(key.Peer.ToString());
+            node.BeforeStart = () =>
+            {
+                Directory.CreateDirectory(DrillNode.Folder);
+                PrivateFile.Write(Drill.KeyFile, pem);
+                drill.Certify(MembershipCertificate.NodeRole);
+            };
+        }
+
+        var allowed = drill.Coin() ? peers : [];
+        foreach (var node in nodes)
+        {
+            node.Options = node.Options with { Allow = allowed };
+            node.Host.Start();
+        }
+
+        await Expect.UntilAsync(12, () => Foundings(nodes) == 1);
+        await UseAsync(drill);
     }
 
     /// <summary>

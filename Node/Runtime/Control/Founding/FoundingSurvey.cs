@@ -105,7 +105,9 @@ internal sealed record FoundingSurvey(
     {
         try
         {
-            var remote = await dialer.DialAsync(address, PeerId.None, stop).ConfigureAwait(false);
+            var remote = await (dialer with { Request = SessionRequest.Founding })
+                .DialAsync(address, PeerId.None, stop)
+                .ConfigureAwait(false);
             await using (remote.ConfigureAwait(false))
             {
                 using var limit = stop.WithTimeout(dialer.Timeout, time);

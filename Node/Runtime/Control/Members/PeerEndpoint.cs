@@ -3,6 +3,7 @@ using Wetware.Host.Membership;
 using Wetware.Host.Platform.Net;
 using Wetware.Host.Sessions;
 using Wetware.Protocol.Wire;
+using Wetware.Rpc;
 
 namespace Wetware.Host.Control.Members;
 
@@ -21,5 +22,19 @@ internal sealed class PeerEndpoint(Func<PeerId, ConsensusServer> consensus, Goss
         using var forGossip = rights.Serve<Gossip.Client>(new GossipServer(gossip, rights.Account));
         wire.SetConsensus(forConsensus);
         wire.SetGossip(forGossip);
+    }
+
+    /// <summary>Grants only the question about the election of a founder, to a peer that may turn out to be a client.</summary>
+    public void WriteForElection(SessionRights rights, Peering.Builder wire)
+    {
+        using var election = rights.Serve<Protocol.Wire.Consensus.Client>(new ElectionServer(consensus(rights.Account)));
+        wire.SetConsensus(election);
+    }
+
+    private sealed class ElectionServer(ConsensusServer whole) : Protocol.Wire.Consensus.IServer
+    {
+        public ValueTask FoundingAsync(
+            CallContext<Protocol.Wire.Consensus.FoundingParams.Reader, Protocol.Wire.Consensus.FoundingResults.Builder> call
+        ) => whole.FoundingAsync(call);
     }
 }

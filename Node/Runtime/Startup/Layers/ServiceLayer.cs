@@ -147,9 +147,11 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
             new TerminalServer(
                 _services,
                 _peerEndpoint.Write,
+                _peerEndpoint.WriteForElection,
                 _guide.Welcome,
                 _admission,
                 _admission.RightsOfAsync,
+                _admission.RightsBeforePolicy,
                 connection.Binding,
                 loggedIn,
                 _node.Env.Logger,
