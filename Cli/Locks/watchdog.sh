@@ -24,8 +24,19 @@ expand() {
 
 signal() { for group in $groups; do kill -s "$1" -- "-$group"; done; }
 
+# If ww has died or stopped between the start of the command and the line about it, Linux finds the command by its environment.
+# That is unreadable during an exec, so the search is repeated. RUN is empty once ww has named a group.
+find_unnamed() {
+  for pause in ${RUN:+0.1 1 0}; do
+    groups=$(grep -l "WETWARE_LOCK_RUN=$RUN" /proc/[0-9]*/environ | cut -d / -f 3 | tr '\n' ' ')
+    [ -z "$groups" ] || break
+    sleep "$pause"
+  done
+}
+
 # The search comes first: the death of ww hangs up a stopped group, whose children then have another parent.
 finish() {
+  find_unnamed
   while expand; do signal STOP; done
   signal KILL
 }
@@ -35,8 +46,8 @@ while read -r seconds listed; do
   [ -z "$timer" ] || { kill -s USR1 "$timer"; wait "$timer"; }
   [ "$seconds" != "done" ] || { RUN=; break; }
   timer=
-  [ -n "$groups" ] || continue
-  RUN=
+  [ -z "$groups" ] || RUN=
+  [ -n "$groups$RUN" ] || continue
   (
     sleep "$seconds" &
     trap 'kill -s KILL $!; wait; exit' USR1
@@ -44,12 +55,5 @@ while read -r seconds listed; do
   ) &
   timer=$!
 done
-# If ww has died between the start of the command and the line about it, Linux finds the command by its environment.
-# That is unreadable during an exec, so the search is repeated.
-for pause in ${RUN:+0 0.1 1}; do
-  sleep "$pause"
-  groups=$(grep -l "WETWARE_LOCK_RUN=$RUN" /proc/[0-9]*/environ | cut -d / -f 3 | tr '\n' ' ')
-  [ -z "$groups" ] || break
-done
-[ -z "$groups" ] || finish
+[ -z "$groups$RUN" ] || finish
 kill -s KILL -- "-$$"

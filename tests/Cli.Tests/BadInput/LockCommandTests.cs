@@ -69,6 +69,18 @@ public sealed class LockCommandTests(LiveNode live) : IClassFixture<LiveNode>
     }
 
     [Fact]
+    public async Task A_command_ends_if_ww_is_stopped_as_it_starts()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "only Linux lists environments");
+        using var folder = new Folder();
+        const string Early = "kill -s STOP $PPID; exec 9> \"$0\"; flock 9; echo locked; sleep 600";
+        using var holder = new WwWatch(["lock", "early-stop", "--ttl", "6s", .. Join, "--", "sh", "-c", Early, folder.File("busy")]);
+        await holder.SaysAsync("locked", "");
+
+        (await Ww.RunAsync(["lock", "early-stop", .. Join, "--", "flock", "-n", folder.File("busy"), "true"])).Succeeded();
+    }
+
+    [Fact]
     public async Task The_processes_that_keep_the_lock_after_the_command_are_named_without_their_arguments()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "only Linux lists arguments");
