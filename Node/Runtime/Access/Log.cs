@@ -69,6 +69,13 @@ internal static partial class Log
     [LoggerMessage(1803, LogLevel.Warning, "the certificate in {File} is not for namespace '{Namespace}'; see 'ww auth issue --namespace'")]
     public static partial void OtherNamespace(ILogger logger, string file, string @namespace);
 
+    [LoggerMessage(
+        1804,
+        LogLevel.Warning,
+        "this node lacks a certificate, so the authority's nodes and clients refuse it; run 'ww auth issue --role node' for its key {File}"
+    )]
+    public static partial void NoCertificate(ILogger logger, string file);
+
     [LoggerMessage(2840, LogLevel.Warning, "this node no longer has {Option}, as its options confirm")]
     public static partial void SecurityDropped(ILogger logger, string option);
 

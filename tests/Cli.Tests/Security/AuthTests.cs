@@ -111,6 +111,29 @@ public sealed class AuthTests : IDisposable
         await Patience.Until(() => Task.FromResult(node.Log.ToString()), log => lines.All(log.Contains), "both warnings");
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_node_with_an_authority_warns_unless_it_has_a_certificate(bool isIssued)
+    {
+        var key = _folder.File("authority.pem");
+        var authority = Assert.Single((await Ww.RunAsync("auth", "init", "--key", key)).Succeeded().OutputLines);
+        using var node = new WwNode("a", _folder.FullPath);
+        if (isIssued)
+        {
+            await IssueAsync(key, Path.Combine(node.Data, "identity.pem"), "node");
+        }
+
+        await node.StartAsync(null, "--authority", authority);
+
+        await Patience.Until(
+            () => Task.FromResult(node.Log.ToString()),
+            static log => log.Contains("started: node", StringComparison.Ordinal),
+            "the start"
+        );
+        Assert.Equal(!isIssued, node.Log.ToString().Contains("this node lacks a certificate", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task A_node_on_a_public_address_needs_an_access_policy()
     {

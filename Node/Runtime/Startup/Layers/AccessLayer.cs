@@ -41,6 +41,10 @@ internal sealed class AccessLayer
         Pool = env.Own(new PeerPool(Dialer, env.Time, env.Logger) { Network = env.Network });
         Policy = new(options, env.Folder, Admission.Rules, env.Logger);
         WarnOfExposure(env);
+        if (Key.Certificate.IsEmpty && Admission.NeedsCertificate(Peer))
+        {
+            Access.Log.NoCertificate(env.Logger, identity);
+        }
     }
 
     public PeerKey Key { get; }
