@@ -162,6 +162,7 @@ internal static class DefaultMix
         ProgramDrills.CrashingProgramAsync,
         ProgramDrills.BlockedProgramAsync,
         ProgramDrills.FullFolderAsync,
+        ProgramDrills.ReusedNameAsync,
         StorageDrills.DiskWithoutByteAsync,
         StorageDrills.FailingDiskAsync,
         StorageDrills.FailedSnapshotAsync,

@@ -1,9 +1,10 @@
 using Wetware.Client;
+using Wetware.Core;
 using Wetware.Protocol.Health;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
 
-/// <summary>A detached program does not run as it should, and is updated.</summary>
+/// <summary>A detached program does not run as it should, and is updated or replaced.</summary>
 internal static class ProgramDrills
 {
     private const string Name = "service";
@@ -31,6 +32,35 @@ internal static class ProgramDrills
     {
         await StartAsync(drill, new(Name) { Arguments = ["exceed"], FolderBytes = 64 << 10 });
         await UpdateAsync(drill, ConditionKind.ProgramFolderFull, static spec => spec with { FolderBytes = 32 << 20 });
+    }
+
+    /// <summary>A removed program does not keep its name from a new one, but any other process does.</summary>
+    public static async Task ReusedNameAsync(Drill drill)
+    {
+        await drill.StartAsync(3);
+        await drill.ReconnectAsync(drill.Leader);
+        var (programs, names) = (drill.Session.Programs, drill.Session.Names);
+        var module = await ReadModuleAsync();
+        var home = drill.PickFollower();
+        await programs.StartAsync(new(Name) { Node = home.Peer.ToString() }, module);
+        var former = (await programs.WhenStartedAsync(Name)).Instances[0].Process;
+
+        // After a second, the state of the instance is deleted, and the lease of its name has not expired yet.
+        home.Host.Kill();
+        await programs.RemoveAsync(Name);
+        await Task.Delay(1_000);
+        Expect.That(await names.GetAsync(Name) == former);
+        await programs.StartAsync(new(Name), module);
+        await home.RestartAsync();
+        await drill.SettleAsync();
+        var successor = (await programs.WhenStartedAsync(Name)).Instances[0].Process;
+        Expect.That(await names.GetAsync(Name) == successor);
+
+        await programs.RemoveAsync(Name);
+        await Task.Delay(2_000);
+        await names.PutAsync(Name, new(new(7), 1));
+        await Expect.FailsAsync(FailureReason.Conflict, programs.StartAsync(new(Name), module));
+        await names.RemoveAsync(Name);
     }
 
     private static async Task StartAsync(Drill drill, ProgramSpec spec)

@@ -170,10 +170,11 @@ internal sealed class ProgramAdmin(ModuleContext node, ProgramStore store, Progr
         }
 
         // Refuse a new program whose name another process holds. An instance of a detached program does not count, because the process of a
-        // program that was just removed may still have the name.
+        // program that was just removed may still have the name. The stored states recognise the instances on nodes of 0.7.0, but they lag:
+        // in a crash loop, process 6 has the name while the state still shows process 5.
         if (
             old is null
-            && await names.GetAsync($"{StoredProgram.NameEnvironment}/{program.Name}").ConfigureAwait(false) is { } holder
+            && await names.GetUnlessInstanceAsync($"{StoredProgram.NameEnvironment}/{program.Name}").ConfigureAwait(false) is { } holder
             && !survey.States.Values.Any(one => one.State.Process == holder)
         )
         {

@@ -15,6 +15,9 @@ internal sealed class NameBook(ReservedKeys keys)
     private const string Entries = "name/";
     private const string Leases = "lease/";
 
+    // The last instance of a detached program that took a name. It has its own key, because nodes of 0.7.0 refuse a longer entry.
+    private const string Instances = "instance/";
+
     /// <summary>
     /// Whether a node id belongs to a runtime other than Wetware. The ids of Wetware nodes start with a time, so they need more than 32
     /// bits.
@@ -24,9 +27,23 @@ internal sealed class NameBook(ReservedKeys keys)
     public async Task<ProcessAddress?> GetAsync(string path) =>
         await LiveAsync(await keys.GetAsync(Entries + path).ConfigureAwait(false)).ConfigureAwait(false);
 
+    /// <summary>Returns the process that has a name, unless it took the name as an instance of a detached program.</summary>
+    public async Task<ProcessAddress?> GetUnlessInstanceAsync(string path)
+    {
+        if (await GetAsync(path).ConfigureAwait(false) is not { } holder)
+        {
+            return null;
+        }
+
+        // The name is read again, because an instance that ends between the first two reads takes both keys with it.
+        var isInstance = await keys.GetAsync(Instances + path).ConfigureAwait(false) is { } instance && Read(instance) == holder;
+        return isInstance || await GetAsync(path).ConfigureAwait(false) != holder ? null : holder;
+    }
+
     /// <summary>
     /// Gives a name to a process, which must run on this node or in another runtime. If another live process has the name, it is replaced
     /// only if <paramref name="mayReplace"/> returns true. That function is called after the current holder has been read.
+    /// Only the instances of detached programs have one.
     /// </summary>
     /// <exception cref="WetwareException">Another process has the name.</exception>
     public async Task PutAsync(string path, ProcessAddress process, Func<bool>? mayReplace, CancellationToken cancellationToken)
@@ -47,7 +64,8 @@ internal sealed class NameBook(ReservedKeys keys)
             QueueOperation[] stillDead =
                 old is not null && holder is null ? [QueueOperation.Expect(keys.Key(Leases + Read(old).Node), 0)] : [];
             QueueOperation[] lease = IsForeign(process.Node) ? [] : [Lease(process.Node)];
-            put = [QueueOperation.Expect(key, old?.Revision ?? 0), .. stillDead, QueueOperation.Put(key, value), .. lease];
+            QueueOperation[] instance = mayReplace is null ? [] : [QueueOperation.Put(keys.Key(Instances + path), value)];
+            put = [QueueOperation.Expect(key, old?.Revision ?? 0), .. stillDead, QueueOperation.Put(key, value), .. lease, .. instance];
         } while (!await keys.CommitAsync(put, cancellationToken).ConfigureAwait(false));
     }
 
@@ -106,7 +124,11 @@ internal sealed class NameBook(ReservedKeys keys)
     private QueueOperation Lease(ServerId node) => QueueOperation.Put(keys.Key(Leases + node), default, Limits.LeaseMilliseconds);
 
     private QueueOperation[] Removal(string path, ulong revision) =>
-        [QueueOperation.Expect(keys.Key(Entries + path), revision), QueueOperation.Delete(keys.Key(Entries + path))];
+        [
+            QueueOperation.Expect(keys.Key(Entries + path), revision),
+            QueueOperation.Delete(keys.Key(Entries + path)),
+            QueueOperation.Delete(keys.Key(Instances + path)),
+        ];
 
     public sealed record Entry(string Path, ProcessAddress Process, ulong Revision, bool Counts);
 }

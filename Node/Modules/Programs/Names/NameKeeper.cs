@@ -37,7 +37,8 @@ internal sealed class NameKeeper : IAsyncDisposable
         PutAsync(environment, name, process, mayReplace: null, cancellationToken);
 
     /// <summary>
-    /// Gives a name to a process of this node. It takes the name from another process only if <paramref name="isInCharge"/> returns true.
+    /// Gives a name to an instance of a detached program on this node. It takes the name from another process only if
+    /// <paramref name="isInCharge"/> returns true.
     /// </summary>
     public async Task TakeOverAsync(string environment, string name, ProcessAddress process, Func<bool> isInCharge)
     {
