@@ -95,7 +95,7 @@ internal static class GuardedProcess
         code = ExitCode.Success;
         try
         {
-            return OperatingSystem.IsWindows() ? new WindowsJob(start) : new UnixProcessGroup(start, held, DeadlineOf(held));
+            return OperatingSystem.IsWindows() ? new WindowsJob(start) : new UnixProcessGroup(start, held);
         }
         catch (Win32Exception failure)
         {
@@ -115,7 +115,7 @@ internal static class GuardedProcess
         // to end before it is killed, so that it is gone before another client can get the lock.
         var tenth = held.Lease.TimeToLive / 10;
         var clock = Stopwatch.StartNew();
-        var nextDeadline = tenth;
+        var nextDeadline = tenth / 2;
         TimeSpan? killAt = null;
         var isTerminated = false;
         LeftoverNotice? notice = null;
@@ -163,19 +163,14 @@ internal static class GuardedProcess
 
             if (now >= nextDeadline && held.IsHeld)
             {
-                group.SetDeadline(DeadlineOf(held));
-                nextDeadline = now + tenth;
+                // After a renewal at the last moment, the former deadline is only a tenth away.
+                group.UpdateDeadline();
+                nextDeadline = now + (tenth / 2);
             }
 
             await Task.Delay(s_poll, CancellationToken.None).ConfigureAwait(false);
         }
     }
-
-    /// <summary>
-    /// The time from now after which a watchdog process kills the command, even if ww is suspended. That moment is after ww itself would
-    /// have killed the command, and before the lock expires.
-    /// </summary>
-    private static TimeSpan DeadlineOf(LockHandle held) => held.Keeper.Left + (held.Lease.TimeToLive * 0.15);
 
     private static int ReportLoss(IProcessGroup group, LockHandle held)
     {

@@ -25,6 +25,6 @@ internal interface IProcessGroup : IDisposable
 
     void Kill();
 
-    /// <summary>Sets the time from now after which all processes of the group are killed, even if ww is suspended.</summary>
-    void SetDeadline(TimeSpan left);
+    /// <summary>Has all processes killed before the lock expires, even if ww is suspended. Must follow each renewal.</summary>
+    void UpdateDeadline();
 }

@@ -36,13 +36,11 @@ internal sealed class UnixProcessGroup : IProcessGroup
     private readonly ControllingTerminal _terminal;
     private readonly PosixSignalRegistration[] _forwarded;
     private readonly int _leader;
-    private readonly Stopwatch _clock = Stopwatch.StartNew();
-    private TimeSpan _deadline;
     private bool _isInterruptedAtTerminal;
     private volatile bool _isInterruptedByWw;
 
     /// <exception cref="System.ComponentModel.Win32Exception">The command cannot be started.</exception>
-    public UnixProcessGroup(ProcessStartInfo start, LockHandle held, TimeSpan deadline)
+    public UnixProcessGroup(ProcessStartInfo start, LockHandle held)
     {
         // Remove the runtime's SIGCHLD handler, which could reap the command and consume its exit code. On Linux, also adopt orphans, which
         // would stay in the group as zombies if nothing else reaped them.
@@ -57,9 +55,9 @@ internal sealed class UnixProcessGroup : IProcessGroup
         _watchdog.Mark(start);
         string[] environment = [.. start.Environment.Select(static one => $"{one.Key}={one.Value}")];
 
-        // Call SetDeadline once before the start, so that it is already JIT-compiled. The watchdog, a process that kills the command if ww
+        // Set a deadline before the start, so that the code is already JIT-compiled. The watchdog, a process that kills the command if ww
         // dies or hangs, then learns of the command after only one write to its pipe.
-        SetDeadline(deadline);
+        UpdateDeadline();
         lock (_starting)
         {
             // The handlers come first, because a SIGHUP just after the start would otherwise end ww.
@@ -68,7 +66,7 @@ internal sealed class UnixProcessGroup : IProcessGroup
         }
 
         _groups.Add(_leader);
-        SetDeadline(deadline);
+        UpdateDeadline();
         pipe?.ClientSafePipeHandle.Dispose();
 
         // Ignore the terminal's stop signals, because ww must go on renewing the lock while it is in the background.
@@ -101,6 +99,12 @@ internal sealed class UnixProcessGroup : IProcessGroup
         }
     }
 
+    /// <summary>
+    /// The watchdog kills the command when ww itself would: with a TTL of 6 s, at 5.4 s after the last renewal. Read this just before
+    /// sending it, because any delay, such as the start of a process, comes out of the remaining 0.6 s.
+    /// </summary>
+    private TimeSpan UntilDeadline => _held.Keeper.Left + (_held.Lease.TimeToLive / 10);
+
     public int[] Members()
     {
         Adopt();
@@ -122,11 +126,7 @@ internal sealed class UnixProcessGroup : IProcessGroup
 
     public void Kill() => Signal(Posix.SigKill);
 
-    public void SetDeadline(TimeSpan left)
-    {
-        _deadline = _clock.Elapsed + left;
-        _watchdog.Watch(_groups, left);
-    }
+    public void UpdateDeadline() => _watchdog.Watch(_groups, UntilDeadline);
 
     public void Dispose()
     {
@@ -156,9 +156,9 @@ internal sealed class UnixProcessGroup : IProcessGroup
     {
         var known = _groups.Count;
         _groups.UnionWith(ProcessTree.FindAdopted().Where(group => group != _watchdog.Group));
-        if (_groups.Count > known && _deadline - _clock.Elapsed is { Ticks: > 0 } left)
+        if (_groups.Count > known && UntilDeadline > TimeSpan.Zero)
         {
-            SetDeadline(left);
+            UpdateDeadline();
         }
     }
 

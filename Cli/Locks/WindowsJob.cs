@@ -83,7 +83,7 @@ internal sealed partial class WindowsJob : IProcessGroup
     /// <summary>
     /// Does nothing. A job object has no limit on wall time, and a Windows console does not suspend ww, so no deadline is needed.
     /// </summary>
-    public void SetDeadline(TimeSpan left) { }
+    public void UpdateDeadline() { }
 
     public void Dispose() => _process.Dispose();
 

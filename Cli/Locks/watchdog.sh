@@ -4,20 +4,21 @@
 exec >/dev/null 2>&1
 trap '' HUP INT QUIT TERM TSTP
 
-# Adds the groups that descendants have made, as timeout does. Only Linux lists them. Succeeds if it has found a new process.
+# Prints PROCESS:PARENT:GROUP for each process; only Linux lists them. The shell's own read takes a system call for each byte, which on a
+# busy host outlasts the lock. Unlike sed, cat goes on if a process ends. No name is long enough to fake the rest of a line.
+processes() { cat /proc/[0-9]*/stat | sed -n '/^[0-9]* (.\{60\}/{ s/ (.*) . /:/; s/ /:/; s/ .*//p; }'; }
+
+# Adds the groups that descendants have made, as timeout does. Succeeds if it has found a new process.
 expand() {
   before=$members
-  for file in /proc/[0-9]*/stat; do
-    read -r stat <"$file" || continue
-    # shellcheck disable=SC2086 # The state, the parent and the group.
-    set -- ${stat##*) }
-    [ $# -gt 20 ] || continue
-    case " $members " in *" ${stat%% *} "*) continue ;; esac
+  for row in $(processes); do
+    process=${row%%:*} group=${row##*:} parent=${row#*:}
+    case " $members " in *" $process "*) continue ;; esac
     case " $groups " in
-      *" $3 "*) ;;
-      *) case " $members " in *" $2 "*) groups="$groups $3" ;; *) continue ;; esac ;;
+      *" $group "*) ;;
+      *) case " $members " in *" ${parent%:*} "*) groups="$groups $group" ;; *) continue ;; esac ;;
     esac
-    members="$members ${stat%% *}"
+    members="$members $process"
   done
   [ "$members" != "$before" ]
 }
