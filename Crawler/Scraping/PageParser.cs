@@ -20,6 +20,7 @@ internal sealed class PageParser(ReadOnlyMemory<char> html, CancellationToken st
     private readonly long _allocated = GC.GetAllocatedBytesForCurrentThread();
     private IElement? _last;
     private int _elements;
+    private bool _isPastRetroactive;
 
     /// <summary>
     /// The number of elements at which IsEnough is called next. It doubles each time, so that the calls take linear time in total.
@@ -108,7 +109,10 @@ internal sealed class PageParser(ReadOnlyMemory<char> html, CancellationToken st
         )
         {
             _nextQuestion = _elements < ScrapeLimits.EarlyElementsMax ? 2 * _elements : int.MaxValue;
-            if (source.Index < html.Length && IsEnough(document) && !html.Span[source.Index..].ContainsAny(s_retroactive))
+
+            // No selector may run before a later <body class=x>: until the parse ends, it would go on seeing the body's former classes.
+            _isPastRetroactive = _isPastRetroactive || !html.Span[Math.Min(source.Index, html.Length)..].ContainsAny(s_retroactive);
+            if (source.Index < html.Length && _isPastRetroactive && IsEnough(document))
             {
                 source.Index = html.Length;
             }

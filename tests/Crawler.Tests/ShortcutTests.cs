@@ -58,6 +58,16 @@ public class ShortcutTests
         );
     }
 
+    [Theory]
+    [InlineData("body")]
+    [InlineData("html")]
+    public void A_class_from_a_repeated_tag_does_not_cut_a_value_short(string tag)
+    {
+        var breaks = string.Concat(Enumerable.Repeat("<br>", 20));
+        var html = $"<form>{breaks}<{tag} class=x><div class=x><span></span>1{breaks}2";
+        Assert.Equal("1 2", (string?)Read(html, [new("first", ".x form, .x span")])[0]);
+    }
+
     [Fact]
     public void A_cached_reference_is_resolved_again_under_another_base()
     {
