@@ -22,6 +22,17 @@ public sealed class PrefetchWindowTests
     public void With_steady_handlers_no_message_waits_until_it_must_go_back() =>
         Property.Check(s_loads, static load => Run(load, null) is var run && run.Waited <= run.Window.Patience, cases: 60);
 
+    [Theory]
+    [InlineData(16, 63.0957, 6)]
+    [InlineData(64, 199.5262, 17)]
+    [InlineData(64, 199.5262, 21)]
+    public void Handlers_that_return_together_get_only_what_they_start_in_time(int concurrency, double handlerMs, int latencyMs)
+    {
+        var run = Run(new(concurrency, handlerMs, latencyMs), null);
+
+        Assert.InRange(run.Waited, TimeSpan.FromTicks(1), run.Window.Patience);
+    }
+
     [Fact]
     public void Slow_handlers_get_no_message_that_they_cannot_start() =>
         Property.Check(

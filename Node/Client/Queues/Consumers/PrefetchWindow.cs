@@ -66,7 +66,8 @@ internal sealed class PrefetchWindow(int concurrency, int latencies)
     public int SizeAt(long heldBytes)
     {
         var handled = _current.Handled + _previous.Handled;
-        if (heldBytes >= BytesMax || _current.Durations + _previous.Durations > handled * SlowLatencies * _latency.Ticks)
+        var durations = _current.Durations + _previous.Durations;
+        if (heldBytes >= BytesMax || durations > handled * SlowLatencies * _latency.Ticks)
         {
             return 0;
         }
@@ -74,7 +75,11 @@ internal sealed class PrefetchWindow(int concurrency, int latencies)
         // By Little's law, this is the rate that the handlers would have if none were ever idle.
         var rate = concurrency * handled / Math.Max(1, _current.Busy + _previous.Busy);
         var wanted = Math.Min(Math.Ceiling(rate * latencies * _latency.Ticks), rate * Patience.Ticks);
-        var size = Math.Min(wanted, GrowthMax * handled);
+
+        // Handlers that return together look faster than they are, if most of their time fell into earlier rounds. With 64 handlers of
+        // 200 ms and a patience of 336 ms, only 64 messages are sure to start in time: the 65th can wait for 400 ms.
+        var startable = concurrency * Math.Floor(Patience.Ticks * handled / Math.Max(1, durations));
+        var size = Math.Min(Math.Min(wanted, startable), GrowthMax * handled);
         return (int)Math.Min(size, CanReturn ? QueueLimits.LeaseCountMax : UnreturnableMax);
     }
 
