@@ -40,6 +40,7 @@ jobs:
         run: WW_CRYPTO=system .ci/acceptance "$PWD/artifacts/ww/ww"
       - name: The quick tests, which skip those whose tools are missing
         run: CI=false dotnet test
+      - run: CI=false dotnet test -p:Tests=medium --no-build
   deploy-files:
     runs-on: ubuntu-24.04
     timeout-minutes: 30

@@ -6,6 +6,7 @@ using Wetware.Architecture.Tests.Code;
 namespace Wetware.Architecture.Tests;
 
 /// <summary>Code that no program can reach must be removed, even if tests use it.</summary>
+[Medium]
 public partial class DeadCodeTests
 {
     /// <summary>Entry points for tests and reflection, each with its reason. Properties that only tests read need no line here.</summary>

@@ -7,6 +7,7 @@ namespace Wetware.Architecture.Tests;
 /// No folder is in a circle with the files and folders beside it, unless it is listed here. Unlike <see cref="CircleTests"/>, this sees
 /// each file by its path, also one at the root of a project, and one whose public type has the namespace of another folder.
 /// </summary>
+[Medium]
 public partial class FileCircleTests
 {
     /// <summary>This file holds and validates the settings of all layers, so any layer may use it.</summary>

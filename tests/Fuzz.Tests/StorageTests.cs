@@ -14,6 +14,7 @@ public sealed class StorageTests : IDisposable
     public void Dispose() => _trial.Dispose();
 
     [Fact]
+    [Medium]
     public void Nothing_is_lost_through_power_failures_damage_full_disks_and_an_upgrade() => Check(seeds: 25);
 
     [Fact]

@@ -6,6 +6,7 @@ using Wetware.Tooling.Processes;
 namespace Wetware.Fuzz.Tests;
 
 /// <summary>The trials of the control plane and the client. One process runs them all, because compiling costs more than running.</summary>
+[Medium]
 public sealed partial class TrialTests
 {
     private const int SeedsPerTrial = 4;

@@ -62,6 +62,7 @@ public sealed class PrimitiveTests
     [InlineData("Mutex", "enter", "exit")]
     [InlineData("SpinLock", "enter", "exit")]
     [InlineData("ReaderWriterLockSlim", "write", "exit")]
+    [Medium]
     public void Either_waiter_can_get_a_lock_in_schedules_and_on_real_threads(string primitive, string enter, string exit)
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "it asks Linux whether a thread sleeps");

@@ -10,6 +10,7 @@ namespace Wetware.Linearizability.Tests;
 public sealed class QueueMonitorTests
 {
     [Fact]
+    [Medium]
     public void AgreesWithTheSearchOnSmallHistories()
     {
         var random = new Random((int)(Property.Seed() & int.MaxValue));

@@ -3,6 +3,7 @@ using static Wetware.Linearizability.Tests.Scenarios;
 
 namespace Wetware.Linearizability.Tests;
 
+[Medium]
 public sealed class TimeTests
 {
     [Theory]

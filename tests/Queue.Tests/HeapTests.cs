@@ -5,6 +5,7 @@ namespace Wetware.Queue.Tests;
 /// <summary>What messages take of the heap. Their payloads are empty, and no other test runs meanwhile.</summary>
 [CollectionDefinition(nameof(HeapTests), DisableParallelization = true)]
 [Collection(nameof(HeapTests))]
+[Medium]
 public sealed class HeapTests
 {
     private const int Batch = 1024;

@@ -8,6 +8,7 @@ using Property = Wetware.Testing.Property;
 namespace Wetware.Queue.Tests;
 
 /// <summary>The tree and its pages against a sorted dictionary, with leaves so small that the tree gets three levels.</summary>
+[Medium]
 public sealed class KeyIndexTests
 {
     private const int Numbers = 12_000;

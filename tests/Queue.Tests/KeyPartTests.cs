@@ -34,6 +34,7 @@ public sealed class KeyPartTests
     [InlineData(512, 60, 0)]
     [InlineData(2 << 10, 200, 8 << 10)]
     [InlineData(32 << 10, 1_500, 32 << 10)]
+    [Medium]
     public void Snapshots_and_restores_at_any_point_change_no_key_digest_or_reply(int chunkBytes, int keys, int copiedBytesMax)
     {
         var steps =

@@ -136,7 +136,7 @@ internal static class Property
     {
         var project = typeof(Property).Assembly.GetName().Name!["Wetware.".Length..];
         var method = TestContext.Current.TestMethod?.MethodName;
-        return $"replay: WW_SEED={seed} dotnet test -c Release --project tests/{project} -- --filter-method '*.{method}'";
+        return $"replay: WW_SEED={seed} dotnet test -p:Tests=all --project tests/{project} -- --filter-method '*.{method}'";
     }
 
     private static void Announce(ulong seed)

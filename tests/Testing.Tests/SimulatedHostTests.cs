@@ -5,6 +5,7 @@ using static Wetware.Testing.Tests.Simulated;
 namespace Wetware.Testing.Tests;
 
 /// <summary>The simulated operating system, as ordinary code sees it. All times are virtual.</summary>
+[Medium]
 public class SimulatedHostTests
 {
     [Fact]

@@ -50,6 +50,7 @@ public sealed class SimulatorTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Medium]
     public void The_same_seed_gives_the_same_run()
     {
         var options = Small with { Scenarios = 3 };
@@ -68,6 +69,7 @@ public sealed class SimulatorTests(ITestOutputHelper output)
     [InlineData(Bug.Rejects, SimulationProblem.MachineFailed, "rejected every call")]
     [InlineData(Bug.RejectsCommands, SimulationProblem.MachineFailed, "rejected every command")]
     [InlineData(Bug.QueryThrows, SimulationProblem.MachineFailed, "rejected every query")]
+    [Medium]
     public void Each_bug_is_told_apart(Bug bug, SimulationProblem problem, string text)
     {
         var shared = new int[1];

@@ -60,6 +60,7 @@ public class LanguageTests
     [InlineData("cpp", "/usr/bin/clang++", "14.0.6", "/usr/lib/wasm32-wasi/libc++.a")]
     [InlineData("assemblyscript", "node", "v", "assemblyscript")]
     [InlineData("go", "go", "go1.23.5 ", "")]
+    [Medium]
     public void Its_binary_matches_its_source(string language, string compiler, string version, string library)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "the build needs a POSIX shell");

@@ -5,6 +5,7 @@ using Wetware.Testing;
 namespace Wetware.Cli.Tests.Compatibility;
 
 /// <summary>The binaries of applications that were compiled against each release run on the libraries of this build.</summary>
+[Medium]
 public class ReleasedProgramTests
 {
     public static TheoryData<string> Releases =>

@@ -5,6 +5,7 @@ using Wetware.Testing;
 namespace Wetware.Cli.Tests.Compatibility;
 
 /// <summary>Everything that a release of ww offered to other programs still exists. Additions need no change here.</summary>
+[Medium]
 public class SurfaceTests
 {
     private static readonly string s_record = Path.Combine(Conformance.Root, "tests", "Released", "ww.txt");

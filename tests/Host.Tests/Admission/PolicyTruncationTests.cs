@@ -15,6 +15,7 @@ using Property = Wetware.Testing.Property;
 namespace Wetware.Host.Tests.Admission;
 
 /// <summary>Policies that are cut off at any byte, with and without the markers that enclose a whole one.</summary>
+[Medium]
 public sealed class PolicyTruncationTests : IAsyncDisposable
 {
     private const string Begin = "# wetware-begin\n";

@@ -21,6 +21,7 @@ namespace Wetware.Host.Tests.Groups;
 /// A queue that a split moves to a new group answers like a twin queue that is never moved, with any order of the steps of clients and two
 /// nodes.
 /// </summary>
+[Medium]
 public sealed class SplitterTests
 {
     private static readonly PayloadOptions s_small = PayloadOptions.InMemory with { ChunkBytes = 4096 };

@@ -10,6 +10,7 @@ using Wetware.Testing;
 namespace Wetware.Host.Tests.Machines;
 
 /// <summary>Commands whose input the machine passes to its context, which refuses it.</summary>
+[Medium]
 public sealed class BadEffectTests
 {
     private static readonly MachineRegistration s_sum = new("sum", static () => new ScriptedMachine { Throws = true });

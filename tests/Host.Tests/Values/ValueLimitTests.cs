@@ -7,6 +7,7 @@ using Wetware.Protocol.Machines;
 namespace Wetware.Host.Tests.Values;
 
 /// <summary>Values that JSON cannot write, and builds whose values have different sizes.</summary>
+[Medium]
 public sealed class ValueLimitTests
 {
     private static readonly byte[] s_zero = "0"u8.ToArray();

@@ -15,6 +15,7 @@ public sealed class RecordLogTests
     private static readonly MachineRegistration s_counter = new("counter", static () => new Counter());
 
     [Fact]
+    [Medium]
     public void The_log_answers_like_the_table_through_expiry_aliases_mixed_levels_and_snapshots() =>
         Property.Check(Gen.Choose(0, int.MaxValue - 1), steps => Compare(steps, forgets: false), cases: 20, steps: 80);
 
