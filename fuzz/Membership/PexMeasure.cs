@@ -68,6 +68,12 @@ internal readonly record struct PexMeasure(
     /// </summary>
     internal static double ChiSquareMax(double freedom) => 1 + (4.75 * Math.Sqrt(2 / freedom));
 
+    /// <summary>
+    /// The highest plausible ratio of a measured standard deviation to the true one, at the odds of <see cref="ChiSquareMax"/>. For
+    /// example, 48 nodes at 60 moments give 2,820 degrees of freedom, so even a random graph can measure 1.06 times its own spread.
+    /// </summary>
+    internal static double SpreadMax(double freedom) => Math.Sqrt(ChiSquareMax(freedom));
+
     private static double OfAll(int[,] sampled, int moments)
     {
         var count = sampled.GetLength(0);

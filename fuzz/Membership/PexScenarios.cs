@@ -8,6 +8,8 @@ internal sealed class PexScenarios(ulong seed, int nodes, List<string> failures,
     /// <summary>The number of rounds after which the initial views no longer matter.</summary>
     private const int SettleRounds = 150;
 
+    private const int Moments = 60;
+
     private static PexOptions Options => PexOptions.Default;
 
     internal void Run()
@@ -25,7 +27,8 @@ internal sealed class PexScenarios(ulong seed, int nodes, List<string> failures,
     {
         sim.StartStar(nodes);
         sim.RunRounds(SettleRounds);
-        var measure = PexMeasure.Of(sim, moments: 60, roundsApart: 20);
+        var measure = PexMeasure.Of(sim, Moments, roundsApart: 20);
+        var limit = spreadMax * PexMeasure.SpreadMax((nodes - 1) * Moments);
         Console.WriteLine(
             $"samples{how}: in {measure.InDegreeMean:0.0} views, spread {measure.InDegreeSpread:0.00} (random graph "
                 + $"{measure.RandomSpread:0.00}), "
@@ -36,7 +39,7 @@ internal sealed class PexScenarios(ulong seed, int nodes, List<string> failures,
             new Measurement(
                 $"samples{how}: spread of in-degrees / of a random graph",
                 $"{measure.InDegreeSpread / measure.RandomSpread:0.00}",
-                $"{spreadMax}"
+                $"{limit:0.00}"
             )
         );
         measurements.Add(
@@ -48,7 +51,7 @@ internal sealed class PexScenarios(ulong seed, int nodes, List<string> failures,
         );
         Check(
             $"in-degrees spread more than {spreadMax} times those of a random graph{how}",
-            measure.InDegreeSpread <= spreadMax * measure.RandomSpread
+            measure.InDegreeSpread <= limit * measure.RandomSpread
         );
         Check("samples are not uniform" + how, measure.Samples <= PexMeasure.ChiSquareMax(nodes - 1));
     }

@@ -14,6 +14,14 @@ internal sealed class Scenarios(ulong seed, int nodes, GossipOptions options)
     /// <summary>How long the shared host in <see cref="Crowd()"/> is overloaded.</summary>
     private const ulong CrowdedMs = 40_000;
 
+    /// <summary>
+    /// How long a new record may take to reach 48 nodes. Records that spread at the same time prune each other's paths, so the broadcast
+    /// tree can fall into parts with lazy links between them. Each lazy link on a record's path costs LazyMs, GraftMs, up to two ticks and
+    /// three packets, which is at most 274 ms. For example, a cold start takes about 0.34 s with one such link, and 0.52 s with two.
+    /// This allows for four, since six neighbours each connect 48 nodes in about four hops. SpreadTests limits the median.
+    /// </summary>
+    private const ulong SpreadMs = 1_250;
+
     private readonly List<string> _failures = [];
 
     internal static string[] Names { get; } = ["start", "join", "steady", "kill", "loss", "blocked", "partition", "churn", "pex", "crowd"];
@@ -84,7 +92,7 @@ internal sealed class Scenarios(ulong seed, int nodes, GossipOptions options)
         }
 
         var took = sim.RunUntil(() => IsWhole(sim, nodes), 120_000);
-        Report("all start at once, all views are complete", took, LimitMs(500, 2_000, 5_000, 30_000));
+        Report("all start at once, all views are complete", took, LimitMs(SpreadMs, 2_000, 5_000, 30_000));
         Console.WriteLine($"  bytes per node until then: {sim.Nodes.Sum(n => n.BytesOut) / nodes:n0}");
     }
 
@@ -153,7 +161,7 @@ internal sealed class Scenarios(ulong seed, int nodes, GossipOptions options)
         }
 
         Report("one joins, its own view is complete (worst of 5)", mine, LimitMs(500, 2_000, 5_000, 5_000));
-        Report("one joins, all views are complete (worst of 5)", worst, LimitMs(500, 2_000, 5_000, 5_000));
+        Report("one joins, all views are complete (worst of 5)", worst, LimitMs(SpreadMs, 2_000, 5_000, 5_000));
     }
 
     private void Steady()
