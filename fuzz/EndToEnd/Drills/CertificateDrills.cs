@@ -51,6 +51,9 @@ internal static class CertificateDrills
         drill.Close(authority);
         await drill.StartAsync(3, groups: 2);
         var admin = drill.Session.Account.Peer;
+
+        // A node replicates a client's certificate in its next round, a second later. The month must not pass before that.
+        await Expect.UntilAsync(4, () => KnowsAsync(drill, drill.Nodes.First(node => node.Peer != drill.Session.Peer), admin));
         await drill.Client.DisposeAsync();
         var restarts = drill.Coin();
         foreach (var host in drill.Nodes.Select(static node => node.Host))
@@ -295,6 +298,14 @@ internal static class CertificateDrills
             Expect.That(MembershipCertificate.TryRead(bytes, options.Namespace, out var certificate));
             return certificate;
         }
+    }
+
+    private static async Task<bool> KnowsAsync(Drill drill, DrillNode node, PeerId peer)
+    {
+        var options = CertificateRenewal.LogInAs(drill.Authority!, WetwareClientOptions.Default);
+        await using var client = await WetwareClient.ConnectAsync([node.Address], options);
+        var holders = await new CertificateRenewal(client, options.Timeout).ListAsync(default);
+        return holders.Any(holder => holder.Peer == peer);
     }
 
     private static async Task<PeerId> VisitAsync(DrillNode node, string identity)
