@@ -43,9 +43,7 @@ internal static class FinalCheck
         await RestAsync(drill);
         foreach (var node in drill.Nodes)
         {
-            await Expect.UntilAsync(5, () =>
-                node.Host.RunAsync(static own => own.Consensus.Loop.CallAsync(GroupInfo.First, () => TryCheckInvariants(own.Consensus)))
-            );
+            await Expect.WithinAsync(5, CheckInvariantsAsync(node));
         }
 
         await Expect.WithinAsync(1, drill.Client.DisposeAsync().AsTask());
@@ -53,6 +51,20 @@ internal static class FinalCheck
         await Expect.UntilAsync(3, () =>
             !Kernel.Current.Network.Connections.Exists(socket => socket.Process.Computer == drill.Cluster.Self.Computer)
         );
+    }
+
+    /// <summary>
+    /// Each commit leaves a record that only the periodic flush writes. If programs renew their locks just after that flush, the log is
+    /// flushed for moments only, so this looks often.
+    /// </summary>
+    private static async Task CheckInvariantsAsync(DrillNode node)
+    {
+        while (
+            !await node.Host.RunAsync(static own => own.Consensus.Loop.CallAsync(GroupInfo.First, () => TryCheckInvariants(own.Consensus)))
+        )
+        {
+            await Task.Delay(2);
+        }
     }
 
     /// <summary>Returns false, and checks nothing, while the log has records to flush.</summary>
