@@ -149,6 +149,7 @@ internal static class DefaultMix
         LinkDrills.WholeClusterAsync,
         LinkDrills.RemovedMemberAsync,
         NodeDrills.StopAndStartAsync,
+        NodeDrills.QuickRestartsAsync,
         NodeDrills.MissingVoterAsync,
         NodeDrills.SlowReturnAsync,
         NodeDrills.ClonedKeyAsync,

@@ -31,6 +31,37 @@ internal static class NodeDrills
         Expect.Equal(null, drill.Client.Outage);
     }
 
+    /// <summary>A voter that restarts within milliseconds counts for the majority as soon as it is ready.</summary>
+    public static async Task QuickRestartsAsync(Drill drill)
+    {
+        drill.HasTrouble = true;
+        await drill.StartAsync(3);
+        var leader = drill.Leader;
+        var followers = drill.Besides(leader);
+        await drill.ReconnectAsync(leader);
+        for (var round = 0; round < 4; round++)
+        {
+            var restarted = followers[round % 2];
+            var other = followers[1 - (round % 2)];
+            if (drill.Coin())
+            {
+                await restarted.Host.StopAsync();
+            }
+            else
+            {
+                restarted.Host.Kill();
+            }
+
+            restarted.Host.Start();
+            await Expect.UntilAsync(3, restarted.IsReadyAsync);
+            await other.Host.StopAsync();
+            await Expect.WithinAsync(0.4, drill.Traffic.SendAsync(drill.Session));
+            Expect.That(leader.Leads);
+            other.Host.Start();
+            await drill.SettleAsync();
+        }
+    }
+
     public static async Task MissingVoterAsync(Drill drill)
     {
         await drill.StartAsync(3);

@@ -26,6 +26,27 @@ public class DuplicateMemberDetectorTests
         Assert.Empty(_runs.Doubles);
     }
 
+    [Fact]
+    public void A_new_process_takes_the_place_of_a_disconnected_one_at_once()
+    {
+        Assert.True(_runs.Accepts(s_member, s_older, "first"));
+        _runs.NoteClosed("first");
+        Assert.True(_runs.Accepts(s_member, s_younger, "second"));
+        Assert.False(_runs.Accepts(s_member, s_older, "third"));
+    }
+
+    [Fact]
+    public void A_process_that_reconnects_keeps_its_place()
+    {
+        Assert.True(_runs.Accepts(s_member, s_older, "first"));
+        _runs.NoteClosed("first");
+        Assert.True(_runs.Accepts(s_member, s_older, "second"));
+        _runs.NoteClosed("another");
+        Assert.False(_runs.Accepts(s_member, s_younger, "copy"));
+        _runs.NoteClosed("second");
+        Assert.False(_runs.Accepts(s_member, s_younger, "copy"));
+    }
+
     /// <summary>Once both processes are known, all messages of the younger one are refused, whichever was heard first.</summary>
     [Theory]
     [InlineData(true)]

@@ -6,7 +6,7 @@ namespace Wetware.Host.Consensus.Links;
 /// <summary>
 /// Notices two running processes that are the same member, because one uses a copy of the other's data folder. Together, they could vote
 /// twice. So messages of one of them are ignored, and if both are still there after a while, the one that started later must stop. A
-/// restarted member takes the place of its former process, which is silent. Safe for concurrent use.
+/// restarted member takes the place of its former process, which is disconnected or silent. Safe for concurrent use.
 /// </summary>
 /// <param name="time">The clock.</param>
 /// <param name="logger">Logs that a member runs twice.</param>
@@ -69,6 +69,22 @@ internal sealed class DuplicateMemberDetector(TimeProvider time, ILogger logger)
         }
     }
 
+    /// <summary>Called when a connection has closed. A process that was last heard over it gives way to a new one at once.</summary>
+    /// <remarks>
+    /// Say voter 2 of three restarts in 100 ms, hears the leader and is ready, so a rollout stops voter 3. A leader that ignored voter 2
+    /// for <see cref="Silence"/> would have no majority, and step down. A process that was heard beside the former one is not new.
+    /// </remarks>
+    public void NoteClosed(object connection)
+    {
+        lock (_gate)
+        {
+            foreach (var run in _runs.Values)
+            {
+                run.IsDisconnected |= run.Connection == connection;
+            }
+        }
+    }
+
     /// <summary>Whether a member has sent Raft messages within <see cref="Silence"/>.</summary>
     public bool IsHeard(NodeId member)
     {
@@ -81,8 +97,9 @@ internal sealed class DuplicateMemberDetector(TimeProvider time, ILogger logger)
     /// <summary>Whether the messages of a process can be used.</summary>
     /// <param name="member">The member that sent them.</param>
     /// <param name="process">The process that sent them.</param>
+    /// <param name="connection">Identifies their connection, for <see cref="NoteClosed"/>.</param>
     /// <exception cref="WetwareException">The process must stop, because the member already runs elsewhere.</exception>
-    public bool Accepts(NodeId member, ServerId process)
+    public bool Accepts(NodeId member, ServerId process, object? connection = null)
     {
         lock (_gate)
         {
@@ -96,12 +113,14 @@ internal sealed class DuplicateMemberDetector(TimeProvider time, ILogger logger)
             if (run.Process == process)
             {
                 run.HeardAt = now;
+                run.Connection = connection;
+                run.IsDisconnected = false;
                 return true;
             }
 
-            if (time.GetElapsedTime(run.HeardAt, now) > Silence)
+            if ((run.IsDisconnected && run.Rival != process) || time.GetElapsedTime(run.HeardAt, now) > Silence)
             {
-                _runs[member] = new Run(process, now);
+                _runs[member] = new Run(process, now) { Connection = connection };
                 return true;
             }
 
@@ -153,6 +172,10 @@ internal sealed class DuplicateMemberDetector(TimeProvider time, ILogger logger)
         public ServerId Process => process;
 
         public long HeardAt { get; set; } = now;
+
+        public object? Connection { get; set; }
+
+        public bool IsDisconnected { get; set; }
 
         /// <summary>The most recently heard second process that claims to be this member.</summary>
         public ServerId Rival { get; set; }

@@ -22,15 +22,19 @@ namespace Wetware.Host.Control.Members;
 /// </param>
 /// <param name="consensus">The groups of this node.</param>
 /// <param name="handlers">The handlers of the calls that carry no Raft message, such as joins and backups.</param>
-internal sealed class ConsensusServer(PeerId peer, Route? route, ILocalMember consensus, PeerHandlers handlers) : Wire.Consensus.IServer
+internal sealed class ConsensusServer(PeerId peer, Route? route, ILocalMember consensus, PeerHandlers handlers)
+    : Wire.Consensus.IServer,
+        IDisposable
 {
     private volatile Route? _route = route;
+
+    public void Dispose() => handlers.Members.Runs.NoteClosed(this);
 
     public ValueTask AttachAsync(CallContext<Wire.Consensus.AttachParams.Reader, Wire.Consensus.AttachResults.Builder> call)
     {
         var node = new NodeId(call.Params.Node);
         RequireOwn(node);
-        if (!handlers.Members.Runs.Accepts(node, new ServerId(call.Params.Process)))
+        if (!handlers.Members.Runs.Accepts(node, new ServerId(call.Params.Process), this))
         {
             throw new WetwareException(FailureReason.Unavailable, "the member's former process was heard a moment ago");
         }
@@ -49,7 +53,7 @@ internal sealed class ConsensusServer(PeerId peer, Route? route, ILocalMember co
     {
         var messages = call.Params.Messages;
         RequireOwn(new NodeId(call.Params.Node));
-        if (!handlers.Members.Runs.Accepts(new NodeId(call.Params.Node), new ServerId(call.Params.Process)))
+        if (!handlers.Members.Runs.Accepts(new NodeId(call.Params.Node), new ServerId(call.Params.Process), this))
         {
             return ValueTask.CompletedTask;
         }
