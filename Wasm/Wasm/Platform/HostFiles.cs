@@ -13,7 +13,7 @@ internal static class HostFiles
     /// <summary>The status of a file, folder or link; null if there is none.</summary>
     public static FileStatus? Status(string path)
     {
-        if (OperatingSystem.IsLinux())
+        if (LinuxFiles.IsAvailable)
         {
             return LinuxFiles.Status(LinuxFiles.ByPath, path);
         }
@@ -29,7 +29,7 @@ internal static class HostFiles
     }
 
     public static FileStatus Status(SafeFileHandle file, string openedAs) =>
-        OperatingSystem.IsLinux()
+        LinuxFiles.IsAvailable
             ? LinuxFiles.Status((int)file.DangerousGetHandle(), "") ?? throw new FileNotFoundException()
             : Portable(
                 FileType.RegularFile,
@@ -52,7 +52,7 @@ internal static class HostFiles
 
     public static void SetTimes(string path, long? accessed, long? modified)
     {
-        if (OperatingSystem.IsLinux())
+        if (LinuxFiles.IsAvailable)
         {
             LinuxFiles.SetTimes(LinuxFiles.ByPath, path, accessed, modified);
             return;
@@ -70,7 +70,7 @@ internal static class HostFiles
 
     public static void SetTimes(SafeFileHandle file, long? accessed, long? modified)
     {
-        if (OperatingSystem.IsLinux())
+        if (LinuxFiles.IsAvailable)
         {
             LinuxFiles.SetTimes((int)file.DangerousGetHandle(), "", accessed, modified);
             return;
@@ -83,7 +83,7 @@ internal static class HostFiles
     /// <summary>Renames a file or folder. If the target is a file or an empty folder, it is replaced.</summary>
     public static void Move(string source, string target)
     {
-        if (OperatingSystem.IsLinux())
+        if (LinuxFiles.IsAvailable)
         {
             LinuxFiles.Move(source, target);
         }

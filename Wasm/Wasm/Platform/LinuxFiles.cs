@@ -19,6 +19,9 @@ internal static unsafe partial class LinuxFiles
     private const long KeepTime = (1L << 30) - 2;
     private const long Billion = 1_000_000_000;
 
+    /// <summary>False in the cluster simulator too, whose disks only the base library reaches.</summary>
+    public static bool IsAvailable => OperatingSystem.IsLinux();
+
     public static FileStatus? Status(int file, string path)
     {
         if (Statx(file, path, NoFollow | EmptyPath, BasicFields, out var raw) != 0)
@@ -37,7 +40,8 @@ internal static unsafe partial class LinuxFiles
         return new FileStatus(type, raw.Device, raw.Inode, raw.Links, raw.Size, raw.Accessed.Total, raw.Modified.Total, raw.Changed.Total);
     }
 
-    public static bool IsOwn(string path) => Statx(ByPath, path, NoFollow, BasicFields, out var raw) == 0 && raw.Owner == User();
+    public static bool IsOwn(string path) =>
+        IsAvailable && Statx(ByPath, path, NoFollow, BasicFields, out var raw) == 0 && raw.Owner == User();
 
     public static void SetTimes(int file, string path, long? accessed, long? modified)
     {

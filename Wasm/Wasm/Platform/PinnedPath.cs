@@ -13,7 +13,7 @@ internal sealed class PinnedPath : IDisposable
     /// <exception cref="IOException">A component is missing, or one before the last is no folder.</exception>
     public PinnedPath(string root, params ReadOnlySpan<string> inside)
     {
-        if (!OperatingSystem.IsLinux() || inside.IsEmpty)
+        if (!LinuxFiles.IsAvailable || inside.IsEmpty)
         {
             Name = Path.Combine([root, .. inside]);
             return;

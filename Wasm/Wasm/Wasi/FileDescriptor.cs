@@ -24,7 +24,7 @@ internal sealed class FileDescriptor(SafeFileHandle handle, string openedAs) : D
     /// <summary>
     /// Whether the file might have been deleted since it was opened. Only on Linux can a deleted file be told from a renamed one.
     /// </summary>
-    public bool MayBeDeleted => OperatingSystem.IsLinux() ? Status.Links == 0 : HostFiles.Status(openedAs)?.Size != Length;
+    public bool MayBeDeleted => LinuxFiles.IsAvailable ? Status.Links == 0 : HostFiles.Status(openedAs)?.Size != Length;
 
     public long Position { get; set; }
 

@@ -109,7 +109,7 @@ internal sealed class PathFunctions(DescriptorTable descriptors, Clocks clocks)
     }
 
     private static Errno Link(ResolvedPath from, ResolvedPath to) =>
-        !OperatingSystem.IsLinux() || (from.Folder.Quota ?? to.Folder.Quota) is not null ? Errno.NotSup
+        !LinuxFiles.IsAvailable || (from.Folder.Quota ?? to.Folder.Quota) is not null ? Errno.NotSup
         : to.Vacancy is not Errno.Success and var taken ? taken
         : Create(to, () => LinuxFiles.Link(from.Host, to.Host));
 

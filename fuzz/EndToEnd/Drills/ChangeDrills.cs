@@ -38,6 +38,7 @@ internal static class ChangeDrills
             Expect.Same([old.Id], (await session.Members.ListAsync()).Where(static one => one.IsDrained).Select(static one => one.Node));
             Expect.Same(["program store"], (await session.Members.CanStopAsync(old.Id)).Risks.Select(static risk => risk.Subject.Name));
         });
+        Expect.Equal(0, old.CountLogged("program store: exited"));
         await Expect.FailsAsync(FailureReason.Conflict, session.Members.RemoveAsync(old.Id, Drill.Timeout));
         if (drill.Coin())
         {

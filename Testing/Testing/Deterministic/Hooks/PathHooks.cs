@@ -64,6 +64,10 @@ internal static unsafe class PathHooks
     [Hook("libc.syscall", "Link")]
     public static long NotImplemented() => Result(Errno.NotImplemented);
 
+    /// <summary>Makes the files of WebAssembly programs take the portable route, which leads to the simulated disk.</summary>
+    [Hook("LinuxFiles::get_IsAvailable()")]
+    public static long HasLinuxFiles() => 0;
+
     [Hook("OpenDir")]
     public static long OpenFolder(byte* name)
     {

@@ -39,6 +39,7 @@ internal sealed record PrivateRuntime(string Host, string Program, string[] Stat
         "Wetware.Rpc",
         "Wetware.Raft",
         "Wetware.Runtime",
+        "Wetware.Wasm",
         "Wetware.Modules.Programs",
     ];
 
