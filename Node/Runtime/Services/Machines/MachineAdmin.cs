@@ -108,7 +108,8 @@ internal sealed class MachineAdmin(
         var newest = hosts.Where(host => place.Holders.Contains(host.Node)).Select(static host => host.Version).DefaultIfEmpty().Max();
         if (newest <= record.Version)
         {
-            return true;
+            // Right after a deployment, the directory can still list the former builds. Try again until it has the new ones.
+            return !await versions.HasNewerAsync(record, place, stop).ConfigureAwait(false);
         }
 
         var blocking = await versions.TryRecordAsync(record, place, newest, stop).ConfigureAwait(false);

@@ -13,6 +13,10 @@ internal sealed class VersionSwitch(MachineDirectory machines, GroupDirectory gr
     public static int Common(GroupPlace place, List<MachineHost> hosts) =>
         place.Holders.Min(node => hosts.Find(host => host.Node == node)?.Version ?? 0);
 
+    /// <summary>Asks the voters whether one of them runs a build with a higher version than the machine has.</summary>
+    public async Task<bool> HasNewerAsync(MachineRecord record, GroupPlace place, CancellationToken stop) =>
+        Array.Exists(await peers.DescribeAsync(place.Id, place.Holders, stop).ConfigureAwait(false), one => one.Version > record.Version);
+
     /// <summary>
     /// Stores the new version in the machine's record, after which nodes with an older version get no replica. Does nothing if a replica
     /// blocks the switch, or if the record or the group's members have changed since they were read.
