@@ -37,14 +37,17 @@ internal sealed class FormerVoters(RaftGroup group, TableView table, PeerPool po
                 && (status.IsLeader || status.Leader == NodeId.None)
             )
             {
-                var taken = table.AddressesBut(PeerId.None).Select(Endpoints.ToEndPoint).ToHashSet();
-                foreach (var place in group.Directory.Places.Where(place => !taken.Contains(Endpoints.ToEndPoint(place))))
+                // A former voter's own record proves nothing: it can stay for longer than the wiped host listens for its cluster.
+                foreach (var place in group.Directory.Places.Where(place => !IsListed(place, except: place.Peer)))
                 {
                     _ = MeetAsync(place);
                 }
             }
         }
     }
+
+    private bool IsListed(Multiaddr place, PeerId except) =>
+        table.AddressesBut(except).Select(Endpoints.ToEndPoint).Contains(Endpoints.ToEndPoint(place));
 
     private async Task MeetAsync(Multiaddr place)
     {
@@ -53,7 +56,10 @@ internal sealed class FormerVoters(RaftGroup group, TableView table, PeerPool po
         try
         {
             _ = await pool.MeetAsync(place).ConfigureAwait(false);
-            introduce(place);
+            if (!IsListed(place, except: PeerId.None))
+            {
+                introduce(place);
+            }
         }
         catch (WetwareException)
         {

@@ -127,8 +127,8 @@ internal static class ProbeTrials
     }
 
     /// <summary>
-    /// Once a second, the leader dials each former voter's address, unless the routing table has a node at that address. Without a leader,
-    /// each voter does so.
+    /// Once a second, the leader dials each former voter's address, unless the routing table has another node at that address. Without a
+    /// leader, each voter does so.
     /// </summary>
     public static async Task FormerPlacesAsync(Trial trial)
     {
@@ -149,5 +149,14 @@ internal static class ProbeTrials
             await PassAsync(2);
             Expect.InOrder(votes && leader != 2 ? [PinnedAddressOf(5), PinnedAddressOf(5)] : [], introduced);
         }
+
+        // The former voter's own record does not spare it the dial, only the introduction.
+        var others = new StubNetwork();
+        var listed = new List<Multiaddr>();
+        table.Upsert(RecordOf(5, address: 5, null), 0);
+        _ = new FormerVoters(group.Group, new(table.Snapshot()), others.Pool, pulse, listed.Add).RunAsync(default);
+        group.Show(1, [1, 2]);
+        await PassAsync(2);
+        Expect.That(others.Pool.Find(PinnedAddressOf(5).Peer) is not null && !listed.Contains(PinnedAddressOf(5)));
     }
 }
