@@ -164,11 +164,12 @@ internal sealed class MembershipPlanner(
         }
 
         // Skip a learner whose host is still a voter under its old member number: the learner replaces that voter later. Promoting it here
-        // would leave the dead member as an additional voter.
-        var chosen = Fit()
+        // would leave the dead member as an additional voter. So would promoting the old and the new learner of a host as a pair.
+        var candidates = Fit()
             .Where(learner => !SucceedsVoter(learner))
             .OrderBy(learner => node.ConfState.Voters.Count(voter => ZoneOf(voter) == policy.ZoneOf(learner)))
-            .Take(needed);
+            .ToList();
+        var chosen = candidates.Where(learner => !IsSameHost(learner, candidates[0])).Take(needed);
         ImmutableArray<ConfChangeSingle> changes =
         [
             .. chosen.Select(learner => new ConfChangeSingle(ConfChangeType.AddNode, learner.Node)),
@@ -196,7 +197,7 @@ internal sealed class MembershipPlanner(
         {
             0 => false,
             1 => true,
-            _ => Fit().Any(other => other.Node != learner.Node),
+            _ => Fit().Any(other => other.Node != learner.Node && !IsSameHost(other, learner)),
         };
 
     private bool SucceedsVoter(MemberInfo learner) =>

@@ -43,7 +43,8 @@ internal static class PlanTrials
                 (status.Role == MemberRole.Voter, status.IsLive, status.Match.Value, status.Behind, status.Silent)
             );
             var hasPlace =
-                Vacancies(leader) is > 0 and var needed && leader.Learners.Count(other => other.IsSpare || other == one) >= needed;
+                Vacancies(leader) is > 0 and var needed
+                && leader.Learners.Count(other => (other.IsSpare && !other.SharesMachine(one)) || other == one) >= needed;
             Expect.Equal(
                 !isPlaced && (one.IsVoter || (one.Info.Votes && (hasPlace || leader.Voters.Any(one.SharesMachine)))),
                 leader.Members.PlansVoteFor(one.Id)
@@ -131,6 +132,7 @@ internal static class PlanTrials
     {
         var spares = leader.Learners.Where(static one => one.IsSpare).OrderBy(one => leader.VotersIn(one.Zone)).ToList();
         var free = spares.FindAll(one => !leader.Voters.Any(one.SharesMachine));
+        free = free.FindAll(one => one == free[0] || !one.SharesMachine(free[0]));
         yield return Vacancies(leader) is > 0 and var needed && free.Count >= needed
             ? [$"MembersGrow +{string.Join(" +", free[..needed])}"]
             : [];
