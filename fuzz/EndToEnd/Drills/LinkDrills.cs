@@ -100,6 +100,11 @@ internal static class LinkDrills
 
         Kernel.Current.Network.PacketBytesMax.Clear();
         await drill.SettleAsync(seconds: 120);
+
+        // Raft can use the leader's connection while the node's own still waits for TCP. Say a packet was first lost 6.7 s before the
+        // repair: TCP sent it again after 6.2 s, and next does so after 12.6 s. The keepalive timeout ends a longer wait. It is 10 s,
+        // and its first check comes within 2.5 s.
+        await Expect.WithinAsync(12.5 + Drill.Planned, node.Host.RunAsync(own => drill.Traffic.SendAsync(own.Session)));
     }
 
     /// <summary>Every node shows each link in both directions, even the link between two followers, which Raft does not use.</summary>
