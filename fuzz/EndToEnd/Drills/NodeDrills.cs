@@ -28,7 +28,9 @@ internal static class NodeDrills
         drill.Note([drill.Client.Outage!]);
         drill.Nodes.ForEach(static other => other.Host.Start());
         await drill.SettleAsync(seconds: 40);
-        Expect.Equal(null, drill.Client.Outage);
+
+        // The client reports its last check, and checks a node without a leader every 0.1 s.
+        await Expect.UntilAsync(0.2, () => drill.Client.Outage is null);
     }
 
     /// <summary>A voter that restarts within milliseconds counts for the majority as soon as it is ready.</summary>
