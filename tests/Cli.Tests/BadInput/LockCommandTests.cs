@@ -37,7 +37,9 @@ public sealed class LockCommandTests(LiveNode live) : IClassFixture<LiveNode>
     public async Task A_command_gets_the_signal_that_ww_gets(string signal)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "the commands are those of a POSIX shell");
-        var script = $"trap 'exit 9' {signal}; sleep 600 & echo ww $PPID; wait";
+
+        // The child speaks, because a signal that reaches it just after the fork goes to the shell's handler, and is lost.
+        var script = $"trap 'exit 9' {signal}; (echo ww $PPID; exec sleep 600) & wait";
         using var holder = new WwWatch(["lock", signal, .. Join, "--", "sh", "-c", script]);
 
         Signals.Send(signal, int.Parse((await holder.SaysAsync("ww", ""))[3..], System.Globalization.CultureInfo.InvariantCulture));
