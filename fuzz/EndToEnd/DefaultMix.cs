@@ -166,6 +166,7 @@ internal static class DefaultMix
         ProgramDrills.ReusedNameAsync,
         StorageDrills.DiskWithoutByteAsync,
         StorageDrills.FailingDiskAsync,
+        StorageDrills.FailingDiskAndNewLeaderAsync,
         StorageDrills.FailedSnapshotAsync,
         StorageDrills.SlowRepairAsync,
         StorageDrills.ForkedLogAsync,

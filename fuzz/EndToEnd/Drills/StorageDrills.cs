@@ -45,6 +45,34 @@ internal static class StorageDrills
         await drill.SettleAsync(seconds: 40);
     }
 
+    /// <summary>
+    /// A spare becomes the leader while a voter's disk fails, and sends over the connection that the voter has opened. After its restart,
+    /// the voter calls only the voters that it knows, so the leader must dial it.
+    /// </summary>
+    public static async Task FailingDiskAndNewLeaderAsync(Drill drill)
+    {
+        drill.HasTrouble = true;
+        await drill.StartAsync(4);
+        var spare = drill.Learner;
+
+        // Two members use the connection of the one with the lower number. A leader opens one to each member.
+        var voter = drill.Besides(spare).MinBy(static node => node.Id.Value)!;
+        await drill.Session.Members.TransferAsync(voter.Id, Drill.Timeout);
+        await drill.SettleAsync();
+        await drill.Session.Members.TransferAsync(drill.PickFollower().Id, Drill.Timeout);
+        await drill.SettleAsync();
+        await drill.ReconnectAsync(drill.Leader);
+        voter.Host.DiskErrorChance = 1;
+        await drill.Traffic.SendAsync(drill.Session);
+        await voter.ShowsAsync(ConditionKind.ConsensusStopped);
+        await drill.Session.Members.PromoteAsync(spare.Id, Drill.Timeout);
+        await drill.Session.Members.TransferAsync(spare.Id, Drill.Timeout);
+        await spare.ShowsAsync(ConditionKind.MemberFailed);
+
+        voter.Host.DiskErrorChance = 0;
+        await drill.SettleAsync(voters: 4, seconds: 40);
+    }
+
     public static async Task FailedSnapshotAsync(Drill drill)
     {
         drill.HasTrouble = true;

@@ -87,13 +87,15 @@ internal sealed class RaftLinks(
         }
     }
 
+    private sealed record Refusal(Route Route, Exception Failure);
+
     /// <summary>The connection to one member.</summary>
     private sealed class Link(RaftLinks links, NodeId node)
     {
         private readonly CrashDetector _crashes = new(node, links._loop, links._pool, links._find);
         private volatile Route? _own;
         private volatile Route? _attached;
-        private volatile Exception? _failure;
+        private volatile Refusal? _refusal;
 
         // Each group has its own backoff. With a shared one, a single lost connection would double the pause once for each group.
         private readonly ConcurrentDictionary<GroupId, Retry> _snapshotRetries = new();
@@ -114,14 +116,15 @@ internal sealed class RaftLinks(
         }
 
         /// <summary>
-        /// The storage failure with which the member has refused messages; null if it has reported none over the latest connection.
+        /// The storage failure with which the member has refused messages; null if it has reported none over the latest connection, or if
+        /// that has closed. A former leader opens no other, and would report a repaired member for ever.
         /// </summary>
-        public Exception? Failure => _failure;
+        public Exception? Failure => _refusal is { Route.IsOpen: true } refusal ? refusal.Failure : null;
 
         public void Attach(Route route)
         {
             _attached = route;
-            _failure = null;
+            _refusal = null;
         }
 
         public SendOutcome Carry(MessageBatch batch)
@@ -267,7 +270,7 @@ internal sealed class RaftLinks(
             if (route is not null)
             {
                 _own = route;
-                _failure = null;
+                _refusal = null;
                 await ObserveAsync(route, SendAsync(route, batch)).ConfigureAwait(false);
             }
         }
@@ -335,7 +338,7 @@ internal sealed class RaftLinks(
 
                 if (failure.Reason == FailureReason.Storage)
                 {
-                    _failure = failure;
+                    _refusal = new(route, failure);
                 }
 
                 if (failure.Reason == FailureReason.Conflict)

@@ -27,8 +27,18 @@ internal sealed class ConsensusServer(PeerId peer, Route? route, ILocalMember co
         IDisposable
 {
     private volatile Route? _route = route;
+    private volatile Route? _attached;
 
-    public void Dispose() => handlers.Members.Runs.NoteClosed(this);
+    /// <summary>Called when the connection has closed.</summary>
+    /// <remarks>
+    /// A stream repeats its first error. Say learner 2 has refused a message because its disk has failed, and then restarts. Calls on its
+    /// former route still report the disk, and never the lost connection. So without this, the leader would never dial it again.
+    /// </remarks>
+    public void Dispose()
+    {
+        _attached?.Fail();
+        handlers.Members.Runs.NoteClosed(this);
+    }
 
     public ValueTask AttachAsync(CallContext<Wire.Consensus.AttachParams.Reader, Wire.Consensus.AttachResults.Builder> call)
     {
@@ -43,6 +53,7 @@ internal sealed class ConsensusServer(PeerId peer, Route? route, ILocalMember co
         {
             var back = new Route(call.Params.Back.Capability.AddRef());
             _route = back;
+            _attached = back;
             consensus.Links.Attach(node, back);
         }
 
