@@ -149,6 +149,12 @@ public sealed class Capability : ICapability
         return hook;
     }
 
+    /// <summary>
+    /// Lets a stream go on after a failed call, for a protocol that tolerates lost messages. Otherwise one passing error, such as a full
+    /// send queue, fails all later calls for as long as the connection lives.
+    /// </summary>
+    internal void ResumeStream() => Volatile.Read(ref _hook)?.ResumeStream();
+
     private static async Task SettleAsync(CapabilityPromise source, Task<Capability> promise)
     {
         using (source)

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging;
+using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Membership.Boot;
@@ -258,12 +259,32 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
     private void Tick(ulong now)
     {
         Endpoint.Tick(now);
+        TakeChanges();
         var listed = Endpoint.Table.Snapshot();
         Table.Publish(_live.Of(listed, Endpoint.Node));
         Listed.Publish(listed);
         Remember(now);
         LookForTwin();
-        News.Report();
+        News.ReportSuspects();
+    }
+
+    /// <summary>
+    /// Runs before the table is published, so that a caller who finds a node's new process there does not get the failure of a dial to its
+    /// former one.
+    /// </summary>
+    private void TakeChanges()
+    {
+        while (Endpoint.TryTakeChange(out var change))
+        {
+            var record = change.Record.Record;
+            var isRestarted = Table.TryFind(record.Peer, out var former) && former.Server != record.Server;
+            if (change.Kind == MemberChangeKind.Joined || isRestarted)
+            {
+                _pool.EndPause(record.Peer);
+            }
+
+            News.Report(change);
+        }
     }
 
     private void LookForTwin()
@@ -377,10 +398,10 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
             {
                 if (_datagrams.Send(remote.Peer, Now).IsDeaf)
                 {
-                    await remote.Gossip.DeliverAsync([]).ConfigureAwait(false);
+                    await SendAsync(remote, []).ConfigureAwait(false);
                 }
 
-                await remote.Gossip.DeliverAsync(frame).ConfigureAwait(false);
+                await SendAsync(remote, frame).ConfigureAwait(false);
             }
             finally
             {
@@ -402,12 +423,25 @@ internal sealed class GossipLoop : ILoopBody<GossipEvent>, IAsyncDisposable
         try
         {
             var remote = await _pool.GetAsync(member.Peer, [.. member.Addresses]).ConfigureAwait(false);
-            await remote.Gossip.DeliverAsync(frame).ConfigureAwait(false);
+            await SendAsync(remote, frame).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is WetwareException or RpcException)
         {
             // The frame is lost, which the protocol tolerates. The pool has logged the reason.
             Log.FrameLost(_logger, member.Peer.ToString(), failure.Message);
+        }
+    }
+
+    private static async Task SendAsync(RemoteNode remote, byte[] frame)
+    {
+        try
+        {
+            await remote.Gossip.DeliverAsync(frame).ConfigureAwait(false);
+        }
+        catch (RpcException)
+        {
+            remote.Gossip.Capability.ResumeStream();
+            throw;
         }
     }
 }

@@ -22,25 +22,25 @@ internal sealed class MemberNews(GossipEndpoint endpoint, ILogger logger, TimePr
     private readonly HashSet<PeerId> _suspected = [];
     private readonly List<PeerId> _current = [];
 
-    public void Report()
+    public void Report(MemberChange change)
     {
-        while (endpoint.TryTakeChange(out var change))
+        var peer = change.Record.Record.Peer;
+        if (change.Kind == MemberChangeKind.Joined)
         {
-            var peer = change.Record.Record.Peer;
-            if (change.Kind == MemberChangeKind.Joined)
-            {
-                Tell(LogLevel.Information, peer, "joined", "joined");
-            }
-            else if (change.Kind == MemberChangeKind.Left)
-            {
-                Tell(LogLevel.Information, peer, "left", "left");
-            }
-            else if (change.Kind == MemberChangeKind.Died)
-            {
-                Tell(LogLevel.Warning, peer, "died", "is declared dead");
-            }
+            Tell(LogLevel.Information, peer, "joined", "joined");
         }
+        else if (change.Kind == MemberChangeKind.Left)
+        {
+            Tell(LogLevel.Information, peer, "left", "left");
+        }
+        else if (change.Kind == MemberChangeKind.Died)
+        {
+            Tell(LogLevel.Warning, peer, "died", "is declared dead");
+        }
+    }
 
+    public void ReportSuspects()
+    {
         endpoint.Node.ListSuspects(_current);
         foreach (var peer in _current)
         {

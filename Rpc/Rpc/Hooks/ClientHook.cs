@@ -131,6 +131,15 @@ internal abstract class ClientHook
         }
     }
 
+    /// <summary>Clears <see cref="StreamError"/>.</summary>
+    public void ResumeStream()
+    {
+        for (var hook = this; hook is not null; hook = hook.Resolution)
+        {
+            Volatile.Read(ref hook._stream)?.Resume();
+        }
+    }
+
     /// <summary>Completes when all streaming calls made so far have been answered. Fails if one of them failed.</summary>
     public async Task WhenStreamIdleAsync()
     {

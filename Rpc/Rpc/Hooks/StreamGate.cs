@@ -112,6 +112,15 @@ internal sealed class StreamGate(IFlowController flow)
         }
     }
 
+    /// <summary>Forgets the stream's error, so that further calls are sent.</summary>
+    public void Resume()
+    {
+        lock (_gate)
+        {
+            Volatile.Write(ref _error, null);
+        }
+    }
+
     /// <summary>Ends all waits, because no reference is left through which a next call could be made.</summary>
     public void Release()
     {

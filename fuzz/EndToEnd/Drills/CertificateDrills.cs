@@ -1,8 +1,10 @@
 using Wetware.Client;
 using Wetware.Client.Identity;
+using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Protocol.Health;
+using Wetware.Protocol.Routing;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
 
@@ -262,6 +264,45 @@ internal static class CertificateDrills
             node.Host.Kill();
             return Task.CompletedTask;
         }
+    }
+
+    /// <summary>
+    /// A node that has missed a change of the authority at first refuses its peers, so it does not log in to them. Once a peer lists its
+    /// new process, calls through that peer reach it, although a dial has just failed.
+    /// </summary>
+    public static async Task ReturnWithoutLoginAsync(Drill drill)
+    {
+        using var former = PeerKey.Create();
+        using var successor = PeerKey.Create();
+        drill.HasTrouble = true;
+        drill.Close(former);
+        await drill.StartAsync(3);
+        var absent = drill.PickFollower();
+        var caller = drill.Besides(absent, drill.Leader).Single();
+        await drill.ReconnectAsync(caller);
+        absent.Host.Kill();
+        await drill.Session.Members.RevokeAsync(MembershipCertificate.Succeed(former, drill.Options.Namespace, successor));
+        drill.Authority = successor;
+        await RenewAsync(drill, static _ => true, caller);
+
+        // Each failed dial doubles the pause before the next.
+        for (var call = 0; call < 40; call++)
+        {
+            await Task.Delay(100);
+            await Expect.ThrowsAsync<WetwareException>(DialAsync());
+        }
+
+        absent.Host.Start();
+        await Expect.UntilAsync(10, absent.IsReadyAsync);
+        var server = absent.Host.Node!.Server;
+        await Expect.UntilAsync(3, () =>
+            caller.Host.RunAsync(own => own.Session.QueryAsync(Query.All).AnyAsync(one => one.Server == server).AsTask())
+        );
+        await caller.Host.RunAsync(own => own.Session.Anchors.StoreAsync($"/{absent.Peer}/back", new byte[1]));
+        await drill.SettleAsync();
+
+        Task DialAsync() =>
+            caller.Host.RunAsync(own => own.Running!.Layers.Access.Pool.GetAsync(absent.Peer, [Endpoints.ParseDial(absent.Address)]));
     }
 
     /// <summary>

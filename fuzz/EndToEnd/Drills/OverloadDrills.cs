@@ -1,11 +1,15 @@
+using System.Security.Cryptography;
 using Wetware.Client;
+using Wetware.Client.Net;
 using Wetware.Core.Identity;
+using Wetware.Host;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
+using Wetware.Rpc;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
 
-/// <summary>A node that gets too little processor time blames neither its disk nor its network.</summary>
+/// <summary>An overloaded node blames neither its disk nor its network, and recovers.</summary>
 internal static class OverloadDrills
 {
     /// <summary>The Raft loop stands still twice: beside a working disk, and beside one that hangs.</summary>
@@ -35,6 +39,50 @@ internal static class OverloadDrills
             await node.ShowsAsync(expected, seconds: 9);
             node.Host.DiskLatency = TimeSpan.FromMilliseconds(1);
             await blocked;
+        }
+    }
+
+    /// <summary>One call of each stream between the nodes fails, as it does beside a full send queue. Raft and gossip go on.</summary>
+    public static async Task FailedStreamCallAsync(Drill drill)
+    {
+        drill.HasTrouble = true;
+        await drill.StartAsync(3);
+        var isRaft = drill.Coin();
+        foreach (var node in drill.Nodes)
+        {
+            foreach (var other in drill.Besides(node))
+            {
+                await Expect.ThrowsAsync<RpcException>(node.Host.RunAsync(own => CallUnknownMethodAsync(own, other)));
+            }
+        }
+
+        await drill.ServeAsync(Drill.Planned, static () => Task.Delay(3_000));
+
+        // This message does not fit a datagram, even when packed.
+        var message = RandomNumberGenerator.GetBytes(16 << 10);
+        var subscriber = drill.Pick(drill.Nodes);
+        var publisher = drill.Pick(drill.Besides(subscriber));
+        var news = await subscriber.Host.RunAsync(static own => own.Session.Topics.SubscribeAsync("news"));
+        var arrival = subscriber.Host.RunAsync(_ => news.ReadAsync().AnyAsync().AsTask());
+        for (var sent = 0; sent < 3; sent++)
+        {
+            await publisher.Host.RunAsync(async own =>
+            {
+                await own.Session.Topics.PublishAsync("news", message);
+                return true;
+            });
+        }
+
+        await Expect.WithinAsync(Drill.Planned, arrival);
+        await drill.SettleAsync();
+
+        async Task<bool> CallUnknownMethodAsync(WetwareRuntime own, DrillNode other)
+        {
+            var remote = await own.Running!.Layers.Access.Pool.GetAsync(other.Peer, [Endpoints.ParseDial(other.Address)]);
+            var stream = isRaft ? remote.Consensus.Capability : remote.Gossip.Capability;
+            await stream.NewRequest(interfaceId: 1, methodId: 0).SendStreamingAsync();
+            await stream.WhenStreamIdleAsync();
+            return true;
         }
     }
 

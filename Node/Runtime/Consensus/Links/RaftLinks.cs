@@ -335,15 +335,17 @@ internal sealed class RaftLinks(
                 {
                     route.Fail();
                 }
-
-                if (failure.Reason == FailureReason.Storage)
+                else if (failure.Reason == FailureReason.Storage)
                 {
                     _refusal = new(route, failure);
                 }
-
-                if (failure.Reason == FailureReason.Conflict)
+                else if (failure.Reason == FailureReason.Conflict)
                 {
                     links._refused.TrySetException(failure);
+                }
+                else
+                {
+                    route.Consensus.Capability.ResumeStream();
                 }
             }
 

@@ -32,7 +32,8 @@ internal sealed class ConsensusServer(PeerId peer, Route? route, ILocalMember co
     /// <summary>Called when the connection has closed.</summary>
     /// <remarks>
     /// A stream repeats its first error. Say learner 2 has refused a message because its disk has failed, and then restarts. Calls on its
-    /// former route still report the disk, and never the lost connection. So without this, the leader would never dial it again.
+    /// former route still report the disk, and never the lost connection. So without this, the leader would never dial it again. Nor
+    /// would learner 2 dial the leader, unless it knows that member as a voter.
     /// </remarks>
     public void Dispose()
     {
