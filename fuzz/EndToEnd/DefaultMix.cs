@@ -175,6 +175,7 @@ internal static class DefaultMix
         CommandDrills.DiscardAsync,
         CommandDrills.PauseAsync,
         ExpiryDrills.ExpiryInStopAsync,
+        ExpiryDrills.FollowerAheadAsync,
         ExpiryDrills.ExpiryWithoutQuorumAsync,
         ExpiryDrills.ExpiryWithHungDisksAsync,
         OverloadDrills.BlockedLoopAsync,

@@ -114,7 +114,7 @@ internal sealed class Heartbeats(
 
         if (message.Type == MessageType.MsgHeartbeat && message.From == node.SoftState.Leader)
         {
-            clock.Hear(message.Time, now);
+            clock.Hear(message.Time, now, node.HardState.Term);
             board.Hear(message.Index);
             alert.IsHeard = ((MemberHints)message.Hints & MemberHints.Alert) != 0;
             board.IsVotePlanned = ((MemberHints)message.Hints & MemberHints.VotePlanned) != 0;
@@ -129,7 +129,7 @@ internal sealed class Heartbeats(
         }
         else if (message is { Type: MessageType.MsgPreVoteResp, Time: > 0 })
         {
-            clock.Adopt(message.Time, now);
+            clock.Adopt(message.Time, now, message.From);
         }
         else if (message is { Type: MessageType.MsgVoteResp, Time: > 0 })
         {

@@ -7,7 +7,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
 
-/// <summary>A key expires while its group can commit nothing. The first read afterwards must not find it.</summary>
+/// <summary>A read finds a key until it expires, and never afterwards, even if its group could commit nothing at that time.</summary>
 internal static class ExpiryDrills
 {
     /// <summary>A simulated sync takes from half the disk's latency to less than this multiple, and cannot be cut short.</summary>
@@ -97,6 +97,39 @@ internal static class ExpiryDrills
                 node.Consensus.Loop.ProposeAsync(GroupInfo.First, GroupCalls.Encode(QueueCommand.Tick), Drill.Timeout).AsTask()
             );
         }
+    }
+
+    /// <summary>
+    /// A follower's time is a minute ahead of its leader's. It must serve a key that only it takes for expired. After a term of another
+    /// leader, it must keep that key when it leads.
+    /// </summary>
+    public static async Task FollowerAheadAsync(Drill drill)
+    {
+        drill.HasTrouble = true;
+        await drill.StartAsync(3);
+        var ahead = drill.PickFollower();
+        var third = drill.Besides(ahead, drill.Leader).Single();
+        await drill.Session.Keys.PutAsync("lease", "1"u8, new() { TimeToLive = TimeSpan.FromSeconds(40) });
+        await ahead.Host.RunAsync(static own => own.Consensus.Loop.CallAsync(GroupInfo.First, () =>
+            {
+                var group = own.Consensus.Group;
+                var now = own.Consensus.Loop.Now;
+                return group.ReadClock(now, floor: group.ReadClock(now) + 60_000);
+            }));
+        if (drill.Coin())
+        {
+            Expect.That(await ahead.Host.RunAsync(static own => own.Session.Keys.GetAsync("lease")) is not null);
+        }
+
+        foreach (var next in new[] { third, ahead })
+        {
+            await drill.Session.Members.TransferAsync(next.Id, Drill.Timeout);
+            await drill.SettleAsync();
+        }
+
+        await drill.Traffic.SendAsync(drill.Session);
+        Expect.That(await drill.Session.Keys.GetAsync("lease") is not null);
+        await drill.Session.Keys.DeleteAsync("lease");
     }
 
     private static async Task StartAsync(Drill drill, int nodes)

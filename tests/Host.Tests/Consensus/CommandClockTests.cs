@@ -55,6 +55,30 @@ public class CommandClockTests
     }
 
     [Fact]
+    public void A_candidate_takes_the_least_delayed_answer_of_its_voter_until_it_leads()
+    {
+        var clock = new CommandClock(Hour);
+        clock.Adopt((10 * Hour) - 7_000, now: 0, voter: new(3));
+        clock.Adopt(10 * Hour, now: 0, voter: new(3));
+        clock.Adopt((10 * Hour) - 3_000, now: 0, voter: new(3));
+        clock.Adopt(11 * Hour, now: 0, voter: new(4));
+        clock.Lead();
+        clock.Adopt(11 * Hour, now: 0, voter: new(3));
+        Assert.Equal(10 * Hour, clock.Read(now: 0, applied: 0));
+    }
+
+    [Fact]
+    public void Only_the_first_heartbeat_of_a_term_sets_the_clock_back_by_seconds()
+    {
+        var clock = new CommandClock(0);
+        clock.Hear(10 * Hour, now: 0, term: new(2));
+        clock.Hear((10 * Hour) - 7_000, now: 0, term: new(2));
+        Assert.Equal((10 * Hour) - 1, clock.Read(now: 0, applied: 0));
+        clock.Hear((10 * Hour) - 7_000, now: 0, term: new(3));
+        Assert.Equal((10 * Hour) - 7_000, clock.Read(now: 0, applied: 0));
+    }
+
+    [Fact]
     public void The_earliest_clock_applies_until_a_member_leads()
     {
         var clock = new CommandClock(19 * Hour);

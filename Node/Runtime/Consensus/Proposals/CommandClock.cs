@@ -12,14 +12,19 @@ namespace Wetware.Host.Consensus.Proposals;
 internal sealed class CommandClock(ulong zero)
 {
     /// <summary>
-    /// The most milliseconds by which one heartbeat can set this clock back. So a delayed heartbeat, which contains an old time, does
-    /// little harm. A clock that runs too fast is still corrected, because it gains much less between two heartbeats.
+    /// The most milliseconds by which a further heartbeat of a term can set this clock back. So a delayed one, which contains an old time,
+    /// does little harm. A clock that runs too fast is still corrected, because it gains much less between two heartbeats.
     /// </summary>
     private const long CorrectionMillisecondsMax = 1;
 
     private long _zero = (long)zero;
-    private bool _hasHeard;
     private ulong _last;
+
+    /// <summary>The term of the last heartbeat; null before the first.</summary>
+    private Term? _heardIn;
+
+    /// <summary>The voter whose time this clock has adopted; null once this member has a leader or leads.</summary>
+    private NodeId? _adoptedFrom;
 
     /// <summary>
     /// Whether this clock is synchronized with the group. If false, its time comes from a system's clock, which may be wrong, and must be
@@ -43,26 +48,44 @@ internal sealed class CommandClock(ulong zero)
     }
 
     /// <summary>Synchronizes this clock with the time in a heartbeat of the leader.</summary>
-    public void Hear(ulong time, long now)
+    /// <remarks>
+    /// The first heartbeat of a term sets this clock, because a new leader's time can be behind. Say it is 7 s behind that of member 3,
+    /// and it grants a lease of 5 s. If member 3 kept its own time and led next, it would end that lease at once.
+    /// </remarks>
+    public void Hear(ulong time, long now, Term term = default)
     {
         var heard = (long)time - now;
-        _zero = _hasHeard ? Math.Max(_zero - CorrectionMillisecondsMax, heard) : heard;
-        _hasHeard = true;
+        _zero = _heardIn == term ? Math.Max(_zero - CorrectionMillisecondsMax, heard) : heard;
+        _heardIn = term;
+        _adoptedFrom = null;
         IsKnown = true;
         _last = 0;
     }
 
     /// <summary>Called when this member leads. From then on, its time is the time of the group.</summary>
-    public void Lead() => IsKnown = true;
+    public void Lead()
+    {
+        IsKnown = true;
+        _adoptedFrom = null;
+    }
 
     /// <summary>Adopts the time of a voter that is synchronized with the group, unless this clock is synchronized already.</summary>
-    public void Adopt(ulong time, long now)
+    /// <remarks>
+    /// An answer can be old. If a voter's dial takes 7 s, its answers to several campaigns arrive together, and the first has a time from
+    /// 7 s ago. So the later answers of that voter still move this clock forward.
+    /// </remarks>
+    public void Adopt(ulong time, long now, NodeId voter = default)
     {
         if (!IsKnown)
         {
             _zero = (long)time - now;
+            _adoptedFrom = voter;
             IsKnown = true;
             _last = 0;
+        }
+        else if (_adoptedFrom == voter)
+        {
+            _zero = Math.Max(_zero, (long)time - now);
         }
     }
 

@@ -27,7 +27,7 @@ internal sealed class LoopQuery
 
     public (ReplicatedQueues State, ReadOnlyMemory<byte> Query, PooledBuffer Answer) Request { get; set; }
 
-    /// <summary>Decides <see cref="NeedsTick"/>; null for a stale read, which waits for no command.</summary>
+    /// <summary>Decides <see cref="NeedsTick"/>; null for a stale read, and once a tick command of this read is committed.</summary>
     public OverdueTicks? Ticks { get; set; }
 
     /// <summary>Whether the answer may show data that has expired, because the replicated clock is behind.</summary>

@@ -31,7 +31,7 @@ internal sealed class OverdueTicks(GroupReplica replica)
     /// <summary>How long reads wait for the command.</summary>
     private static readonly TimeSpan s_waitMax = TimeSpan.FromSeconds(2);
 
-    private readonly ReadCoalescer<bool> _ticks = new(() => ProposeAsync(replica));
+    private readonly ReadCoalescer<OutcomeKind> _ticks = new(() => ProposeAsync(replica));
 
     // The next deadline as of an applied entry. It is kept, because finding it visits each queue with a retention. Owned by the Raft loop.
     private (LogIndex Applied, ulong Due) _next;
@@ -82,20 +82,20 @@ internal sealed class OverdueTicks(GroupReplica replica)
         return false;
     }
 
-    /// <summary>Proposes a tick command. Returns false if the group cannot store it, so that there is no point in reading again.</summary>
-    public Task<bool> TryTickAsync() => _ticks.ReadAsync();
+    /// <summary>Proposes a tick command. One that the group does not store in time counts as refused.</summary>
+    public Task<OutcomeKind> TickAsync() => _ticks.ReadAsync();
 
-    private static async Task<bool> ProposeAsync(GroupReplica replica)
+    private static async Task<OutcomeKind> ProposeAsync(GroupReplica replica)
     {
         var tick = GroupCalls.Encode(QueueCommand.Tick);
         var proposal = replica.ProposeAsync(tick, new Recipient(Reply: null, Resumption.Alone), CancellationToken.None).AsTask();
         try
         {
-            return await proposal.WaitAsync(s_waitMax, replica.Loop.Time).ConfigureAwait(false) is { Kind: not OutcomeKind.Refused };
+            return (await proposal.WaitAsync(s_waitMax, replica.Loop.Time).ConfigureAwait(false)).Kind;
         }
         catch (TimeoutException)
         {
-            return false;
+            return OutcomeKind.Refused;
         }
     }
 }

@@ -215,9 +215,19 @@ internal sealed class ReplicaQueues(GroupReplica replica, ReplicatedQueues state
                 await AskLocallyAsync(asked).ConfigureAwait(false);
             }
 
-            if (asked.NeedsTick && ticks++ < TicksMax && await _ticks.TryTickAsync().ConfigureAwait(false))
+            if (asked.NeedsTick && ticks++ < TicksMax)
             {
-                continue;
+                var tick = await _ticks.TickAsync().ConfigureAwait(false);
+                if (tick == OutcomeKind.Committed)
+                {
+                    // The leader has stamped it during this read. A key that is left was alive then, whatever this replica's clock says.
+                    asked.Ticks = null;
+                }
+
+                if (tick != OutcomeKind.Refused)
+                {
+                    continue;
+                }
             }
 
             if (asked.Damaged is not { } damaged)
