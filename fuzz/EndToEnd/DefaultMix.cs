@@ -150,6 +150,7 @@ internal static class DefaultMix
         LinkDrills.WholeClusterAsync,
         LinkDrills.RemovedMemberAsync,
         NodeDrills.StopAndStartAsync,
+        NodeDrills.StopAfterFailureAsync,
         NodeDrills.QuickRestartsAsync,
         NodeDrills.MissingVoterAsync,
         NodeDrills.SlowReturnAsync,

@@ -21,6 +21,7 @@ internal sealed class ConsensusConditions(
     private volatile HealthCondition? _joining;
     private volatile HealthCondition? _cluster;
     private volatile HealthCondition? _unreachable;
+    private volatile bool _isStopping;
 
     /// <summary>Why the node is not a member, or has no leader.</summary>
     public HealthCondition? Joining
@@ -46,10 +47,13 @@ internal sealed class ConsensusConditions(
     /// <summary>Group 1, and the other groups of which the node is a member.</summary>
     public IEnumerable<RaftGroup> Groups => loop.Groups.All.Where(group => group == first || group.Topology.HasMember(group.Topology.Node));
 
+    /// <summary>Reports that the node stops. One that restarts itself, as after a repair, announces no departure.</summary>
+    public void ReportStop() => _isStopping = true;
+
     public IEnumerable<HealthCondition?> Read() =>
         [
             ReadDisk(),
-            first.Departure == Departure.None ? null : Own(ConditionKind.Stopping, "the node is stopping"),
+            first.Departure == Departure.None && !_isStopping ? null : Own(ConditionKind.Stopping, "the node is stopping"),
             .. GroupConditions.Of(first),
             ReadMembership(),
             .. NoLeaderCauses.IsOutsider(Joining) || loop.Failure is not null ? [] : probes.Conditions,

@@ -149,6 +149,19 @@ internal sealed class NodeRun : IAsyncDisposable
     /// </summary>
     public void AnnounceStop() => Layers.Groups.Handover.Begin();
 
+    /// <summary>Stops this run if the task fails.</summary>
+    public async Task WatchAsync(Task loop)
+    {
+        try
+        {
+            await loop.ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            await StopAsync(failure, CancellationToken.None).ConfigureAwait(false);
+        }
+    }
+
     public Task StopAsync(CancellationToken cancellationToken = default) => StopAsync(_fatalAtStop, cancellationToken);
 
     public async ValueTask DisposeAsync() => await StopAsync(CancellationToken.None).ConfigureAwait(false);
@@ -278,18 +291,6 @@ internal sealed class NodeRun : IAsyncDisposable
         }
     }
 
-    private async Task WatchAsync(Task loop)
-    {
-        try
-        {
-            await loop.ConfigureAwait(false);
-        }
-        catch (Exception failure)
-        {
-            await StopAsync(failure, CancellationToken.None).ConfigureAwait(false);
-        }
-    }
-
     private async Task StopAsync(Exception? failure, CancellationToken cancellationToken)
     {
         if (Interlocked.Exchange(ref _isStopping, 1) == 0)
@@ -321,6 +322,7 @@ internal sealed class NodeRun : IAsyncDisposable
     private async Task ShutDownAsync(Exception? failure, CancellationToken cancellationToken)
     {
         using var limit = cancellationToken.WithTimeout(Options.StopTimeout, Env.Time);
+        Consensus.Conditions.ReportStop();
         _readings.Dispose();
         Env.Jobs.Stop();
         var patience = _isHosted && cancellationToken.CanBeCanceled ? cancellationToken : limit.Token;

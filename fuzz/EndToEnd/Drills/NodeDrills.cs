@@ -2,6 +2,7 @@ using Wetware.Client;
 using Wetware.Client.Identity;
 using Wetware.Core;
 using Wetware.Core.Identity;
+using Wetware.Host;
 using Wetware.Host.Modules;
 using Wetware.Protocol.Health;
 
@@ -10,6 +11,26 @@ namespace Wetware.Fuzz.EndToEnd.Drills;
 /// <summary>Drills for the health conditions that concern a node's process, its settings and its clock.</summary>
 internal static class NodeDrills
 {
+    /// <summary>A leader that stops by itself is not ready while it hands its leadership over.</summary>
+    public static async Task StopAfterFailureAsync(Drill drill)
+    {
+        drill.HasTrouble = true;
+        await drill.StartAsync(3);
+        var node = drill.Leader;
+        var latency = drill.Cluster.Latency;
+        drill.Cluster.Latency = TimeSpan.FromSeconds(0.1);
+        await node.Host.RunAsync(static own =>
+        {
+            _ = own.Running!.WatchAsync(Task.FromException(new RestartException("a start completes a repair", null)));
+            return Task.FromResult(true);
+        });
+        await Task.Delay(20);
+        Expect.That(!await node.IsReadyAsync());
+        Expect.That(await node.HasAsync(ConditionKind.Stopping));
+        drill.Cluster.Latency = latency;
+        await drill.SettleAsync();
+    }
+
     public static async Task StopAndStartAsync(Drill drill)
     {
         drill.HasTrouble = true;
