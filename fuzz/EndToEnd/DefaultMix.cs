@@ -119,6 +119,7 @@ internal static class DefaultMix
         ServiceDrills.KeysAndLocksAsync,
         ServiceDrills.TenantsAsync,
         ServiceDrills.BlobsAsync,
+        StopDrills.LastHoldersAsync,
         ServiceDrills.BacklogAsync,
         StopDrills.RestartsAsync,
         StopDrills.RestartsWithSpareAsync,

@@ -309,11 +309,17 @@ internal sealed class NodeRun : IAsyncDisposable
         await _completion.Task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private async Task HandOverAsync(CancellationToken limit)
+    private async Task HandOverAsync(Task blobs, CancellationToken limit)
     {
         if (!limit.IsCancellationRequested)
         {
             AnnounceStop();
+        }
+
+        if (Options.LeaveOnStop)
+        {
+            // The other nodes may refuse this one once it has left.
+            await blobs.ConfigureAwait(false);
         }
 
         await Layers.Groups.Handover.FinishAsync(limit).ConfigureAwait(false);
@@ -326,11 +332,16 @@ internal sealed class NodeRun : IAsyncDisposable
         _readings.Dispose();
         Env.Jobs.Stop();
         var patience = _isHosted && cancellationToken.CanBeCanceled ? cancellationToken : limit.Token;
-        var handover =
-            failure is null && _hasEntered ? Env.Jobs.WatchAsync("the handover", HandOverAsync(patience), patience) : Task.CompletedTask;
+        var isGraceful = failure is null && _hasEntered;
+        var blobs =
+            isGraceful && !patience.IsCancellationRequested
+                ? Env.Jobs.WatchAsync("the handover of blobs", Services.Blobs.HandOverAsync(Env.Logger, patience), patience)
+                : Task.CompletedTask;
+        var handover = isGraceful ? Env.Jobs.WatchAsync("the handover", HandOverAsync(blobs, patience), patience) : Task.CompletedTask;
         await Services.Modules.DrainAsync(limit.Token).ConfigureAwait(false);
         await handover.ConfigureAwait(false);
         await Consensus.TransferLeadershipAsync().WaitAsync(patience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await blobs.ConfigureAwait(false);
 
         // Detach the session before failing its calls, so that a retried call waits for the next run.
         var reason = failure is null ? "the node has stopped" : $"the node has stopped: {failure.Message}";

@@ -81,6 +81,35 @@ internal static class StopDrills
         await drill.SettleAsync();
     }
 
+    /// <summary>All holders of a blob stop together. Another node takes the blob, or they warn that none has room for it.</summary>
+    public static async Task LastHoldersAsync(Drill drill)
+    {
+        const string Warning = "may stop with the last copy of 1 pinned blobs";
+        var hasRoom = drill.Random.Chance(0.75);
+        drill.HasTrouble = true;
+        drill.Options = drill.Options with { LeaveOnStop = drill.Coin() };
+        await drill.StartAsync(5);
+        var blob = await drill.Session.Blobs.PutAsync(new MemoryStream(new byte[100_000]));
+        await drill.Session.Blobs.PinAsync(blob, drill.Pick(1, 2));
+        var holders = drill.Nodes.FindAll(Holds);
+        var others = drill.Besides([.. holders]);
+        foreach (var other in hasRoom ? [] : others)
+        {
+            await other.RestartAsync(other.Options with { BlobBytesMax = 50_000 });
+            await drill.SettleAsync();
+        }
+
+        await drill.ReconnectAsync(drill.Pick(others));
+        await Expect.WithinAsync(8, Task.WhenAll(holders.Select(static node => node.Host.StopAsync())));
+        Expect.Equal(hasRoom, others.Exists(Holds));
+        Expect.Equal(!hasRoom, holders.Exists(static node => node.CountLogged(Warning) > 0));
+        holders.ForEach(static node => node.Host.Start());
+        await drill.SettleAsync(seconds: 30);
+        Expect.That(await drill.Session.Blobs.RemoveAsync(blob));
+
+        bool Holds(DrillNode node) => node.Host.Node?.Running?.Services.Blobs.FindBlocks()?.Roots.Contains(blob) == true;
+    }
+
     public static Task StopBesideFailureAsync(Drill drill) => StopBesideAsync(drill, leaves: false);
 
     public static Task LeaveBesideFailureAsync(Drill drill) => StopBesideAsync(drill, leaves: true);

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Multiformats;
@@ -51,6 +52,15 @@ internal sealed class BlobService : ISessionService, IAsyncDisposable
 
     /// <summary>Returns the folder of blocks; null if the store is not open, in which case the node has no blocks.</summary>
     public BlockFolder? FindBlocks() => _store.IsValueCreated ? _store.Value.Blocks : null;
+
+    /// <summary>Hands the blobs of this stopping node over, and warns of those that no other node takes.</summary>
+    public async Task HandOverAsync(ILogger logger, CancellationToken limit)
+    {
+        if (await Keeper.HandOverAsync(limit).ConfigureAwait(false) is var (count, cause))
+        {
+            Log.BlobsLeft(logger, count, cause);
+        }
+    }
 
     public SessionPart Open(SessionContext session) =>
         new(

@@ -23,6 +23,8 @@ internal sealed class PinKeeper : IAsyncDisposable
     // Makes the reading of a pin and the change of the folder one step, so that a late removal cannot undo a new pin.
     private readonly SemaphoreSlim _mutex = new(1);
 
+    private volatile bool _isStopping;
+
     public PinKeeper(PinStore book, BlockFolder folder, BlockExchange exchange, IHosts hosts, JobSupervisor jobs)
     {
         _book = book;
@@ -80,8 +82,69 @@ internal sealed class PinKeeper : IAsyncDisposable
         return wasPinned;
     }
 
-    /// <summary>Makes this node hold a pinned blob, or drop a removed one.</summary>
+    /// <summary>Makes this node hold a pinned blob for another node, or drop a removed one.</summary>
+    /// <remarks>
+    /// A stopping node does not count as a holder. Otherwise, two holders that stop together would each rely on the other's copy.
+    /// </remarks>
     public async Task SettleAsync(Cid root, bool isRemoved, CancellationToken cancellationToken)
+    {
+        if (isRemoved || !_isStopping)
+        {
+            await SettleOwnAsync(root, isRemoved, cancellationToken).ConfigureAwait(false);
+        }
+
+        // A handover that began during the copy may have missed this blob.
+        if (!isRemoved && _isStopping)
+        {
+            throw new WetwareException(FailureReason.Unavailable, "the node is stopping");
+        }
+    }
+
+    /// <summary>
+    /// Makes sure that a node which stays holds each blob of this stopping node. Returns how many blobs may lack one, and why; null if none
+    /// does, or if no other node runs.
+    /// </summary>
+    /// <remarks>
+    /// Say a deployment replaces all three holders between two rounds. No round would ever copy the blob to their successors. One copy is
+    /// enough, because its holder restores the others.
+    /// </remarks>
+    public async Task<(int Count, string Cause)?> HandOverAsync(CancellationToken limit)
+    {
+        _isStopping = true;
+        var roots = await Task.Run(() => _folder.Roots, limit).WaitAsync(limit).ConfigureAwait(false);
+        var left = roots.Length;
+        var cause = "";
+        try
+        {
+            foreach (var root in roots)
+            {
+                var others = Array.FindAll(_exchange.Rank(root), peer => peer != _hosts.Self);
+                var (holders, failure) = await SpreadAsync(root, 1, others, limit).WaitAsync(limit).ConfigureAwait(false);
+                if (holders.Count > 0 || failure is null or { Reason: FailureReason.NotFound })
+                {
+                    left--;
+                    continue;
+                }
+
+                cause = failure.Message;
+                if (failure.IsTransient)
+                {
+                    // Each further blob would wait as long for the same nodes.
+                    break;
+                }
+            }
+        }
+        catch (OperationCanceledException) when (limit.IsCancellationRequested)
+        {
+            cause = "the timeout of the stop has ended the handover";
+        }
+
+        return left > 0 ? (left, cause) : null;
+    }
+
+    public ValueTask DisposeAsync() => _job.DisposeAsync();
+
+    private async Task SettleOwnAsync(Cid root, bool isRemoved, CancellationToken cancellationToken)
     {
         if (isRemoved)
         {
@@ -109,8 +172,6 @@ internal sealed class PinKeeper : IAsyncDisposable
         }
     }
 
-    public ValueTask DisposeAsync() => _job.DisposeAsync();
-
     private byte[]? FirstBlock(Cid cid) =>
         _folder.Read(cid) is var block && cid.IsTree && block is not null ? FirstBlock(TreeBlock.Decode(block)[0].Cid) : block;
 
@@ -137,11 +198,19 @@ internal sealed class PinKeeper : IAsyncDisposable
     }
 
     /// <summary>Asks the nodes to hold a blob, in the order of their rank, until enough of them do.</summary>
-    public async Task<(List<PeerId> Holders, WetwareException? Failure)> SpreadAsync(Cid root, int replicas, CancellationToken stop)
+    public Task<(List<PeerId> Holders, WetwareException? Failure)> SpreadAsync(Cid root, int replicas, CancellationToken stop) =>
+        SpreadAsync(root, replicas, _exchange.Rank(root), stop);
+
+    private async Task<(List<PeerId> Holders, WetwareException? Failure)> SpreadAsync(
+        Cid root,
+        int replicas,
+        PeerId[] ranked,
+        CancellationToken stop
+    )
     {
         var holders = new List<PeerId>();
         var failure = default(WetwareException);
-        for (var rest = _exchange.Rank(root); holders.Count < replicas && rest.Length > 0; )
+        for (var rest = ranked; holders.Count < replicas && rest.Length > 0; )
         {
             var asked = rest[..Math.Min(replicas - holders.Count, rest.Length)];
             var failures = await Task.WhenAll(asked.Select(peer => AskAsync(peer, root, isRemoved: false, stop))).ConfigureAwait(false);
@@ -164,7 +233,7 @@ internal sealed class PinKeeper : IAsyncDisposable
         {
             if (peer == _hosts.Self)
             {
-                await SettleAsync(root, isRemoved, stop).ConfigureAwait(false);
+                await SettleOwnAsync(root, isRemoved, stop).ConfigureAwait(false);
                 return null;
             }
 
