@@ -203,6 +203,10 @@ public sealed class AssessmentTests : IAsyncDisposable
         }
 
         var (kept, lost) = (Path.Combine(_cluster.Folder, "one"), Path.Combine(_cluster.Folder, "two"));
+
+        // The graceful stop has handed the blob over. After a crash, only the other folder would have it.
+        Assert.True(File.Exists(Path.Combine(kept, "blobs", $"{blob}.held")));
+        Array.ForEach(Directory.GetFiles(Path.Combine(kept, "blobs"), $"{blob}*"), File.Delete);
         using (var recovery = ClusterRecovery.Open(kept, null, "ww"))
         {
             recovery.Include(lost);
