@@ -23,6 +23,7 @@ public sealed class SimulatedCluster
         _items = items;
         _options = options;
         _deployment = new(this);
+        kernel.Network.Aliases.Add(Deployment.ServiceName, _deployment.ResolveService);
         _nemesis = new(this, _deployment, kernel, options.TimeLimit);
         _hosts.Add(new(kernel, "test", options.LogLevel, null));
         Seed = seed;
@@ -159,9 +160,12 @@ public sealed class SimulatedCluster
         return _deployment.Configure(_hosts.Find(static host => host.Computer == OsProcess.Current.Computer)!, options);
     }
 
-    /// <summary>Connects a client from the calling host to the nodes.</summary>
+    /// <summary>
+    /// Connects a client from the calling host to the nodes. Besides <see cref="Addresses"/>, the client gets a DNS name that follows
+    /// deployments, so it finds the cluster even after all nodes that it knows have been replaced.
+    /// </summary>
     public Task<WetwareClient> ConnectAsync(WetwareClientOptions? options = null) =>
-        WetwareClient.ConnectAsync(Addresses, options ?? _deployment.ClientOptions);
+        WetwareClient.ConnectAsync([.. Addresses, Deployment.ServiceAddress], options ?? _deployment.ClientOptions);
 
     /// <summary>Waits until all nodes are ready. The run fails with the nodes' health conditions if that takes three minutes.</summary>
     public Task WhenReadyAsync() => _deployment.WhenReadyAsync();

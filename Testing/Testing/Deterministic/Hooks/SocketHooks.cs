@@ -127,13 +127,11 @@ internal static unsafe class SocketHooks
     public static long Resolve(byte* text, AddressFamily family, nint* entry)
     {
         var name = ReadText(text);
-        var address =
-            name == "localhost"
-                ? Endpoint.Loopback
-                : Kernel
-                    .Current.Network.Computers.Find(computer => computer.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
-                    ?.Address;
-        if (address is null)
+        var network = Kernel.Current.Network;
+        var alias = network.Aliases.GetValueOrDefault(name);
+        var host = network.Computers.Find(computer => computer.Name.Equals(name, StringComparison.OrdinalIgnoreCase)) ?? alias?.Invoke();
+        var address = name == "localhost" ? Endpoint.Loopback : host?.Address;
+        if (address is null && alias is null)
         {
             Kernel.Current.Escape($"it looked up '{name}', which is no simulated host");
         }

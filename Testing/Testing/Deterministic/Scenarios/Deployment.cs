@@ -13,6 +13,11 @@ namespace Wetware.Testing.Deterministic.Scenarios;
 /// </summary>
 internal sealed class Deployment(SimulatedCluster cluster)
 {
+    /// <summary>A DNS name that leads to the current nodes in turn, like a Kubernetes service.</summary>
+    public const string ServiceName = "nodes.wetware.test";
+
+    public const string ServiceAddress = $"/dns4/{ServiceName}/tcp/8822";
+
     private const int NodesMax = 64;
 
     private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(3);
@@ -21,6 +26,7 @@ internal sealed class Deployment(SimulatedCluster cluster)
     private Func<SimulatedHost, CancellationToken, Task>? _main;
     private ReadOnlyMemory<byte>? _backup;
     private int _started;
+    private int _lookups;
 
     public List<SimulatedHost> Nodes { get; } = [];
 
@@ -40,6 +46,9 @@ internal sealed class Deployment(SimulatedCluster cluster)
             .MaxBy(static host => host.Node!.Groups[0].Term.Value);
 
     public static string AddressOf(SimulatedHost host) => $"/ip4/{host.Address}/tcp/8822";
+
+    /// <summary>The next answer for <see cref="ServiceName"/>.</summary>
+    public Computer? ResolveService() => Nodes.Count == 0 ? null : Nodes[_lookups++ % Nodes.Count].Computer;
 
     public WetwareOptions Configure(SimulatedHost host, WetwareOptions options) =>
         options with
