@@ -120,6 +120,8 @@ internal static class DefaultMix
         ServiceDrills.TenantsAsync,
         ServiceDrills.BlobsAsync,
         StopDrills.LastHoldersAsync,
+        StopDrills.PartialHandoverAsync,
+        StopDrills.EarlyHandoverAsync,
         ServiceDrills.BacklogAsync,
         StopDrills.RestartsAsync,
         StopDrills.RestartsWithSpareAsync,

@@ -335,7 +335,11 @@ internal sealed class NodeRun : IAsyncDisposable
         var isGraceful = failure is null && _hasEntered;
         var blobs =
             isGraceful && !patience.IsCancellationRequested
-                ? Env.Jobs.WatchAsync("the handover of blobs", Services.Blobs.HandOverAsync(Env.Logger, patience), patience)
+                ? Env.Jobs.WatchAsync(
+                    "the handover of blobs",
+                    Services.Blobs.HandOverAsync(Env.Logger, () => Consensus.Group.Status, patience),
+                    patience
+                )
                 : Task.CompletedTask;
         var handover = isGraceful ? Env.Jobs.WatchAsync("the handover", HandOverAsync(blobs, patience), patience) : Task.CompletedTask;
         await Services.Modules.DrainAsync(limit.Token).ConfigureAwait(false);

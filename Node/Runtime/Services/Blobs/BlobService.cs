@@ -7,6 +7,7 @@ using Wetware.Host.Membership;
 using Wetware.Host.Platform;
 using Wetware.Host.Services.Queues;
 using Wetware.Host.Sessions;
+using Wetware.Protocol;
 
 namespace Wetware.Host.Services.Blobs;
 
@@ -17,6 +18,10 @@ namespace Wetware.Host.Services.Blobs;
 internal sealed class BlobService : ISessionService, IAsyncDisposable
 {
     private readonly Lazy<Store> _store;
+    private readonly IHosts _hosts;
+
+    // Expires two seconds after the node's start.
+    private readonly Retry _sinceStart;
 
     /// <param name="env">The environment of the node.</param>
     /// <param name="keys">The reserved keys that store the pins, one for each pinned blob.</param>
@@ -24,6 +29,8 @@ internal sealed class BlobService : ISessionService, IAsyncDisposable
     /// <param name="hosts">The nodes of the cluster.</param>
     public BlobService(NodeEnvironment env, ReservedKeys keys, ReservedKeys pinKeys, IHosts hosts)
     {
+        _hosts = hosts;
+        _sinceStart = new(TimeSpan.FromMilliseconds(50), env.Time) { Timeout = TimeSpan.FromSeconds(2), HasJitter = false };
         _store = new(() =>
         {
             var blocks = new BlockFolder(env.Folder.BlobFolder, env.Options.BlobBytesMax);
@@ -54,11 +61,32 @@ internal sealed class BlobService : ISessionService, IAsyncDisposable
     public BlockFolder? FindBlocks() => _store.IsValueCreated ? _store.Value.Blocks : null;
 
     /// <summary>Hands the blobs of this stopping node over, and warns of those that no other node takes.</summary>
-    public async Task HandOverAsync(ILogger logger, CancellationToken limit)
+    /// <remarks>
+    /// After a start, gossip needs a moment to introduce this node and the others to each other. So the handover is repeated while the node
+    /// is new, and while its routing table is empty although a leader proves that other voters run.
+    /// </remarks>
+    /// <param name="logger">Gets the warning.</param>
+    /// <param name="readStatus">Reads the status of group 1.</param>
+    /// <param name="limit">Ends the handover.</param>
+    public async Task HandOverAsync(ILogger logger, Func<GroupStatus> readStatus, CancellationToken limit)
     {
-        if (await Keeper.HandOverAsync(limit).ConfigureAwait(false) is var (count, cause))
+        if (await Keeper.HandOverAsync(TryAgainAsync, limit).ConfigureAwait(false) is var (count, cause))
         {
             Log.BlobsLeft(logger, count, cause);
+        }
+
+        async Task<bool> TryAgainAsync()
+        {
+            var status = readStatus();
+            var isNew = !_sinceStart.HasExpired && status.Voters.Length + status.Learners.Length > 1;
+            var missesOthers = _hosts.List().Count == 1 && status.Voters.Length > 1 && status.Leader != NodeId.None;
+            if (!isNew && !missesOthers)
+            {
+                return false;
+            }
+
+            await _sinceStart.DelayAsync(limit).ConfigureAwait(false);
+            return true;
         }
     }
 

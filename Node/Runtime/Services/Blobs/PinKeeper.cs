@@ -108,41 +108,81 @@ internal sealed class PinKeeper : IAsyncDisposable
     /// Say a deployment replaces all three holders between two rounds. No round would ever copy the blob to their successors. One copy is
     /// enough, because its holder restores the others.
     /// </remarks>
-    public async Task<(int Count, string Cause)?> HandOverAsync(CancellationToken limit)
+    /// <param name="tryAgain">Called while blobs remain. Waits for another attempt, or returns false.</param>
+    /// <param name="limit">Ends the handover.</param>
+    public async Task<(int Count, string Cause)?> HandOverAsync(Func<Task<bool>> tryAgain, CancellationToken limit)
     {
         _isStopping = true;
-        var roots = await Task.Run(() => _folder.Roots, limit).WaitAsync(limit).ConfigureAwait(false);
-        var left = roots.Length;
-        var cause = "";
+        var left = await Task.Run(() => _folder.Roots.ToHashSet(), limit).WaitAsync(limit).ConfigureAwait(false);
+        string? cause = null;
         try
         {
-            foreach (var root in roots)
+            do
             {
-                var others = Array.FindAll(_exchange.Rank(root), peer => peer != _hosts.Self);
-                var (holders, failure) = await SpreadAsync(root, 1, others, limit).WaitAsync(limit).ConfigureAwait(false);
-                if (holders.Count > 0 || failure is null or { Reason: FailureReason.NotFound })
+                var unavailable = new Dictionary<PeerId, WetwareException>();
+                foreach (var root in left.ToArray())
                 {
-                    left--;
-                    continue;
+                    var (isDone, failure) = await PassOnAsync(root, unavailable, limit).WaitAsync(limit).ConfigureAwait(false);
+                    cause = failure?.Message ?? cause;
+                    if (isDone)
+                    {
+                        left.Remove(root);
+                    }
                 }
-
-                cause = failure.Message;
-                if (failure.IsTransient)
-                {
-                    // Each further blob would wait as long for the same nodes.
-                    break;
-                }
-            }
+            } while (left.Count > 0 && await tryAgain().ConfigureAwait(false));
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested)
         {
             cause = "the timeout of the stop has ended the handover";
         }
 
-        return left > 0 ? (left, cause) : null;
+        return left.Count > 0 && cause is not null ? (left.Count, cause) : null;
     }
 
     public ValueTask DisposeAsync() => _job.DisposeAsync();
+
+    /// <summary>Asks the other nodes in turn to hold a blob. It is done if one does, or if it is no longer pinned.</summary>
+    /// <param name="root">The blob.</param>
+    /// <param name="unavailable">The nodes that can take no blob at all. They are asked once, so that not every blob waits for them.</param>
+    /// <param name="limit">Ends the handover.</param>
+    private async Task<(bool IsDone, WetwareException? Failure)> PassOnAsync(
+        Cid root,
+        Dictionary<PeerId, WetwareException> unavailable,
+        CancellationToken limit
+    )
+    {
+        WetwareException? failure = null;
+        foreach (var peer in _exchange.Rank(root).Where(peer => peer != _hosts.Self))
+        {
+            failure = unavailable.GetValueOrDefault(peer) ?? await AskAsync(peer, root, isRemoved: false, limit).ConfigureAwait(false);
+
+            // A node reports NotFound if the blob is no longer pinned, but also if it could not fetch a block.
+            if (failure is null || (failure.Reason == FailureReason.NotFound && await IsUnpinnedAsync(root).ConfigureAwait(false)))
+            {
+                return (true, null);
+            }
+
+            if (failure.Reason is not (FailureReason.NotFound or FailureReason.Exhausted))
+            {
+                unavailable[peer] = failure;
+            }
+        }
+
+        return (false, failure);
+    }
+
+    /// <summary>False if the blob is pinned, or if its pin cannot be read.</summary>
+    private async Task<bool> IsUnpinnedAsync(Cid root)
+    {
+        try
+        {
+            return await _book.FindAsync(root).ConfigureAwait(false) is null;
+        }
+        catch (WetwareException)
+        {
+            return false;
+        }
+    }
 
     private async Task SettleOwnAsync(Cid root, bool isRemoved, CancellationToken cancellationToken)
     {
@@ -198,19 +238,11 @@ internal sealed class PinKeeper : IAsyncDisposable
     }
 
     /// <summary>Asks the nodes to hold a blob, in the order of their rank, until enough of them do.</summary>
-    public Task<(List<PeerId> Holders, WetwareException? Failure)> SpreadAsync(Cid root, int replicas, CancellationToken stop) =>
-        SpreadAsync(root, replicas, _exchange.Rank(root), stop);
-
-    private async Task<(List<PeerId> Holders, WetwareException? Failure)> SpreadAsync(
-        Cid root,
-        int replicas,
-        PeerId[] ranked,
-        CancellationToken stop
-    )
+    public async Task<(List<PeerId> Holders, WetwareException? Failure)> SpreadAsync(Cid root, int replicas, CancellationToken stop)
     {
         var holders = new List<PeerId>();
         var failure = default(WetwareException);
-        for (var rest = ranked; holders.Count < replicas && rest.Length > 0; )
+        for (var rest = _exchange.Rank(root); holders.Count < replicas && rest.Length > 0; )
         {
             var asked = rest[..Math.Min(replicas - holders.Count, rest.Length)];
             var failures = await Task.WhenAll(asked.Select(peer => AskAsync(peer, root, isRemoved: false, stop))).ConfigureAwait(false);
