@@ -54,27 +54,26 @@ internal sealed class SharedClaims(CrawlPlan plan, ICrawlStore store)
     /// For a URL from the frontier, returns the kind of claim that another task has on it; <c>None</c> if this task may report it. Takes
     /// over a tentative claim.
     /// </summary>
-    public async ValueTask<Kind> FindRivalAsync(CanonicalUrl url, CancellationToken stop)
-    {
-        while (_areUsed && await store.GetAsync(KeyOf(url), stop).ConfigureAwait(false) is { } claim && !Owns(url, claim))
-        {
-            if (KindOf(claim) != Kind.Tentative)
-            {
-                return KindOf(claim);
-            }
-
-            await TrySetAsync(url, claim.Revision, Kind.Page, url, stop).ConfigureAwait(false);
-        }
-
-        return Kind.None;
-    }
+    public async ValueTask<Kind> FindRivalAsync(CanonicalUrl url, CancellationToken stop) =>
+        _areUsed && await SettleAsync(url, stop).ConfigureAwait(false) is { } claim && !Owns(url, claim) ? KindOf(claim) : Kind.None;
 
     /// <summary>Whether a redirect's <c>target</c> is or will be reported by a task other than the one for <c>url</c>.</summary>
-    /// <remarks>Even if other tasks have reached the target, this task may own it from an earlier attempt that crashed.</remarks>
     public async Task<bool> IsTakenAsync(CanonicalUrl target, CanonicalUrl url, bool wasReached, CancellationToken stop) =>
         _areUsed && await store.GetAsync(KeyOf(target), stop).ConfigureAwait(false) is { } claim && KindOf(claim) != Kind.Tentative
             ? !Owns(url, claim)
             : wasReached || await IsInFrontierAsync(target, stop).ConfigureAwait(false);
+
+    /// <summary>Like <see cref="IsTakenAsync"/>, for a task whose earlier visit may still run, although its lease has ended.</summary>
+    /// <remarks>
+    /// Say that visit has found the target free, and pauses before it confirms its claim. A link adds the target to the frontier, and this
+    /// visit leaves the page to the link's task. If the earlier visit could still confirm, the link's task would yield too.
+    /// </remarks>
+    public async Task<bool> IsTakenOnRepeatAsync(CanonicalUrl target, CanonicalUrl url, CancellationToken stop) =>
+        await IsInFrontierAsync(target, stop).ConfigureAwait(false)
+            ? !await KeepsAsync(target, url, stop).ConfigureAwait(false)
+            : await store.GetAsync(KeyOf(target), stop).ConfigureAwait(false) is { } claim
+                && KindOf(claim) != Kind.Tentative
+                && !Owns(url, claim);
 
     /// <summary>
     /// Claims a redirect's <c>target</c> for the task of <c>url</c>. Returns whether that task may report the page. A repeated attempt gets
@@ -99,7 +98,7 @@ internal sealed class SharedClaims(CrawlPlan plan, ICrawlStore store)
 
             if (await IsInFrontierAsync(target, stop).ConfigureAwait(false))
             {
-                return false;
+                return await KeepsAsync(target, url, stop).ConfigureAwait(false);
             }
 
             if (await TrySetAsync(target, revision.Value, Kind.Page, url, stop).ConfigureAwait(false) is not null)
@@ -160,6 +159,26 @@ internal sealed class SharedClaims(CrawlPlan plan, ICrawlStore store)
 
     private static WetwareException Failure(QueueStatus status) =>
         new(FailureReason.Unavailable, $"the queues answered {status} to a claim of a crawl");
+
+    /// <summary>Whether the task of <c>url</c> owns a <c>target</c> that is in the frontier. The answer is final.</summary>
+    private async Task<bool> KeepsAsync(CanonicalUrl target, CanonicalUrl url, CancellationToken stop) =>
+        await SettleAsync(target, stop).ConfigureAwait(false) is { } claim && Owns(url, claim);
+
+    /// <summary>Returns the confirmed claim on a URL of the frontier, if any. A tentative one first goes to the URL's own task.</summary>
+    private async Task<KeyValue?> SettleAsync(CanonicalUrl url, CancellationToken stop)
+    {
+        while (await store.GetAsync(KeyOf(url), stop).ConfigureAwait(false) is { } claim)
+        {
+            if (KindOf(claim) != Kind.Tentative)
+            {
+                return claim;
+            }
+
+            await TrySetAsync(url, claim.Revision, Kind.Page, url, stop).ConfigureAwait(false);
+        }
+
+        return null;
+    }
 
     private async Task<int?> TryAddAsync(UrlTask[] batch, CancellationToken stop)
     {

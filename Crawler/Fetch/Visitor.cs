@@ -192,7 +192,7 @@ internal sealed class Visitor
     )
     {
         var (at, started) = ((ulong)_time.GetUtcNow().ToUnixTimeMilliseconds(), _time.GetTimestamp());
-        var machine = new VisitMachine(_plan, site.Rules, _redirectsMax, leased.Task);
+        var machine = new VisitMachine(_plan, site.Rules, _redirectsMax, leased.Task) { IsRepeat = leased.Lease.Token.Lease > 1 };
         await DriveAsync(machine, permit, stop).ConfigureAwait(false);
         var visit = machine.Visit with { FetchedAt = at, ElapsedMilliseconds = (uint)_time.GetElapsedTime(started).TotalMilliseconds };
         if (_circuits.Record(leased.Task, visit, now, isProbe: false, hasAnswered: !_plan.Request.IgnoreRobots) is { } rest)
@@ -228,7 +228,10 @@ internal sealed class Visitor
                     break;
                 case VisitState.LookingUp:
                     var wasReached = _targets.Contains(subject.Text);
-                    machine.OnLookUp(await _claims.IsTakenAsync(subject, task.Url, wasReached, stop).ConfigureAwait(false), wasReached);
+                    var lookUp = machine.IsRepeat
+                        ? _claims.IsTakenOnRepeatAsync(subject, task.Url, stop)
+                        : _claims.IsTakenAsync(subject, task.Url, wasReached, stop);
+                    machine.OnLookUp(await lookUp.ConfigureAwait(false), wasReached);
                     break;
                 case VisitState.Claiming:
                     machine.OnClaim(await _claims.ClaimAsync(subject, task.Url, stop).ConfigureAwait(false));

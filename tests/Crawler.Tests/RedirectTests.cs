@@ -27,6 +27,24 @@ public class RedirectTests
         Testing.Property.Check(s_case, one => Check(one.Site, one.Seed, forgetsUrls: false), cases: 500);
 
     [Fact]
+    public void Each_page_has_one_result_although_visits_outlive_their_leases() =>
+        Testing.Property.Check(s_case, one => Check(one.Site, one.Seed, forgetsUrls: false, pauses: true), cases: 500);
+
+    /// <summary>URL 1 redirects to URL 3 while page 2 links to it. URL 3 is a page, or redirects to one.</summary>
+    [Theory]
+    [InlineData(301, false)]
+    [InlineData(301, true)]
+    [InlineData(200, true)]
+    public void A_link_to_a_hop_of_an_interrupted_visit_loses_no_page(int status, bool pauses)
+    {
+        RedirectPage[] site = [new(200, 0, [1, 2]), new(301, 3, []), new(200, 0, [3]), new(status, 4, []), new(200, 0, [])];
+        for (var seed = 0; seed < 3000; seed++)
+        {
+            Check(site, seed, forgetsUrls: false, pauses);
+        }
+    }
+
+    [Fact]
     public void A_visitor_that_does_not_ask_the_frontier_is_found() =>
         Assert.ThrowsAny<Exception>(() =>
         {
@@ -76,7 +94,7 @@ public class RedirectTests
         Assert.All(results, item => Assert.Equal((PageOutcome.Page, 1u), (item.Outcome, item.Skipped.OutOfScope)));
     }
 
-    private static void Check(RedirectPage[] site, int seed, bool forgetsUrls)
+    private static void Check(RedirectPage[] site, int seed, bool forgetsUrls, bool pauses = false)
     {
         var (linked, pages, hasLoop) = (new List<int> { 0 }, new SortedSet<int>(), false);
         for (var i = 0; i < linked.Count; i++)
@@ -89,7 +107,7 @@ public class RedirectTests
         // Without a synchronization context, each step runs within the call that releases it.
         var context = SynchronizationContext.Current;
         SynchronizationContext.SetSynchronizationContext(null);
-        using var run = new RedirectRun(site) { ForgetsUrls = forgetsUrls };
+        using var run = new RedirectRun(site) { ForgetsUrls = forgetsUrls, Pauses = pauses };
         var results = run.Run((ulong)seed);
         SynchronizationContext.SetSynchronizationContext(context);
         Assert.Equal(pages, results.Where(item => item.Outcome == PageOutcome.Page).Select(item => Site.Page(item.FinalUrl)).Order());

@@ -28,15 +28,25 @@ internal sealed class RedirectRun : ICrawlStore, IFetcher, IDisposable
     /// <summary>A planted bug: the frontier seems to know no URL.</summary>
     public bool ForgetsUrls { get; init; }
 
+    /// <summary>Whether leases often expire while their visits go on, as in a paused process.</summary>
+    public bool Pauses { get; init; }
+
     public List<PageItem> Run(ulong seed)
     {
         var (random, urls, deaths) = (new Random((int)seed), _plan.Partitions[0].Urls, 3);
         Visitor[] nodes = [new(_plan, this, this, FetcherOptions.Default), new(_plan, this, this, FetcherOptions.Default)];
         var visits = new List<Task>();
+        var paused = new List<TaskCompletionSource>();
         for (var step = 0; _queue.Stats(urls).Open > 0; step++)
         {
             Assert.True(step < 100_000, "the crawl does not end");
             Assert.Null(visits.Find(visit => visit.IsFaulted)?.Exception);
+            if (paused.Count > 0 && random.Next(20) == 0)
+            {
+                _waiting.Add(paused[0]);
+                paused.RemoveAt(0);
+            }
+
             if (_waiting.Count == 0 || random.Next(3) == 0)
             {
                 _now += _waiting.Count == 0 ? 2 * Visibility : 0;
@@ -47,7 +57,11 @@ internal sealed class RedirectRun : ICrawlStore, IFetcher, IDisposable
 
             var next = _waiting[random.Next(_waiting.Count)];
             _waiting.Remove(next);
-            if (random.Next(40) > 0 || deaths-- <= 0)
+            if (Pauses && random.Next(8) == 0)
+            {
+                paused.Add(next);
+            }
+            else if (random.Next(40) > 0 || deaths-- <= 0)
             {
                 next.SetResult();
             }
