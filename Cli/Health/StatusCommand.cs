@@ -92,13 +92,18 @@ internal static class StatusCommand
 
         if (!json && groups.Count > 0)
         {
+            var shown = new HashSet<string>(StringComparer.Ordinal);
             foreach (var condition in groups.SelectMany(static group => group.Conditions))
             {
                 // Omit a message that the note above already shows. The message of another member is kept, because several members can have
                 // the same kind of condition.
                 var isOwn = condition.Replica == groups[0].Node || condition.Replica == NodeId.None;
                 var message = isOwn && ConditionText.IsNoted(condition) ? "" : condition.Message + "; ";
-                Console.WriteLine(Printable.Of($"{ConditionDisplay.Title(condition)}: {message}{condition.Remedy}"));
+                var line = Printable.Of($"{ConditionDisplay.Title(condition)}: {message}{condition.Remedy}");
+                if (shown.Add(line))
+                {
+                    Console.WriteLine(line);
+                }
             }
 
             Console.WriteLine($"Wetware {client.Session.Release}, cluster level {groups[0].Level}");

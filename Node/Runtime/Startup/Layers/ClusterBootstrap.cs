@@ -105,7 +105,9 @@ internal sealed class ClusterBootstrap(NodeEnvironment env, AccessLayer access, 
         return new(ConditionKind.NotJoined, new(consensus.Group.Id), $"not a member of a cluster yet: {awaited}")
         {
             Replica = consensus.Self.Node,
-            Remedy = "start the other nodes, all with the same --join and --expected-nodes (options Join, ExpectedNodes)",
+            Remedy =
+                "start the other nodes, all with the same --join, --expected-nodes and --namespace "
+                + "(options Join, ExpectedNodes, Namespace)",
         };
     }
 
