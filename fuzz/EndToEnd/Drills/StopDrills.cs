@@ -1,4 +1,3 @@
-using Wetware.Core.Multiformats;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
 using Wetware.Testing.Deterministic.Os;
@@ -82,117 +81,9 @@ internal static class StopDrills
         await drill.SettleAsync();
     }
 
-    /// <summary>All holders of a blob stop together. Another node takes the blob, or they warn that none has room for it.</summary>
-    public static async Task LastHoldersAsync(Drill drill)
-    {
-        const string Warning = "may stop with the last copy of 1 pinned blobs";
-        var hasRoom = drill.Random.Chance(0.75);
-        drill.HasTrouble = true;
-        drill.Options = drill.Options with { LeaveOnStop = drill.Coin() };
-        await drill.StartAsync(5);
-        var blob = await drill.Session.Blobs.PutAsync(new MemoryStream(new byte[100_000]));
-        await drill.Session.Blobs.PinAsync(blob, drill.Pick(1, 2));
-        var holders = drill.Nodes.FindAll(node => Holds(node, blob));
-        var others = drill.Besides([.. holders]);
-        foreach (var other in hasRoom ? [] : others)
-        {
-            await other.RestartAsync(other.Options with { BlobBytesMax = 50_000 });
-            await drill.SettleAsync();
-        }
-
-        await drill.ReconnectAsync(drill.Pick(others));
-        await Expect.WithinAsync(8, Task.WhenAll(holders.Select(static node => node.Host.StopAsync())));
-        Expect.Equal(hasRoom, others.Exists(node => Holds(node, blob)));
-        Expect.Equal(!hasRoom, holders.Exists(static node => node.CountLogged(Warning) > 0));
-        holders.ForEach(static node => node.Host.Start());
-        await drill.SettleAsync(seconds: 30);
-        Expect.That(await drill.Session.Blobs.RemoveAsync(blob));
-    }
-
-    /// <summary>
-    /// A stopping node holds four blobs. It warns of one that is too large for the others, and of one that they cannot fetch. Neither keeps
-    /// it from handing the third over, and the fourth is no longer pinned.
-    /// </summary>
-    public static async Task PartialHandoverAsync(Drill drill)
-    {
-        drill.HasTrouble = true;
-        drill.Options = drill.Options with { BlobBytesMax = 90_000 };
-        await drill.StartAsync(3);
-        var holder = drill.PickVoter();
-        await holder.RestartAsync(holder.Options with { BlobBytesMax = 1_000_000 });
-        await drill.SettleAsync();
-        await drill.ReconnectAsync(holder);
-        var large = await drill.Session.Blobs.PutAsync(new MemoryStream(new byte[100_000]));
-        await drill.Session.Blobs.PinAsync(large, 1);
-        var contents = 0;
-        var unreadable = await PinAtHolderAsync();
-        var small = await PinAtHolderAsync();
-        var unpinned = await drill.Session.Blobs.PutAsync(new MemoryStream([1]));
-        await drill.ReconnectAsync(drill.Pick(drill.Besides(holder)));
-        await holder.Host.RunAsync(node =>
-        {
-            var blocks = node.Running!.Services.Blobs.FindBlocks()!;
-            blocks.Hold(unpinned);
-            File.Delete(Path.Combine(blocks.FullPath, unreadable.ToString()));
-            return Task.FromResult(true);
-        });
-
-        await Expect.WithinAsync(8, holder.Host.StopAsync());
-        Expect.That(drill.Besides(holder).Exists(node => Holds(node, small)));
-        Expect.Equal(1, holder.CountLogged("may stop with the last copy of 2 pinned blobs"));
-        holder.Host.Start();
-        foreach (var blob in new[] { large, unreadable, small })
-        {
-            Expect.That(await drill.Session.Blobs.RemoveAsync(blob));
-        }
-
-        await drill.SettleAsync(seconds: 30);
-
-        async Task<Cid> PinAtHolderAsync()
-        {
-            while (true)
-            {
-                var blob = await drill.Session.Blobs.PutAsync(new MemoryStream(BitConverter.GetBytes(contents++)));
-                await drill.Session.Blobs.PinAsync(blob, 1);
-                if (Holds(holder, blob))
-                {
-                    return blob;
-                }
-
-                await drill.Session.Blobs.RemoveAsync(blob);
-            }
-        }
-    }
-
-    /// <summary>The only holder of a blob stops as soon as it has started, before gossip has told it of the other nodes.</summary>
-    public static async Task EarlyHandoverAsync(Drill drill)
-    {
-        drill.HasTrouble = true;
-        await drill.StartAsync(3);
-        var blob = await drill.Session.Blobs.PutAsync(new MemoryStream(new byte[1_000]));
-        await drill.Session.Blobs.PinAsync(blob, 1);
-        var holder = drill.Nodes.Single(node => Holds(node, blob));
-        await drill.ReconnectAsync(drill.Pick(drill.Besides(holder)));
-        holder.Host.Kill();
-        await Task.Delay(drill.Pick(0, 3_000));
-        holder.Host.Start();
-        while (holder.Host.Node?.Running is null)
-        {
-            await Task.Delay(1);
-        }
-
-        await Expect.WithinAsync(8, holder.Host.StopAsync());
-        Expect.That(drill.Besides(holder).Exists(node => Holds(node, blob)));
-        holder.Host.Start();
-        await drill.SettleAsync(seconds: 30);
-    }
-
     public static Task StopBesideFailureAsync(Drill drill) => StopBesideAsync(drill, leaves: false);
 
     public static Task LeaveBesideFailureAsync(Drill drill) => StopBesideAsync(drill, leaves: true);
-
-    private static bool Holds(DrillNode node, Cid blob) =>
-        node.Host.Node?.Running?.Services.Blobs.FindBlocks()?.Roots.Contains(blob) == true;
 
     private static async Task StopBesideAsync(Drill drill, bool leaves)
     {

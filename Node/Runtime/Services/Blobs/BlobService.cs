@@ -70,15 +70,18 @@ internal sealed class BlobService : ISessionService, IAsyncDisposable
     /// <param name="limit">Ends the handover.</param>
     public async Task HandOverAsync(ILogger logger, Func<GroupStatus> readStatus, CancellationToken limit)
     {
-        if (await Keeper.HandOverAsync(TryAgainAsync, limit).ConfigureAwait(false) is var (count, cause))
+        var (count, cause) = await Keeper.HandOverAsync(TryAgainAsync, limit).ConfigureAwait(false);
+        if (count > 0 && (cause is not null || HasOtherMembers(readStatus())))
         {
-            Log.BlobsLeft(logger, count, cause);
+            Log.BlobsLeft(logger, count, cause ?? "it reaches no other member");
         }
+
+        static bool HasOtherMembers(GroupStatus status) => status.Voters.Length + status.Learners.Length > 1;
 
         async Task<bool> TryAgainAsync()
         {
             var status = readStatus();
-            var isNew = !_sinceStart.HasExpired && status.Voters.Length + status.Learners.Length > 1;
+            var isNew = !_sinceStart.HasExpired && HasOtherMembers(status);
             var missesOthers = _hosts.List().Count == 1 && status.Voters.Length > 1 && status.Leader != NodeId.None;
             if (!isNew && !missesOthers)
             {

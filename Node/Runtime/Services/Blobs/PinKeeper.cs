@@ -101,8 +101,8 @@ internal sealed class PinKeeper : IAsyncDisposable
     }
 
     /// <summary>
-    /// Makes sure that a node which stays holds each blob of this stopping node. Returns how many blobs may lack one, and why; null if none
-    /// does, or if no other node runs.
+    /// Makes sure that a node which stays holds each blob of this stopping node. Returns how many blobs may lack one, and why. The cause
+    /// is null if there was no other node to ask.
     /// </summary>
     /// <remarks>
     /// Say a deployment replaces all three holders between two rounds. No round would ever copy the blob to their successors. One copy is
@@ -110,7 +110,7 @@ internal sealed class PinKeeper : IAsyncDisposable
     /// </remarks>
     /// <param name="tryAgain">Called while blobs remain. Waits for another attempt, or returns false.</param>
     /// <param name="limit">Ends the handover.</param>
-    public async Task<(int Count, string Cause)?> HandOverAsync(Func<Task<bool>> tryAgain, CancellationToken limit)
+    public async Task<(int Count, string? Cause)> HandOverAsync(Func<Task<bool>> tryAgain, CancellationToken limit)
     {
         _isStopping = true;
         var left = await Task.Run(() => _folder.Roots.ToHashSet(), limit).WaitAsync(limit).ConfigureAwait(false);
@@ -122,8 +122,8 @@ internal sealed class PinKeeper : IAsyncDisposable
                 var unavailable = new Dictionary<PeerId, WetwareException>();
                 foreach (var root in left.ToArray())
                 {
-                    var (isDone, failure) = await PassOnAsync(root, unavailable, limit).WaitAsync(limit).ConfigureAwait(false);
-                    cause = failure?.Message ?? cause;
+                    var (isDone, refusal) = await PassOnAsync(root, unavailable, limit).WaitAsync(limit).ConfigureAwait(false);
+                    cause = refusal ?? cause;
                     if (isDone)
                     {
                         left.Remove(root);
@@ -136,7 +136,7 @@ internal sealed class PinKeeper : IAsyncDisposable
             cause = "the timeout of the stop has ended the handover";
         }
 
-        return left.Count > 0 && cause is not null ? (left.Count, cause) : null;
+        return (left.Count, cause);
     }
 
     public ValueTask DisposeAsync() => _job.DisposeAsync();
@@ -145,16 +145,16 @@ internal sealed class PinKeeper : IAsyncDisposable
     /// <param name="root">The blob.</param>
     /// <param name="unavailable">The nodes that can take no blob at all. They are asked once, so that not every blob waits for them.</param>
     /// <param name="limit">Ends the handover.</param>
-    private async Task<(bool IsDone, WetwareException? Failure)> PassOnAsync(
+    private async Task<(bool IsDone, string? Refusal)> PassOnAsync(
         Cid root,
         Dictionary<PeerId, WetwareException> unavailable,
         CancellationToken limit
     )
     {
-        WetwareException? failure = null;
+        string? refusal = null;
         foreach (var peer in _exchange.Rank(root).Where(peer => peer != _hosts.Self))
         {
-            failure = unavailable.GetValueOrDefault(peer) ?? await AskAsync(peer, root, isRemoved: false, limit).ConfigureAwait(false);
+            var failure = unavailable.GetValueOrDefault(peer) ?? await AskAsync(peer, root, isRemoved: false, limit).ConfigureAwait(false);
 
             // A node reports NotFound if the blob is no longer pinned, but also if it could not fetch a block.
             if (failure is null || (failure.Reason == FailureReason.NotFound && await IsUnpinnedAsync(root).ConfigureAwait(false)))
@@ -162,13 +162,14 @@ internal sealed class PinKeeper : IAsyncDisposable
                 return (true, null);
             }
 
+            refusal = $"node {NodeName.Of(peer)} did not take one: {failure.Message}";
             if (failure.Reason is not (FailureReason.NotFound or FailureReason.Exhausted))
             {
                 unavailable[peer] = failure;
             }
         }
 
-        return (false, failure);
+        return (false, refusal);
     }
 
     /// <summary>False if the blob is pinned, or if its pin cannot be read.</summary>

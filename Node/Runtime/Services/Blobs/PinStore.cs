@@ -19,6 +19,9 @@ namespace Wetware.Host.Services.Blobs;
 /// <param name="nodeBytes">This node's capacity for blobs, in bytes. All nodes are assumed to have the same.</param>
 internal sealed class PinStore(ReservedKeys keys, ReservedKeys version, long nodeBytes)
 {
+    public const string VersionService = "pins";
+    public const string VersionKey = "";
+
     // Serializes the changes on this node. Concurrent ones would only conflict and retry.
     private readonly FairSemaphore<PeerId> _writer = new(capacity: 1, holdersPerKey: 1);
 
@@ -126,7 +129,7 @@ internal sealed class PinStore(ReservedKeys keys, ReservedKeys version, long nod
             while (true)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                var revision = (await version.GetAsync("").ConfigureAwait(false))?.Revision ?? 0;
+                var revision = (await version.GetAsync(VersionKey).ConfigureAwait(false))?.Revision ?? 0;
                 var (key, entry) = (keys.Key(root.ToString()), await keys.GetAsync(root.ToString()).ConfigureAwait(false));
                 var old = entry is null ? null : Pin.Read(entry);
 
@@ -134,8 +137,8 @@ internal sealed class PinStore(ReservedKeys keys, ReservedKeys version, long nod
                 QueueOperation[] write = await change(old).ConfigureAwait(false) is { Owners.Count: > 0 } pin
                     ?
                     [
-                        QueueOperation.Expect(version.Key(""), revision),
-                        QueueOperation.Put(version.Key(""), default),
+                        QueueOperation.Expect(version.Key(VersionKey), revision),
+                        QueueOperation.Put(version.Key(VersionKey), default),
                         QueueOperation.Put(key, pin.ToBytes()),
                     ]
                     : [QueueOperation.Delete(key)];

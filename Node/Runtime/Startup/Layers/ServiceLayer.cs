@@ -8,6 +8,7 @@ using Wetware.Host.Control.Changes;
 using Wetware.Host.Control.Members;
 using Wetware.Host.Membership;
 using Wetware.Host.Modules;
+using Wetware.Host.Platform.Loops;
 using Wetware.Host.Replication;
 using Wetware.Host.Services.Blobs;
 using Wetware.Host.Services.Machines;
@@ -64,7 +65,7 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
         Copy = new(_admission, Revocations, access.Policy, Policies, () => consensus.Group.Status.IsReady);
 
         var hosts = new ClusterHosts(access.Peer, membership.Gossip.Table, access.Pool, () => consensus.Group.Directory.ListLeaving());
-        Blobs = env.Own(new BlobService(env, replication.KeysOf(ServiceNames.Blobs), replication.KeysOf("pins"), hosts));
+        Blobs = env.Own(new BlobService(env, replication.KeysOf(ServiceNames.Blobs), replication.KeysOf(PinStore.VersionService), hosts));
         _backups = env.Own(new ClusterBackups(consensus.Backups, replication.Directory, replication.Peers, Router, Blobs));
         Bootstrap = new(env, access, membership, consensus);
         _peerHandlers = new(
@@ -103,6 +104,7 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
         _own = env.Own(HeldSession.Make(own.Write));
         _ownLife = rights.Life;
         StartRecurring(rights);
+        StartPinAudit(hosts);
     }
 
     public ModuleSet Modules { get; }
@@ -249,6 +251,18 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
             using var session = _services.OpenQueues(rights, RecurringStore.Prefix);
             return HeldSession.Make(session.Write);
         }
+    }
+
+    /// <summary>The audit begins with the first pin, so a cluster without blobs stays idle.</summary>
+    private void StartPinAudit(IHosts hosts)
+    {
+        var (env, access, _, consensus, replication, _) = _node;
+        var holdings = new HoldingsReader(hosts, Blobs, _admission, access.Key, env.Time);
+        var audit = new PinAudit(replication.KeysOf(ServiceNames.Blobs, isLinear: false), consensus.Group, holdings, hosts, env.Time);
+        var job = env.Own(new BackgroundJob(PinAudit.Name, PinAudit.Interval, audit.RunRoundAsync, env.Jobs));
+        var key = replication.KeysOf(PinStore.VersionService).Key(PinStore.VersionKey);
+        var watch = new KeyWatch(Router.First.Replica, consensus.Queues, key);
+        env.Run("the changes of pins", stop => watch.RunAsync(job.Wake, stop));
     }
 
     /// <summary>The services of the runtime, the modules and the application, in the order in which a session opens them.</summary>
