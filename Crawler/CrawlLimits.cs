@@ -38,6 +38,9 @@ internal static class CrawlLimits
     /// </summary>
     public const ulong UrlsMax = 1_000_000_000;
 
+    /// <summary>The default length of a URL's lease.</summary>
+    internal const uint VisibilityMilliseconds = 5000;
+
     /// <summary>
     /// The most links in one replicated command, so that applying it takes a few milliseconds. A page with more takes several commands.
     /// </summary>

@@ -123,6 +123,33 @@ internal sealed class CrawlStep(CrawlPlan plan)
     }
 
     /// <summary>
+    /// If a decision would end a task without a result for the page that it has claimed, queues the task at that page instead.
+    /// </summary>
+    /// <remarks>
+    /// Say A redirects to B, and A's visit claims B and dies. Tasks that reach B by links leave it to A. If A's next visit is redirected to
+    /// C or fails, A must still report B, because no other task will.
+    /// </remarks>
+    public CrawlDecision KeepClaim(LeasedUrl leased, CrawlDecision decision)
+    {
+        var operations = decision.Command.Operations;
+        if (
+            leased.Claimed is not { } claimed
+            || decision.Item?.FinalUrl == claimed.Target.Text
+            || !operations.Any(static one => one.Kind == OperationKind.Ack)
+        )
+        {
+            return decision;
+        }
+
+        // The host's rate limit and the archived redirects stay. The result, its counts and its links go.
+        var kept =
+            from one in operations
+            where one.Kind != OperationKind.Enqueue || one.Queue == plan.Archive
+            select one.NewPace is { } pace ? Pace(pace with { Counts = null }) : one;
+        return new(QueueCommand.Transact([.. kept, plan.Resume(claimed)])) { EarlyParts = decision.EarlyParts };
+    }
+
+    /// <summary>
     /// Returns the URL to the frontier without using up one of its attempts, for example because the lease was used to fetch robots.txt.
     /// </summary>
     public CrawlDecision Yield(LeasedUrl leased, LaneRateLimit pace, params QueueOperation[] more) =>

@@ -29,9 +29,6 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
     /// <summary>Whether the host has a crawl delay, so that each request needs its own lease.</summary>
     public bool IsPaced { get; } = plan.DelayAfter(rules, 0) > 0;
 
-    /// <summary>Whether the task had an earlier lease, whose visit may have won a claim without storing the page.</summary>
-    public bool IsRepeat { get; init; }
-
     /// <param name="response">The response for the current URL.</param>
     /// <param name="hasCookies">Whether the crawl has any cookie.</param>
     public void OnResponse(FetchResponse response, bool hasCookies)
@@ -65,15 +62,9 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
     public void OnLookUp(bool isKnown, bool wasReached)
     {
         Invariant.Check(State == VisitState.LookingUp);
-
-        // Say A redirects through B to C. A's visit claims C and dies, and then a link adds B, whose task leaves C to A. If A's next visit
-        // stopped at B, no task would report C. A hop that needs its own lease is safe, because no visit gets beyond it.
-        var mayLeadToOwnClaim = IsRepeat && !NeedsLease(Subject);
-
-        // A known target is worth requesting in two more cases. It may be a cookie wall that redirects back. Or it was fetched at a
+        // A known target is still worth requesting in two cases. It may be a cookie wall that redirects back. Or it was fetched at a
         // greater depth than this redirect gives it, so its links are needed again.
-        var isWorthProbe =
-            !wasReached && (mayLeadToOwnClaim || (plan.Request.Fetch.Cookies && _isTemporary) || plan.NeedsLinksAt(Progress.Depth));
+        var isWorthProbe = !wasReached && ((plan.Request.Fetch.Cookies && _isTemporary) || plan.NeedsLinksAt(Progress.Depth));
         if (isKnown && !isWorthProbe)
         {
             State = VisitState.Tracing;
@@ -209,12 +200,11 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
 
     private bool IsRedirected() => !Subject.PathAndQuery.TrimEnd('/').SequenceEqual(Progress.Url.PathAndQuery.TrimEnd('/'));
 
-    private bool NeedsLease(CanonicalUrl next) => next.Origin != Visit.FinalUrl.Origin || IsPaced || !rules.Allows(next.PathAndQuery);
-
     private void Follow(CanonicalUrl next, bool isProbe)
     {
+        var mustWait = next.Origin != Visit.FinalUrl.Origin || IsPaced || !rules.Allows(next.PathAndQuery);
         Progress = Progress with { Hops = [.. Progress.Hops, next], IsProbe = isProbe };
-        (State, Subject) = (NeedsLease(next) ? VisitState.Deferred : VisitState.Fetching, next);
+        (State, Subject) = (mustWait ? VisitState.Deferred : VisitState.Fetching, next);
     }
 
     private void End(FetchProblem problem, CanonicalUrl finalUrl) =>

@@ -216,7 +216,7 @@ internal sealed class CrawlWorker(CrawlPlan plan, ICrawlStore store, Visitor vis
             return visitor.Step.Discard(Urls, message, task, $"no node finished it in {CrawlLimits.LeasesMax} attempts");
         }
 
-        var leased = plan.UrlOf(message, task) with { Partition = Partition };
+        var leased = plan.UrlOf(message, task) with { Partition = Partition, VisibilityMilliseconds = options.VisibilityMilliseconds };
         if (visit.IsDeferred)
         {
             return visitor.PutOff(leased);

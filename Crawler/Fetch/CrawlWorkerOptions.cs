@@ -10,7 +10,11 @@ namespace Wetware.Crawler.Fetch;
 /// its leases after each third of this time.
 /// </param>
 /// <param name="SocketsMax">The maximum number of sockets that the requests of all crawls of this node should use.</param>
-internal sealed record CrawlWorkerOptions(int Parallelism, uint VisibilityMilliseconds = 5000, int SocketsMax = int.MaxValue)
+internal sealed record CrawlWorkerOptions(
+    int Parallelism,
+    uint VisibilityMilliseconds = CrawlLimits.VisibilityMilliseconds,
+    int SocketsMax = int.MaxValue
+)
 {
     /// <summary>The limits on memory, temporary files and visits that all workers of the node share.</summary>
     public CrawlBudget Budget { get; init; } = new();

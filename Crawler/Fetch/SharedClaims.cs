@@ -19,9 +19,10 @@ namespace Wetware.Crawler.Fetch;
 /// </remarks>
 internal sealed class SharedClaims(CrawlPlan plan, ICrawlStore store)
 {
+    public const int HashBytes = 16;
+
     /// <summary>The number of sitemaps in one transaction, chosen so that even the longest URLs fit.</summary>
     private const int BatchMax = 128;
-    private const int HashBytes = 16;
 
     /// <summary>This key exists once the crawl has any claim. Until then, tasks need not look for claims on their URLs.</summary>
     private readonly byte[] _marker = Encoding.UTF8.GetBytes(plan.Keys + "claims/");
@@ -36,6 +37,8 @@ internal sealed class SharedClaims(CrawlPlan plan, ICrawlStore store)
         Page = 2,
         Sitemap = 3,
     }
+
+    public ClaimIntents Intents { get; } = new(plan, store);
 
     /// <summary>
     /// Checks whether the crawl has any claim. Call it once for each batch of URLs that is taken from the frontier, before they are
@@ -54,34 +57,67 @@ internal sealed class SharedClaims(CrawlPlan plan, ICrawlStore store)
     /// For a URL from the frontier, returns the kind of claim that another task has on it; <c>None</c> if this task may report it. Takes
     /// over a tentative claim.
     /// </summary>
-    public async ValueTask<Kind> FindRivalAsync(CanonicalUrl url, CancellationToken stop) =>
-        _areUsed && await SettleAsync(url, stop).ConfigureAwait(false) is { } claim && !Owns(url, claim) ? KindOf(claim) : Kind.None;
+    public async ValueTask<Kind> FindRivalAsync(CanonicalUrl url, CancellationToken stop)
+    {
+        while (_areUsed && await store.GetAsync(KeyOf(url), stop).ConfigureAwait(false) is { } claim && !Owns(url, claim))
+        {
+            if (KindOf(claim) != Kind.Tentative)
+            {
+                return KindOf(claim);
+            }
+
+            await TrySetAsync(url, claim.Revision, Kind.Page, url, stop).ConfigureAwait(false);
+        }
+
+        return Kind.None;
+    }
 
     /// <summary>Whether a redirect's <c>target</c> is or will be reported by a task other than the one for <c>url</c>.</summary>
+    /// <remarks>Even if other tasks have reached the target, this task may own it from an earlier attempt that crashed.</remarks>
     public async Task<bool> IsTakenAsync(CanonicalUrl target, CanonicalUrl url, bool wasReached, CancellationToken stop) =>
         _areUsed && await store.GetAsync(KeyOf(target), stop).ConfigureAwait(false) is { } claim && KindOf(claim) != Kind.Tentative
             ? !Owns(url, claim)
             : wasReached || await IsInFrontierAsync(target, stop).ConfigureAwait(false);
 
-    /// <summary>Like <see cref="IsTakenAsync"/>, for a task whose earlier visit may still run, although its lease has ended.</summary>
-    /// <remarks>
-    /// Say that visit has found the target free, and pauses before it confirms its claim. A link adds the target to the frontier, and this
-    /// visit leaves the page to the link's task. If the earlier visit could still confirm, the link's task would yield too.
-    /// </remarks>
-    public async Task<bool> IsTakenOnRepeatAsync(CanonicalUrl target, CanonicalUrl url, CancellationToken stop) =>
-        await IsInFrontierAsync(target, stop).ConfigureAwait(false)
-            ? !await KeepsAsync(target, url, stop).ConfigureAwait(false)
-            : await store.GetAsync(KeyOf(target), stop).ConfigureAwait(false) is { } claim
-                && KindOf(claim) != Kind.Tentative
-                && !Owns(url, claim);
+    /// <summary>Whether an earlier lease of this message may have won a claim without storing the page.</summary>
+    public bool NeedsRecovery(LeasedUrl leased) => _areUsed && leased.Lease.Token.Lease > 1;
 
     /// <summary>
-    /// Claims a redirect's <c>target</c> for the task of <c>url</c>. Returns whether that task may report the page. A repeated attempt gets
-    /// the same answer.
+    /// Returns the task with its redirects up to the page that an earlier lease has claimed; null for none. The answer is final, even if
+    /// the visit of that lease still runs.
     /// </summary>
-    public async Task<bool> ClaimAsync(CanonicalUrl target, CanonicalUrl url, CancellationToken stop)
+    /// <remarks>
+    /// A visit writes its intent, learns the revision of the tentative claim, checks its lease, and confirms that revision. If it pauses
+    /// before the check, the check fails. If it pauses after it, this method sees the intent and changes the revision.
+    /// </remarks>
+    public async Task<UrlTask?> RecoverAsync(LeasedUrl leased, CancellationToken stop)
     {
-        var revision = await TrySetAsync(target, 0, Kind.Tentative, url, stop).ConfigureAwait(false);
+        foreach (var intent in await Intents.ListAsync(leased, stop).ConfigureAwait(false))
+        {
+            if (await FenceAsync(intent.Target, intent.Url, stop).ConfigureAwait(false))
+            {
+                return intent;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// Claims the target of a visit's redirects, and returns whether the task may report the page. A task has one result, so it wins no
+    /// other page while it has a claim from an earlier lease.
+    /// </summary>
+    /// <exception cref="OperationCanceledException">The lease has ended.</exception>
+    public async Task<bool> ClaimAsync(LeasedUrl leased, UrlTask progress, CancellationToken stop)
+    {
+        var (target, url) = (progress.Target, progress.Url);
+        if (leased.Claimed is { } claimed)
+        {
+            return claimed.Target.Equals(target);
+        }
+
+        var intent = Intents.Put(leased, progress);
+        var revision = await TrySetAsync(target, 0, Kind.Tentative, url, stop, intent).ConfigureAwait(false);
         while (true)
         {
             if (revision is null)
@@ -94,13 +130,15 @@ internal sealed class SharedClaims(CrawlPlan plan, ICrawlStore store)
 
                 // The task that wrote the tentative claim may have died, so any task may confirm it as its own.
                 revision = claim.Revision;
+                await TryAsync([intent], stop).ConfigureAwait(false);
             }
 
             if (await IsInFrontierAsync(target, stop).ConfigureAwait(false))
             {
-                return await KeepsAsync(target, url, stop).ConfigureAwait(false);
+                return false;
             }
 
+            await CheckLeaseAsync(leased, stop).ConfigureAwait(false);
             if (await TrySetAsync(target, revision.Value, Kind.Page, url, stop).ConfigureAwait(false) is not null)
             {
                 return true;
@@ -160,24 +198,34 @@ internal sealed class SharedClaims(CrawlPlan plan, ICrawlStore store)
     private static WetwareException Failure(QueueStatus status) =>
         new(FailureReason.Unavailable, $"the queues answered {status} to a claim of a crawl");
 
-    /// <summary>Whether the task of <c>url</c> owns a <c>target</c> that is in the frontier. The answer is final.</summary>
-    private async Task<bool> KeepsAsync(CanonicalUrl target, CanonicalUrl url, CancellationToken stop) =>
-        await SettleAsync(target, stop).ConfigureAwait(false) is { } claim && Owns(url, claim);
-
-    /// <summary>Returns the confirmed claim on a URL of the frontier, if any. A tentative one first goes to the URL's own task.</summary>
-    private async Task<KeyValue?> SettleAsync(CanonicalUrl url, CancellationToken stop)
+    /// <summary>Returns whether the task of <c>url</c> has won <c>target</c>. If not, a confirmation that is under way will fail.</summary>
+    private async Task<bool> FenceAsync(CanonicalUrl target, CanonicalUrl url, CancellationToken stop)
     {
-        while (await store.GetAsync(KeyOf(url), stop).ConfigureAwait(false) is { } claim)
+        while (await store.GetAsync(KeyOf(target), stop).ConfigureAwait(false) is { } claim)
         {
             if (KindOf(claim) != Kind.Tentative)
             {
-                return claim;
+                return Owns(url, claim);
             }
 
-            await TrySetAsync(url, claim.Revision, Kind.Page, url, stop).ConfigureAwait(false);
+            if (await TrySetAsync(target, claim.Revision, Kind.Tentative, url, stop).ConfigureAwait(false) is not null)
+            {
+                break;
+            }
         }
 
-        return null;
+        return false;
+    }
+
+    /// <summary>The check is a transaction of its own, because the lease and the claims can be in different placement groups.</summary>
+    private async Task CheckLeaseAsync(LeasedUrl leased, CancellationToken stop)
+    {
+        var extend = QueueOperation.Extend(plan.UrlsOf(leased), leased.Lease.Token, leased.VisibilityMilliseconds);
+        var reply = await store.ExecuteAsync(QueueCommand.Transact(extend), stop).ConfigureAwait(false);
+        if (reply.Status != QueueStatus.Ok)
+        {
+            throw reply.Status == QueueStatus.LeaseLost ? new OperationCanceledException("the lease has ended") : Failure(reply.Status);
+        }
     }
 
     private async Task<int?> TryAddAsync(UrlTask[] batch, CancellationToken stop)
@@ -214,10 +262,17 @@ internal sealed class SharedClaims(CrawlPlan plan, ICrawlStore store)
     }
 
     /// <summary>Returns the new revision of the claim; null if it has changed meanwhile.</summary>
-    private async Task<ulong?> TrySetAsync(CanonicalUrl url, ulong revision, Kind kind, CanonicalUrl owner, CancellationToken stop)
+    private async Task<ulong?> TrySetAsync(
+        CanonicalUrl url,
+        ulong revision,
+        Kind kind,
+        CanonicalUrl owner,
+        CancellationToken stop,
+        params QueueOperation[] more
+    )
     {
         _areUsed = true;
-        var reply = await TryAsync([QueueOperation.Put(_marker, default), .. Set(url, revision, kind, HashOf(owner))], stop)
+        var reply = await TryAsync([QueueOperation.Put(_marker, default), .. more, .. Set(url, revision, kind, HashOf(owner))], stop)
             .ConfigureAwait(false);
         return reply?.Outcomes[^1].Revision;
     }

@@ -90,6 +90,18 @@ internal sealed class Visitor
     /// <param name="cancellationToken">Cancels the visit.</param>
     /// <exception cref="WetwareException">The queues did not answer.</exception>
     public ValueTask<CrawlDecision> VisitAsync(LeasedUrl leased, ulong now, BodyPermit permit, CancellationToken cancellationToken) =>
+        _claims.NeedsRecovery(leased)
+            ? RecoverAsync(leased, now, permit, cancellationToken)
+            : StartAsync(leased, now, permit, cancellationToken);
+
+    /// <summary>The visit starts again at its first request, so that the archive gets the redirects too.</summary>
+    private async ValueTask<CrawlDecision> RecoverAsync(LeasedUrl leased, ulong now, BodyPermit permit, CancellationToken cancellationToken)
+    {
+        leased = leased with { Claimed = await _claims.RecoverAsync(leased, cancellationToken).ConfigureAwait(false) };
+        return Step.KeepClaim(leased, await StartAsync(leased, now, permit, cancellationToken).ConfigureAwait(false));
+    }
+
+    private ValueTask<CrawlDecision> StartAsync(LeasedUrl leased, ulong now, BodyPermit permit, CancellationToken cancellationToken) =>
         SinceOtherLanes() <= CrawlLimits.WaitMillisecondsMax
             ? ShareAsync(leased, now, permit, cancellationToken)
             : UseAsync(leased, now, permit, cancellationToken);
@@ -192,23 +204,28 @@ internal sealed class Visitor
     )
     {
         var (at, started) = ((ulong)_time.GetUtcNow().ToUnixTimeMilliseconds(), _time.GetTimestamp());
-        var machine = new VisitMachine(_plan, site.Rules, _redirectsMax, leased.Task) { IsRepeat = leased.Lease.Token.Lease > 1 };
-        await DriveAsync(machine, permit, stop).ConfigureAwait(false);
+        var machine = new VisitMachine(_plan, site.Rules, _redirectsMax, leased.Task);
+        await DriveAsync(leased, machine, permit, stop).ConfigureAwait(false);
         var visit = machine.Visit with { FetchedAt = at, ElapsedMilliseconds = (uint)_time.GetElapsedTime(started).TotalMilliseconds };
         if (_circuits.Record(leased.Task, visit, now, isProbe: false, hasAnswered: !_plan.Request.IgnoreRobots) is { } rest)
         {
             return Step.Postpone(leased, visit, site.Rules, rest, Step.Rest(visit));
         }
 
-        return machine.State == VisitState.Deferred ? Step.Redirect(leased, visit, site.Rules, machine.Progress)
-            : _plan.OnlyChecks(machine.Progress)
-                ? Step.Decide(leased, visit, PageLinks.None with { Anchors = WithFragments(PageLinks.None, visit).Anchors }, site.Rules)
+        if (machine.State == VisitState.Deferred)
+        {
+            return Step.Redirect(leased, visit, site.Rules, machine.Progress);
+        }
+
+        var decision = _plan.OnlyChecks(machine.Progress)
+            ? Step.Decide(leased, visit, PageLinks.None with { Anchors = WithFragments(PageLinks.None, visit).Anchors }, site.Rules)
             : await ReadAsync(leased, visit, site, permit, stop).ConfigureAwait(false);
+        return _claims.Intents.WithDeletion(decision, leased, machine.Progress);
     }
 
     private PageLinks WithFragments(PageLinks page, Visit visit) => _plan.Request.CheckFragments ? PageFragments.AddTo(page, visit) : page;
 
-    private async ValueTask DriveAsync(VisitMachine machine, BodyPermit permit, CancellationToken stop)
+    private async ValueTask DriveAsync(LeasedUrl leased, VisitMachine machine, BodyPermit permit, CancellationToken stop)
     {
         while (machine.State is not (VisitState.Deferred or VisitState.Done))
         {
@@ -228,13 +245,10 @@ internal sealed class Visitor
                     break;
                 case VisitState.LookingUp:
                     var wasReached = _targets.Contains(subject.Text);
-                    var lookUp = machine.IsRepeat
-                        ? _claims.IsTakenOnRepeatAsync(subject, task.Url, stop)
-                        : _claims.IsTakenAsync(subject, task.Url, wasReached, stop);
-                    machine.OnLookUp(await lookUp.ConfigureAwait(false), wasReached);
+                    machine.OnLookUp(await _claims.IsTakenAsync(subject, task.Url, wasReached, stop).ConfigureAwait(false), wasReached);
                     break;
                 case VisitState.Claiming:
-                    machine.OnClaim(await _claims.ClaimAsync(subject, task.Url, stop).ConfigureAwait(false));
+                    machine.OnClaim(await _claims.ClaimAsync(leased, task, stop).ConfigureAwait(false));
                     break;
                 default:
                     machine.OnTrace(

@@ -103,7 +103,7 @@ internal sealed class LocalQueue(Func<ulong>? now = null) : ICrawlStore, IDispos
         new(
             [new(Execute(QueueCommand.CreateQueue(name + "urls", Frontier.Options(request))).Queue)],
             Execute(QueueCommand.CreateQueue(name + "results", Frontier.Output)).Queue,
-            name + "keys/",
+            $"ww/{name}keys/",
             request,
             new CrawlScope(request, [seed.Authority]),
             retry ?? new RetryPolicy(AttemptsMax: 4, PauseMilliseconds: 10, PauseMillisecondsMax: 50)

@@ -44,6 +44,25 @@ public class RedirectTests
         }
     }
 
+    /// <summary>URL 1 redirects to page 3 once, and then answers something else. Page 2 links to the pages 3 and 4.</summary>
+    [Theory]
+    [InlineData(302, 0)]
+    [InlineData(404, 0)]
+    [InlineData(503, 0)]
+    [InlineData(200, 0)]
+    [InlineData(302, 100)]
+    public void A_redirect_that_changes_after_an_interrupted_visit_loses_no_page(int status, uint delay)
+    {
+        var changing = new RedirectPage(302, 3, []) { Later = new(status, 4, []) };
+        RedirectPage[] site = [new(200, 0, [1, 2]), changing, new(200, 0, [3, 4]), new(200, 0, []), new(200, 0, [])];
+        for (var seed = 0; seed < 1000; seed++)
+        {
+            var results = Run(site, seed, forgetsUrls: false, pauses: seed % 4 > 0, delay);
+            Assert.Equal([0, 2, 3, 4], PagesOf(results).Where(page => page != 1));
+            Assert.Equal([0, 1, 2, 3, 4], results.Select(item => Site.Page(item.Url)).Order());
+        }
+    }
+
     [Fact]
     public void A_visitor_that_does_not_ask_the_frontier_is_found() =>
         Assert.ThrowsAny<Exception>(() =>
@@ -104,15 +123,24 @@ public class RedirectTests
             linked.AddRange(site[last].Status == 200 && pages.Add(last) ? site[last].Links : []);
         }
 
+        var results = Run(site, seed, forgetsUrls, pauses);
+        Assert.Equal(pages, PagesOf(results));
+        Assert.Equal(hasLoop, results.Exists(item => item is { Outcome: PageOutcome.Failed, Error: "redirects in a circle" }));
+        Assert.Distinct(results.Select(item => item.Url));
+    }
+
+    private static IEnumerable<int> PagesOf(List<PageItem> results) =>
+        results.Where(item => item.Outcome == PageOutcome.Page).Select(item => Site.Page(item.FinalUrl)).Order();
+
+    private static List<PageItem> Run(RedirectPage[] site, int seed, bool forgetsUrls, bool pauses, uint delay = 0)
+    {
         // Without a synchronization context, each step runs within the call that releases it.
         var context = SynchronizationContext.Current;
         SynchronizationContext.SetSynchronizationContext(null);
-        using var run = new RedirectRun(site) { ForgetsUrls = forgetsUrls, Pauses = pauses };
+        using var run = new RedirectRun(site, delay) { ForgetsUrls = forgetsUrls, Pauses = pauses };
         var results = run.Run((ulong)seed);
         SynchronizationContext.SetSynchronizationContext(context);
-        Assert.Equal(pages, results.Where(item => item.Outcome == PageOutcome.Page).Select(item => Site.Page(item.FinalUrl)).Order());
-        Assert.Equal(hasLoop, results.Exists(item => item is { Outcome: PageOutcome.Failed, Error: "redirects in a circle" }));
-        Assert.Distinct(results.Select(item => item.Url));
+        return results;
     }
 
     [Fact]

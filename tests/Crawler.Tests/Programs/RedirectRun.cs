@@ -18,10 +18,10 @@ internal sealed class RedirectRun : ICrawlStore, IFetcher, IDisposable
     private readonly CrawlPlan _plan;
     private ulong _now = 1000;
 
-    public RedirectRun(RedirectPage[] site)
+    public RedirectRun(RedirectPage[] site, uint delay = 0)
     {
-        (_site, _queue) = (site, new(() => _now));
-        _plan = _queue.Plan(new CrawlRequest([]) { IgnoreRobots = true }, Site.Url(0));
+        (_site, _queue) = ([.. site], new(() => _now));
+        _plan = _queue.Plan(new CrawlRequest([]) { IgnoreRobots = true, Delay = TimeSpan.FromMilliseconds(delay) }, Site.Url(0));
         _queue.Seed(_plan, Site.Url(0));
     }
 
@@ -74,6 +74,7 @@ internal sealed class RedirectRun : ICrawlStore, IFetcher, IDisposable
     {
         await TurnAsync().ConfigureAwait(false);
         var page = _site[Site.Page(request.Url.Text)];
+        _site[Site.Page(request.Url.Text)] = page.Later ?? page;
         return new()
         {
             Status = page.Status,
@@ -111,7 +112,8 @@ internal sealed class RedirectRun : ICrawlStore, IFetcher, IDisposable
     {
         Assert.True(CrawlCodec.TryDecodeTask(lease.Payload, out var task));
         await visitor.CatchUpAsync().ConfigureAwait(false);
-        var decision = await visitor.VisitAsync(_plan.UrlOf(lease, task), _now, null!, CancellationToken.None).ConfigureAwait(false);
+        var leased = _plan.UrlOf(lease, task) with { VisibilityMilliseconds = Visibility };
+        var decision = await visitor.VisitAsync(leased, _now, null!, CancellationToken.None).ConfigureAwait(false);
         if ((await ExecuteAsync(decision.Command).ConfigureAwait(false)).Status == QueueStatus.Ok && decision.Item is { } item)
         {
             visitor.Learn(item);
