@@ -63,6 +63,18 @@ public class RedirectTests
         }
     }
 
+    /// <summary>The URLs 1 and 2 each redirect to page 4 once. Page 3 links to it.</summary>
+    [Fact]
+    public void A_visit_that_confirms_the_tentative_claim_of_another_loses_no_page()
+    {
+        var changing = new RedirectPage(302, 4, []) { Later = new(404, 0, []) };
+        RedirectPage[] site = [new(200, 0, [1, 2, 3]), changing, changing, new(200, 0, [4]), new(200, 0, [])];
+        for (var seed = 0; seed < 2000; seed++)
+        {
+            Assert.Equal([0, 3, 4], PagesOf(Run(site, seed, forgetsUrls: false, pauses: true)));
+        }
+    }
+
     [Fact]
     public void A_visitor_that_does_not_ask_the_frontier_is_found() =>
         Assert.ThrowsAny<Exception>(() =>
