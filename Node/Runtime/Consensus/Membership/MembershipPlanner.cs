@@ -142,7 +142,7 @@ internal sealed class MembershipPlanner(
     {
         foreach (var voter in node.ConfState.Voters)
         {
-            if (watch.SilentTicks(voter) >= policy.DeadTicks && FindSubstitute(voter) is { } learner)
+            if (IsDead(voter) && FindSubstitute(voter) is { } learner)
             {
                 return new(MemberChangeReason.Dead, Swap(voter, learner), voter, learner.Node);
             }
@@ -295,9 +295,7 @@ internal sealed class MembershipPlanner(
     {
         foreach (var learner in node.ConfState.Learners)
         {
-            // A silent learner is removed early if its host has returned with another disk, and votes under a new member number.
-            var silent = watch.SilentTicks(learner);
-            if (silent >= policy.DeadTicks || (silent >= policy.GoneTicks && IsSucceeded(learner)))
+            if (IsDead(learner))
             {
                 return new(MemberChangeReason.Dead, Change(ConfChangeType.RemoveNode, learner), learner, default);
             }
@@ -306,8 +304,19 @@ internal sealed class MembershipPlanner(
         return null;
     }
 
-    private bool IsSucceeded(NodeId learner) =>
-        directory.Find(learner) is { } member
+    /// <summary>A silent member counts as dead early if its host has returned with another disk, and votes under a new number.</summary>
+    /// <remarks>
+    /// Say the host of voter 3 returns as learner 7, and gets the vote of the stopping voter 2 before member 3 counts as gone. Then no
+    /// learner succeeds voter 3, so any spare replaces it, such as member 2 after its restart.
+    /// </remarks>
+    private bool IsDead(NodeId member)
+    {
+        var silent = watch.SilentTicks(member);
+        return silent >= policy.DeadTicks || (silent >= policy.GoneTicks && IsSucceeded(member));
+    }
+
+    private bool IsSucceeded(NodeId former) =>
+        directory.Find(former) is { } member
         && node.ConfState.Voters.Any(voter =>
             watch.SilentTicks(voter) == 0 && directory.Find(voter) is { } other && IsSameHost(other, member)
         );

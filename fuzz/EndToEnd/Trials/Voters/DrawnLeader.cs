@@ -110,8 +110,12 @@ internal sealed class DrawnLeader
 
         if (trial.Chance(0.3))
         {
-            var (old, young) = (trial.Pick(all).Info, all[^1].Info);
-            all[^1] = all[^1] with { Info = trial.Chance() ? young with { Peer = old.Peer } : young with { Addresses = old.Addresses } };
+            var returned = trial.Vary(0.3, all.Length - 1, voters - 1);
+            var (old, young) = (trial.Pick(all).Info, all[returned].Info);
+            all[returned] = all[returned] with
+            {
+                Info = trial.Chance() ? young with { Peer = old.Peer } : young with { Addresses = old.Addresses },
+            };
         }
 
         return all;

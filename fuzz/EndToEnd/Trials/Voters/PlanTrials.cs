@@ -90,6 +90,9 @@ internal static class PlanTrials
         Expect.That(events == 1 && directory.Find(Id(3)) is not null);
     }
 
+    private static bool CountsAsDead(DrawnLeader leader, KnownMember one) =>
+        one.IsDead || (one.IsGone && leader.Voters.Any(voter => voter.Silent == 0 && voter.SharesMachine(one)));
+
     private static int Vacancies(DrawnLeader leader) =>
         leader.Voters.Length switch
         {
@@ -111,7 +114,7 @@ internal static class PlanTrials
         where old.IsGone && old.SharesMachine(young) && (!old.IsVoter || young is { IsCaughtUp: true, Info.Votes: true })
         select old.IsVoter ? $"MemberReturns +{young} -{old}" : $"MemberReturns -{old}";
         yield return from one in replaceable
-        where one.Voter.IsDead
+        where CountsAsDead(leader, one.Voter)
         select $"VoterReplaced +{one.Spare} -{one.Voter}";
         yield return from one in replaceable
         where one.Voter is { Leads: false, IsUp: true, Stays: false }
@@ -142,7 +145,7 @@ internal static class PlanTrials
         where leader.VotersIn(voter.Zone) - leader.VotersIn(spare.Zone) >= 2
         select $"VoteMoves +{spare} ~{voter}";
         yield return from one in leader.Learners
-        where one.IsDead || (one.IsGone && leader.Voters.Any(voter => voter.Silent == 0 && voter.SharesMachine(one)))
+        where CountsAsDead(leader, one)
         select $"LearnerForgotten -{one}";
     }
 }
