@@ -82,7 +82,7 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
         if (!isWon)
         {
             // Keep the links, because the task that has the claim may have seen the page before a cookie unlocked its content.
-            EndAsDuplicate(keepsLinks: true);
+            LeaveToOther(keepsLinks: true);
         }
     }
 
@@ -165,7 +165,7 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
         }
         else if (Progress.IsProbe && !RetryPolicy.MayPass(Visit))
         {
-            EndAsDuplicate(plan.NeedsLinksAt(Progress.Depth));
+            LeaveToOther(plan.NeedsLinksAt(Progress.Depth));
         }
         else
         {
@@ -211,9 +211,14 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
         (State, Visit) = (VisitState.Done, Visit with { Problem = problem, FinalUrl = finalUrl });
 
     /// <summary>
-    /// Ends the visit because another task reports the page. The response is discarded, except for its links if <c>keepsLinks</c> is set.
+    /// Leaves a page that this visit has fetched to another task. The response is discarded, except for its links if <c>keepsLinks</c> is
+    /// set.
     /// </summary>
-    private void EndAsDuplicate(bool keepsLinks)
+    /// <remarks>
+    /// The redirect is traced although it has led to a page. Say A redirects to B, and A's task leaves the page to B's. Then the site undoes
+    /// the move, so B redirects to A, and B's task leaves the page to A's. Without the trace, no result would show that the page is missing.
+    /// </remarks>
+    private void LeaveToOther(bool keepsLinks)
     {
         var page = keepsLinks ? Read() : PageLinks.None;
         var links = plan.Scope.Wants(page.Language) ? page.Links : [];
@@ -223,7 +228,7 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
             Body = default,
             Extract = ItemExtract.None with { Links = [.. links.Select(static url => new ScoredLink(url, null))] },
         };
-        End(FetchProblem.RedirectKnown, Subject);
+        State = VisitState.Tracing;
     }
 
     private Visit WithoutLastExchange() =>

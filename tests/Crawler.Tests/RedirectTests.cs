@@ -75,6 +75,22 @@ public class RedirectTests
         }
     }
 
+    /// <summary>URL 1 redirects to page 2 once. Page 2 answers once, and from then on redirects to URL 1, which has become the page.</summary>
+    [Theory]
+    [InlineData(301, 0)]
+    [InlineData(302, 0)]
+    [InlineData(302, 100)]
+    public void A_redirect_that_is_reversed_during_a_crawl_gives_a_page_or_a_failure(int status, uint delay)
+    {
+        var page = new RedirectPage(200, 0, []);
+        RedirectPage[] site = [new(200, 0, [1, 2]), new(status, 2, []) { Later = page }, page with { Later = new(status, 1, []) }];
+        for (var seed = 0; seed < 500; seed++)
+        {
+            var results = Run(site, seed, forgetsUrls: false, pauses: seed % 2 > 0, delay);
+            Assert.Contains(results, item => Site.Page(item.Url) > 0 && item.Outcome is PageOutcome.Page or PageOutcome.Failed);
+        }
+    }
+
     [Fact]
     public void A_visitor_that_does_not_ask_the_frontier_is_found() =>
         Assert.ThrowsAny<Exception>(() =>
