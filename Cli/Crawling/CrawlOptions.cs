@@ -294,7 +294,12 @@ internal sealed class CrawlOptions
         {
             if (!CanonicalUrl.TryParse(token.Value, out _))
             {
-                result.AddError($"'{UrlList.WithoutPasswords(token.Value)}' is not an http or https URL{UrlList.Hint(token.Value)}.");
+                // A mistyped subcommand, such as "ww crawl sho 1", arrives here as the first URL.
+                var hint =
+                    token == result.Tokens[0] && token.Value.All(char.IsAsciiLetter) && result.Parent is CommandResult parent
+                        ? $", nor a command{Suggestions.AdviceOnCommand(token.Value, parent.Command)}"
+                        : $"{UrlList.Hint(token.Value)}.";
+                result.AddError($"'{UrlList.WithoutPasswords(token.Value)}' is not an http or https URL{hint}");
             }
         }
     }

@@ -23,7 +23,10 @@ internal static class Suggestions
         ["cancel", "stop"],
     ];
 
-    public static string ForCommand(string word, Command group)
+    public static string ForCommand(string word, Command group) => $"unknown command '{word}'{AdviceOnCommand(word, group)}";
+
+    /// <summary>Returns the end of a sentence about an unknown command, such as "; did you mean 'ls'?".</summary>
+    public static string AdviceOnCommand(string word, Command group)
     {
         var names = Names(group.Subcommands);
         var meant = s_synonyms
@@ -41,7 +44,7 @@ internal static class Suggestions
             : word == "version" ? "; did you mean '--version'?"
             : group is RootCommand ? "."
             : $"; there are {string.Join(", ", names)}.";
-        return $"unknown command '{word}'{advice}";
+        return advice;
     }
 
     public static string ForOption(string word, CommandLine line)

@@ -104,13 +104,13 @@ internal sealed class TlsSecurity : IConnectionSecurity
         }
         catch (Exception failure) when (failure is AuthenticationException or IOException)
         {
-            throw Explain(failure, check);
+            throw Explain(failure, check, hint: " (is that the address of a Wetware node?)");
         }
     }
 
     private string OtherProtocol => $"it has another namespace than '{_ns}', or another major version than {ProtocolMajor}";
 
-    private HandshakeException Explain(Exception failure, PeerCheck check)
+    private HandshakeException Explain(Exception failure, PeerCheck check, string hint = "")
     {
         if (check.Refusal is { } refusal)
         {
@@ -131,7 +131,7 @@ internal sealed class TlsSecurity : IConnectionSecurity
             || text.Contains("reason(1120)", StringComparison.Ordinal)
             ? new HandshakeException(OtherProtocol, failure)
             : new HandshakeException(
-                $"no TLS handshake: {text}{(failure is IOException ? " (it has stopped or is overloaded, or it runs with --insecure or the option Insecure)" : "")}",
+                $"no TLS handshake: {text}{(failure is IOException ? " (it has stopped or is overloaded, or it runs with --insecure or the option Insecure)" : hint)}",
                 failure
             );
     }

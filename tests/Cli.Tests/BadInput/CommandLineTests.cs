@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Wetware.Cli.Tests.Programs;
 
 namespace Wetware.Cli.Tests.BadInput;
@@ -66,6 +68,24 @@ public class CommandLineTests
     [InlineData("http://")]
     public async Task A_URL_that_cannot_be_crawled(string url) =>
         (await Ww.RunAsync("crawl", url)).Refused(2, $"'{url}' is not an http or https URL");
+
+    [Theory]
+    [InlineData("sho", "did you mean 'show'?")]
+    [InlineData("list", "did you mean 'ls'?")]
+    public async Task A_mistyped_command_of_crawls(string word, string advice) =>
+        (await Ww.RunAsync("crawl", word, "1")).Refused(2, advice);
+
+    [Fact]
+    public async Task A_web_server_in_place_of_a_node()
+    {
+        var stop = TestContext.Current.CancellationToken;
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        var running = Ww.RunAsync("ls", "--join", $"{listener.LocalEndpoint}");
+        using var socket = await listener.AcceptSocketAsync(stop);
+        await socket.SendAsync("HTTP/1.1 400 Bad Request\r\n\r\n"u8.ToArray(), stop);
+        (await running).Refused(3, "is that the address of a Wetware node?");
+    }
 
     [Theory]
     [InlineData("results", "first")]
