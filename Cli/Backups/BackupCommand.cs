@@ -117,7 +117,7 @@ internal static class BackupCommand
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 Console.Error.WriteLine($"the copy was interrupted: {lost.Message}");
-                if (!await UntilConnectedAsync(client, connector.Timeout, cancellationToken).ConfigureAwait(false))
+                if (!await UntilConnectedAsync(client, connector.OutageMax, cancellationToken).ConfigureAwait(false))
                 {
                     throw new CommandException(target.Id == 0 ? "no node answers" : $"no node answers; {target.Advice}");
                 }

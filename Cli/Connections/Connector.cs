@@ -19,6 +19,9 @@ internal sealed class Connector(IReadOnlyList<string> addresses, IReadOnlyList<s
     /// <summary>How long to wait for a node to answer.</summary>
     public TimeSpan Timeout => options.Timeout;
 
+    /// <summary>How long to try other nodes after a command has lost its node.</summary>
+    public TimeSpan OutageMax { get; init; } = options.OutageMax;
+
     /// <summary>The provider of keys and TLS.</summary>
     public CryptoProvider Crypto => options.Crypto;
 

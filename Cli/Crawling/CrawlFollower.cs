@@ -10,7 +10,7 @@ namespace Wetware.Cli.Crawling;
 
 /// <summary>
 /// Polls a crawl's status until the crawl ends. If a node fails, polling continues with another node. It fails when no node has answered
-/// for the length of the timeout.
+/// for <see cref="Connector.OutageMax"/>.
 /// </summary>
 internal static class CrawlFollower
 {
@@ -25,7 +25,7 @@ internal static class CrawlFollower
         CancellationToken cancellationToken
     )
     {
-        var retry = new Retry(s_interval) { Timeout = connector.Timeout, HasJitter = false };
+        var retry = new Retry(s_interval) { Timeout = connector.OutageMax, HasJitter = false };
         var guard = new IncarnationGuard($"'ww crawl ls' shows whether crawl {id} is still there");
         WetwareClient? client = null;
         (ulong Results, TimeSpan Time)? first = null;

@@ -47,8 +47,11 @@ internal sealed class CrawlWatch(Connector connector, WetwareClient client, uint
     }
 
     /// <summary>Reads the results or the archive of a crawl, from its start to its end.</summary>
-    public Task ReadAsync<T>(ulong id, Func<CrawlClient, ResultsFollower.Source<T>> source, Action<T> take, CancellationToken stop) =>
-        new ResultsFollower(connector, id, 0) { Idle = static () => { } }.RunAsync(client, source, (_, one) => take(one), stop);
+    public Task ReadAsync<T>(ulong id, Func<CrawlClient, ResultsFollower.Source<T>> source, Action<T> take, CancellationToken stop)
+    {
+        var follower = new ResultsFollower(connector, id, 0) { Idle = static () => { }, Resumption = Resumption.None };
+        return follower.RunAsync(client, source, (_, one) => take(one), stop);
+    }
 
     /// <inheritdoc cref="CrawlProgressView.SummarizeAsync"/>
     public Task<int> SummarizeAsync(CrawlStatus status, CancellationToken stop) => ViewOf(status.Id).SummarizeAsync(status, stop);

@@ -78,7 +78,11 @@ internal sealed class EmbeddedNode : IAsyncDisposable
                     Timeout = asked.Timeout,
                     Crypto = asked.Crypto,
                 }
-            );
+            )
+            {
+                // There is no other node to try.
+                OutageMax = asked.Timeout,
+            };
             return self;
         }
         catch (Exception failure)

@@ -128,7 +128,7 @@ internal sealed class ResultsCommand
         var follower = new ResultsFollower(connector, id, Math.Max(sink.Next, parsed.GetValue(_from)))
         {
             Idle = parsed.GetValue(_follow) ? sink.Flush : null,
-            IsResumable = folder is not null,
+            Resumption = folder is null ? Resumption.FromOffset : Resumption.SameCommand,
         };
         try
         {

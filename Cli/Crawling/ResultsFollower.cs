@@ -7,8 +7,8 @@ namespace Wetware.Cli.Crawling;
 
 /// <summary>
 /// Reads the results of a crawl to their end. If the node is lost or cannot answer, the follower continues after the last result with the
-/// next node that it can reach. If no node has answered for the length of the timeout, it fails. If it has read some results, the error
-/// says at which offset to continue.
+/// next node that it can reach. If no node has answered for <see cref="Connector.OutageMax"/>, it fails. If it has read some results, the
+/// error says how to continue.
 /// </summary>
 internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong from)
 {
@@ -16,7 +16,7 @@ internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong fr
     private readonly ulong _first = from;
     private readonly IncarnationGuard _guard = new($"if crawl {crawl} is still there, read its results again from the start");
     private ulong _next = from;
-    private readonly Retry _retry = new(s_pause) { Timeout = connector.Timeout };
+    private readonly Retry _retry = new(s_pause) { Timeout = connector.OutageMax };
     private bool _hasReported;
 
     public delegate IAsyncEnumerable<(ulong, T)> Source<T>(ulong crawl, ulong from, CancellationToken cancellationToken);
@@ -26,10 +26,7 @@ internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong fr
     /// </summary>
     public Action? Idle { get; init; }
 
-    /// <summary>
-    /// Whether the export records its own progress, so that repeating the same command continues it without <c>--from</c>.
-    /// </summary>
-    public bool IsResumable { get; init; }
+    public required Resumption Resumption { get; init; }
 
     /// <param name="client">A connected client. The caller still owns it.</param>
     /// <param name="source">Selects the stream to read: the crawl's results, or its archived responses.</param>
@@ -138,7 +135,7 @@ internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong fr
         }
     }
 
-    /// <summary>Waits before the next attempt after a failure. Throws if no result has arrived for the length of the timeout.</summary>
+    /// <summary>Waits before the next attempt after a failure. Throws once the outage has lasted too long.</summary>
     private async Task BearAsync(WetwareException failure, string what, CancellationToken cancellationToken)
     {
         if (_retry.HasExpired)
@@ -155,9 +152,15 @@ internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong fr
         await _retry.DelayAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    private CommandException Ended(WetwareException failure) =>
-        new(
-            $"{failure.Message}; the results before {_next} were written; "
-                + (IsResumable ? "the same command continues there" : $"continue with: ww results {crawl} --from {_next}")
-        );
+    private CommandException Ended(WetwareException failure)
+    {
+        var written = $"the results before {_next} were written";
+        var advice = Resumption switch
+        {
+            Resumption.FromOffset => $"{written}; continue with: ww results {crawl} --from {_next}",
+            Resumption.SameCommand => $"{written}; the same command continues there",
+            _ => $"the output was not completed; 'ww crawl ls' shows whether crawl {crawl} continues",
+        };
+        return new($"{failure.Message}; {advice}");
+    }
 }

@@ -1,5 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
+using Wetware.Cli.Connections;
+using Wetware.Cli.Crawling;
 using Wetware.Cli.Tests.Programs;
 using Wetware.Client;
 using Wetware.Client.Net;
@@ -79,6 +81,37 @@ public sealed class ResultsCrashTests
             StringComparison.Ordinal
         );
         Ended.NoTrace(await error);
+    }
+
+    [Fact]
+    public async Task Without_a_node_the_output_of_a_crawl_is_not_said_to_be_written()
+    {
+        using var folder = new Folder();
+        using var node = new WwNode("only", folder.FullPath);
+        await node.StartAsync();
+        await PublishAsync(node);
+        var stop = TestContext.Current.CancellationToken;
+        await using var client = await WetwareClient.ConnectAsync([node.Address], new() { Timeout = Patience.Limit }, stop);
+        RootCertificates.Keep();
+        var connector = new Connector([node.Address], [], new() { OutageMax = TimeSpan.FromSeconds(1) });
+        var watch = new CrawlWatch(connector, client, hosts: 0, json: false) { Output = TextWriter.Null, Gaps = new() };
+        var taken = 0;
+        var failure = await Assert.ThrowsAsync<CommandException>(() =>
+            watch.ReadAsync<PageItem>(1, crawls => crawls.ResultsAsync, Take, stop)
+        );
+        Assert.EndsWith(
+            "the output was not completed; 'ww crawl ls' shows whether crawl 1 continues",
+            failure.Message,
+            StringComparison.Ordinal
+        );
+
+        void Take(PageItem item)
+        {
+            if (++taken == 1)
+            {
+                node.Kill();
+            }
+        }
     }
 
     /// <summary>
