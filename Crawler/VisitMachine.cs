@@ -215,8 +215,8 @@ internal sealed class VisitMachine(CrawlPlan plan, RobotsRules rules, int redire
     /// set.
     /// </summary>
     /// <remarks>
-    /// The redirect is traced although it has led to a page. Say A redirects to B, and A's task leaves the page to B's. Then the site undoes
-    /// the move, so B redirects to A, and B's task leaves the page to A's. Without the trace, no result would show that the page is missing.
+    /// The redirect is traced although it has led to a page. Say A redirects to B, and A's task leaves the page to B's. Then the site
+    /// undoes the move, so B redirects to A, and B's task leaves the page to A's. Without the trace, no result would show the loss.
     /// </remarks>
     private void LeaveToOther(bool keepsLinks)
     {

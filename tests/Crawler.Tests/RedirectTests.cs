@@ -75,7 +75,7 @@ public class RedirectTests
         }
     }
 
-    /// <summary>URL 1 redirects to page 2 once. Page 2 answers once, and from then on redirects to URL 1, which has become the page.</summary>
+    /// <summary>URL 1 redirects to page 2 once. Page 2 answers once, and then redirects to URL 1, which is then the page.</summary>
     [Theory]
     [InlineData(301, 0)]
     [InlineData(302, 0)]
