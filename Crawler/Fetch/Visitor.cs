@@ -251,10 +251,8 @@ internal sealed class Visitor
                     machine.OnClaim(await _claims.ClaimAsync(leased, task, stop).ConfigureAwait(false));
                     break;
                 default:
-                    machine.OnTrace(
-                        !_targets.Contains(subject.Text)
-                            && await _claims.TraceAsync(task.Url, subject, _redirectsMax, stop).ConfigureAwait(false)
-                    );
+                    // A target that this node has reached is traced too, because the visit that reached it may not have stored its page.
+                    machine.OnTrace(await _claims.TraceAsync(task.Url, subject, _redirectsMax, stop).ConfigureAwait(false));
                     break;
             }
         }

@@ -91,6 +91,20 @@ public class RedirectTests
         }
     }
 
+    /// <summary>URL 3 redirects to page 2, and URL 1 does so once. Page 2 answers once, and then redirects to URL 1, the new page.</summary>
+    [Fact]
+    public void A_reversed_redirect_gives_a_page_or_a_failure_although_a_third_URL_has_reached_its_target()
+    {
+        var page = new RedirectPage(200, 0, []);
+        var moved = page with { Later = new(302, 1, []) };
+        RedirectPage[] site = [new(200, 0, [3, 1, 2]), new(302, 2, []) { Later = page }, moved, new(302, 2, [])];
+        for (var seed = 0; seed < 1000; seed++)
+        {
+            var results = Run(site, seed, forgetsUrls: false, pauses: seed % 2 > 0);
+            Assert.Contains(results, item => Site.Page(item.Url) > 0 && item.Outcome is PageOutcome.Page or PageOutcome.Failed);
+        }
+    }
+
     [Fact]
     public void A_visitor_that_does_not_ask_the_frontier_is_found() =>
         Assert.ThrowsAny<Exception>(() =>
