@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using Wetware.Linearizability.Races;
 using Wetware.Linearizability.Scheduling;
 using Wetware.Linearizability.Values;
 
@@ -111,24 +112,33 @@ internal static class EntropyHooks
             return Identity.GetHashCode;
         }
 
-        // Hash a Type by its name. This must be deterministic too, because a record's hash code includes the hash code of its Type.
-        if (typeof(Type).IsAssignableFrom(type))
+        if (owner == typeof(ValueType) || LibraryHashes.IsComparedByFields(type))
         {
-            return static value => GetHashCode(((Type)value).Name, StringComparison.Ordinal);
+            var fields = Shape.FieldsOf(type);
+            return value => fields.Aggregate(0, (hash, field) => HashCode.Combine(hash, field.GetValue(value)));
         }
 
-        var fields =
-            owner == typeof(ValueType) || (type.Namespace == "System" && typeof(ITuple).IsAssignableFrom(type))
-                ? Shape.FieldsOf(type)
-                : null;
-        return value => fields?.Aggregate(0, (hash, field) => HashCode.Combine(hash, field.GetValue(value))) ?? value.GetHashCode();
+        // A subclass with a hash code of its own, such as a user's kind of Uri, keeps it. A Type does not: it can equal the runtime's.
+        return typeof(Type).IsAssignableFrom(type) || ThreadSafety.IsBaseLibrary(owner!.Assembly)
+            ? static value => LibraryHashes.TextOf(value) is { } text ? GetHashCode(text, StringComparison.Ordinal) : value.GetHashCode()
+            : static value => value.GetHashCode();
     }
 
     /// <summary>The hash of an object's identity.</summary>
+    /// <remarks>
+    /// An object draws its number once. So literals, empty arrays and metadata, which all tests of a process share, draw none: a test would
+    /// get other random numbers after another test than alone.
+    /// </remarks>
     internal static class Identity
     {
         [Replaces(typeof(RuntimeHelpers))]
         public static int GetHashCode(object? value) =>
-            value is null ? 0 : (int)s_identities.GetValue(value, static _ => VirtualHost.Current?.NextSeed() ?? 0);
+            value switch
+            {
+                null or Array { Length: 0 } => 0,
+                string or MemberInfo or Module or Assembly when value.GetType().Assembly == typeof(object).Assembly =>
+                    EntropyHooks.GetHashCode(value as string ?? LibraryHashes.TextOf(value) ?? "", StringComparison.Ordinal),
+                _ => (int)s_identities.GetValue(value, static _ => VirtualHost.Current?.NextSeed() ?? 0),
+            };
     }
 }

@@ -30,10 +30,14 @@ foreach (var test in tests)
         continue;
     }
 
-    var isRight =
-        args[0] == "races"
-            ? outcome is LinearizabilityException found && ReportOf(found) == ReportOf(Run(test, seed))
-            : outcome is FuzzSummary;
+    if (args[0] == "races" && outcome is LinearizabilityException && Run(test, seed) is var replay && ReportOf(replay) != ReportOf(outcome))
+    {
+        wrong++;
+        Console.WriteLine($"{test.Name}: NOT REPLAYED with WW_SEED={seed}: {ReportOf(outcome)}\nthe replay: {ReportOf(replay) ?? replay}");
+        continue;
+    }
+
+    var isRight = args[0] == "races" ? outcome is LinearizabilityException : outcome is FuzzSummary;
     wrong += isRight ? 0 : 1;
     var lines = ((outcome as Exception)?.Message ?? $"{outcome}").Split('\n');
     var headline = Array.Find(lines, line => line.Contains(", shrunk from")) ?? lines[0];
