@@ -70,6 +70,17 @@ public class PolicyTests
     }
 
     [Theory]
+    [InlineData(1u, 500u)]
+    [InlineData(3u, 2000u)]
+    [InlineData(6u, 16_000u)]
+    public void A_429_without_a_time_pauses_the_host_for_the_backoff_whatever_the_host_wait(uint attempts, uint backoff)
+    {
+        var pace = Decide(Plain with { HostWait = TimeSpan.Zero }, Failed(429), attempts).Command.Operations[0].NewPace!;
+        Assert.InRange(pace.RestMilliseconds, backoff * 3 / 4, backoff);
+        Assert.Equal(1u, pace.LeasesMax);
+    }
+
+    [Theory]
     [InlineData(10, 100)]
     [InlineData(200, 600)]
     [InlineData(30_000, CrawlLimits.AdaptiveMillisecondsMax)]
@@ -335,9 +346,9 @@ public class PolicyTests
 
     private static CrawlScope Scope(CrawlRequest request) => new(request, ["site.example"]);
 
-    private static CrawlDecision Decide(CrawlRequest request, Visit visit) =>
+    private static CrawlDecision Decide(CrawlRequest request, Visit visit, uint attempts = 1) =>
         new CrawlStep(new CrawlPlan([new(new(1))], new(2), "", request, Scope(request), RetryPolicy.Default)).Decide(
-            new LeasedUrl(new(new LeaseToken(5, 1), Attempts: 1, Deadline: 0, default), new UrlTask(Url("/page"), 2, "r"), Lane: 1),
+            new LeasedUrl(new(new LeaseToken(5, 1), attempts, Deadline: 0, default), new UrlTask(Url("/page"), 2, "r"), Lane: 1),
             visit,
             PageReader.Read(visit, request.Fetch),
             RobotsRules.AllowAll

@@ -14,6 +14,10 @@ public sealed class SiteFaultTests
 {
     private static readonly int[] s_statuses = [400, 401, 403, 405, 406, 409, 418, 423, 429, 451, 500, 501, 503, 507, 525, 530, 999];
 
+    // A 429 pauses the whole host, so the backoffs of such URLs add up, while those of other failures overlap. The six attempts of one URL
+    // pause it for up to 0.5 + 1 + 2 + 4 + 8 + 16 s.
+    private static readonly TimeSpan s_hostPausePerUrl = TimeSpan.FromSeconds(31.5);
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -82,7 +86,8 @@ public sealed class SiteFaultTests
             csv,
         ];
 
-        var ended = await Ww.RunAsync([.. command, "--data", folder.File("first")]);
+        var pauses = s_hostPausePerUrl * faults.Values.Count(static fault => fault is (Fault.Status, 429));
+        var ended = await Ww.RunAsync(pauses, [.. command, "--data", folder.File("first")]);
         if (ended.Code == ExitCode.Success)
         {
             return IsClean() ? null : $"it succeeded with other rows: {ended}";

@@ -11,6 +11,10 @@ internal static class Ww
     /// <summary>Runs a command to its end.</summary>
     public static Task<Ended> RunAsync(params string[] arguments) => RunAsync(StartInfo(arguments), arguments);
 
+    /// <summary>Runs a command that pauses by design, for at most <c>pauses</c> in all. That time does not count as a hang.</summary>
+    public static Task<Ended> RunAsync(TimeSpan pauses, params string[] arguments) =>
+        RunAsync(StartInfo(arguments), "ww " + string.Join(' ', arguments), pauses);
+
     /// <summary>Runs a command with additional environment variables.</summary>
     public static Task<Ended> RunAsync((string Name, string Value)[] variables, params string[] arguments)
     {
@@ -53,11 +57,11 @@ internal static class Ww
     private static Task<Ended> RunAsync(ProcessStartInfo start, string[] arguments) => RunAsync(start, "ww " + string.Join(' ', arguments));
 
     /// <summary>Runs any program to its end.</summary>
-    public static async Task<Ended> RunAsync(ProcessStartInfo start, string command)
+    public static async Task<Ended> RunAsync(ProcessStartInfo start, string command, TimeSpan pauses = default)
     {
         var stop = TestContext.Current.CancellationToken;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        limit.CancelAfter(Patience.Limit);
+        limit.CancelAfter(Patience.Limit + pauses);
         var ended = await ChildProcess.RunAsync(start, limit.Token);
         stop.ThrowIfCancellationRequested();
         return ended.IsKilled
