@@ -13,6 +13,7 @@ internal sealed class Offer(int peer, int seq, int server, int ttl, string host,
             .. host.Length == 0 ? [] : new[] { new Offer(peer, seq, server, ttl, "", meta) },
             .. Shrinking.List(meta).Select(fewer => new Offer(peer, seq, server, ttl, host, fewer)),
             .. Shrinking.Number(seq).Select(less => new Offer(peer, less, server, ttl, host, meta)),
+            .. Shrinking.Number(ttl - 1).Select(less => new Offer(peer, seq, server, less + 1, host, meta)),
         ];
 
     public override TableWorld Run(TableWorld world) => world.Do(model => model.Upsert(Record, world.Now));
@@ -34,7 +35,11 @@ internal sealed class Crowd(int count, int ttl) : Step<TableRun, TableWorld>
 {
     private const int First = 1_000;
 
-    public override IEnumerable<Step<TableRun, TableWorld>> Simpler => Shrinking.Number(count).Select(less => new Crowd(less, ttl));
+    public override IEnumerable<Step<TableRun, TableWorld>> Simpler =>
+        [
+            .. Shrinking.Number(count).Select(less => new Crowd(less, ttl)),
+            .. Shrinking.Number(ttl - 1).Select(less => new Crowd(count, less + 1)),
+        ];
 
     public override TableWorld Run(TableWorld world) =>
         world.Do(model => Records(world).Count(record => model.Upsert(record, world.Now) == UpsertResult.Added));
@@ -67,7 +72,7 @@ internal sealed class Touch(int peer, bool isRenewed) : Step<TableRun, TableWorl
 internal sealed class Pass(int milliseconds, bool isTold) : Step<TableRun, TableWorld>
 {
     public override IEnumerable<Step<TableRun, TableWorld>> Simpler =>
-        Shrinking.Number(milliseconds).Select(less => new Pass(less, isTold));
+        Shrinking.Number(milliseconds - 1).Select(less => new Pass(less + 1, isTold));
 
     public override TableWorld Run(TableWorld world)
     {
@@ -106,16 +111,23 @@ internal sealed class Keep : Step<TableRun, TableWorld>
 internal sealed class Ask(Query query, int? kept) : Step<TableRun, TableWorld>
 {
     public override IEnumerable<Step<TableRun, TableWorld>> Simpler =>
-        [.. kept is null ? [] : new[] { new Ask(query, null) }, .. query == Query.All ? [] : new[] { new Ask(Query.All, kept) }];
+        [
+            .. kept is null ? [] : new[] { new Ask(query, null) },
+            .. Shrinking.Number(kept ?? 0).Select(less => new Ask(query, less)),
+            .. query == Query.All ? [] : new[] { new Ask(Query.All, kept) },
+        ];
 
-    public override bool Pre(TableWorld world) => kept is null || kept < world.Kept.Count;
+    public override bool Pre(TableWorld world) => kept is null || world.Kept.Count > 0;
 
-    public override TableWorld Run(TableWorld world) => world.Do(now => Text((kept is { } k ? world.Kept[k] : now).Select(query)));
+    public override TableWorld Run(TableWorld world) => world.Do(now => Text((Index(world) is { } k ? world.Kept[k] : now).Select(query)));
 
     public override string ToString() => (kept is null ? "ask" : $"ask snapshot {kept}") + $" for {(query == Query.All ? "all" : query)}";
 
     protected override void Verify(TableRun actual, TableWorld world) =>
-        Assert.Equal(world.Answer, Text(Peers.All(kept is { } k ? actual.Recall(k) : actual.Table.Snapshot(), query)));
+        Assert.Equal(world.Answer, Text(Peers.All(Index(world) is { } k ? actual.Recall(k) : actual.Table.Snapshot(), query)));
+
+    /// <summary>If shrinking removes snapshot 0 of two, a query of snapshot 1 goes to the one that is left.</summary>
+    private int? Index(TableWorld world) => kept is { } k ? Math.Min(k, world.Kept.Count - 1) : null;
 
     private static string Text(List<PeerRecord> records) =>
         $"{records.Count} records" + string.Concat(records.Select(record => "\n        " + Peers.Describe(record)));
