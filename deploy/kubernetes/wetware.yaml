@@ -64,7 +64,7 @@ spec:
             matchLabels: { app.kubernetes.io/name: ww }
       containers:
         - name: ww
-          image: wetware:0.8.0
+          image: wetware:0.9.0
           command:
             - sh
             - -ec
