@@ -61,6 +61,9 @@ public readonly struct Answer : IDisposable
     /// <summary>Frees the results. Cancels the call if it is in progress.</summary>
     public void Dispose() => _call?.Dispose(_version);
 
+    /// <summary>Frees the parameters of a call that has been answered. Another thread may dispose the answer meanwhile.</summary>
+    internal void ReleaseParams() => _call.ReleaseParams(_version);
+
     /// <summary>The awaiter that the compiler uses.</summary>
     /// <param name="answer">The answer.</param>
     /// <param name="capturesContext">Whether to continue in the current synchronization context or task scheduler.</param>

@@ -26,6 +26,7 @@ public abstract class CallContext
     private OutgoingCall? _tail;
     private uint _tailVersion;
     private bool _canceled;
+    private CallSource _source;
 
     private protected CallContext() { }
 
@@ -83,6 +84,12 @@ public abstract class CallContext
 
     /// <summary>Increases with each use of this object. It distinguishes a stale handle from a valid one.</summary>
     internal uint Version { get; private protected set; } = 1;
+
+    /// <summary>Who has made the call, for the rule that a failed stream fails its end.</summary>
+    internal ref CallSource Source => ref _source;
+
+    /// <summary>The failure of a stream that this plain call has ended with; null if it has an outcome of its own.</summary>
+    internal StreamFailure? Reported { get; private protected set; }
 
     /// <summary>The parameters' message; null once released.</summary>
     internal RpcMessage? Params { get; set; }
@@ -174,6 +181,12 @@ public abstract class CallContext
         if (IsCanceled)
         {
             Fail(RpcException.Canceled());
+            return;
+        }
+
+        if (Source.Reach(target, this) is { } failure)
+        {
+            Fail(failure);
             return;
         }
 
@@ -399,6 +412,8 @@ public abstract class CallContext
         AnswerCanWait = false;
         Trace = null;
         Span = null;
+        Source = default;
+        Reported = null;
         _run?.Reset();
         List<Capability>? pipelined = null;
         _pipelined.TakeAll(ref pipelined);

@@ -116,7 +116,7 @@ public sealed class Capability : ICapability
     /// </summary>
     /// <exception cref="RpcException">A call of the stream failed.</exception>
     /// <exception cref="ObjectDisposedException">The last reference was disposed first.</exception>
-    public Task WhenStreamIdleAsync() => Hook.WhenStreamIdleAsync();
+    public Task WhenStreamIdleAsync() => Hook.WhenStreamIdleAsync(CancellationToken.None);
 
     /// <summary>Starts a request. Generated clients call this.</summary>
     /// <param name="interfaceId">The interface that declares the method.</param>

@@ -1,5 +1,3 @@
-using Wetware.Rpc.Hooks;
-
 namespace Wetware.Rpc;
 
 /// <summary>Methods for all generated clients.</summary>
@@ -34,6 +32,6 @@ public static class ClientExtensions
             await send(item, cancellationToken).ConfigureAwait(false);
         }
 
-        await StreamWait.UntilAsync(client.Capability.WhenStreamIdleAsync(), cancellationToken).ConfigureAwait(false);
+        await client.Capability.Hook.WhenStreamIdleAsync(cancellationToken).ConfigureAwait(false);
     }
 }

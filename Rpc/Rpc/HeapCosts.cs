@@ -18,6 +18,9 @@ internal static class HeapCosts
     /// <summary>The error of a call that has returned, with its stack trace but without its text.</summary>
     public const int Error = 512;
 
+    /// <summary>A failed stream, with its error but without the error's text.</summary>
+    public const int FailedStream = 512;
+
     /// <summary>A capability in a received message.</summary>
     public const int Capability = 256;
 

@@ -1,6 +1,8 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
-using System.Threading.Channels;
+using System.Runtime.ExceptionServices;
 using Wetware.Core;
+using Wetware.Core.Threading;
 
 namespace Wetware.Rpc;
 
@@ -14,10 +16,15 @@ namespace Wetware.Rpc;
 /// </param>
 public sealed class Inflow<T>(int itemsMax)
 {
-    private readonly Channel<T> _items = Channel.CreateUnbounded<T>(new UnboundedChannelOptions { SingleReader = true });
     private readonly Lock _gate = new();
-    private readonly Queue<TaskCompletionSource> _held = new();
-    private int _unread;
+    private readonly Queue<T> _items = new();
+    private readonly Queue<HeldCall> _held = new();
+
+    /// <summary>Wakes the reader. Only the code that clears <see cref="_isReaderWaiting"/> completes it.</summary>
+    private readonly Completion<bool> _arrival = new();
+    private bool _isReaderWaiting;
+    private bool _isComplete;
+    private Exception? _error;
     private bool _isRead;
 
     /// <summary>Adds the item of a call. Call it before the handler's first await, with a copy of what the parameters contain.</summary>
@@ -28,30 +35,32 @@ public sealed class Inflow<T>(int itemsMax)
         // Let later calls deliver their items now. If they waited in the object's call queue, their items would be lost when the connection
         // ends.
         call.LetLaterCallsStart();
-        TaskCompletionSource? room = null;
+        ValueTask? room = null;
         lock (_gate)
         {
-            if (!_items.Writer.TryWrite(item))
+            if (_isComplete)
             {
                 throw Abandoned();
             }
 
-            if (++_unread > itemsMax)
+            _items.Enqueue(item);
+            if (_items.Count > itemsMax)
             {
-                room = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-                _held.Enqueue(room);
+                var held = Pool<HeldCall>.Rent();
+                room = held.Done;
+                _held.Enqueue(held);
             }
 
             Check();
         }
 
-        if (room is null)
+        WakeReader();
+        if (room is not null)
         {
-            return default;
+            call.ReleaseParams();
         }
 
-        call.ReleaseParams();
-        return new ValueTask(room.Task);
+        return room ?? default;
     }
 
     /// <summary>
@@ -63,16 +72,27 @@ public sealed class Inflow<T>(int itemsMax)
         try
         {
             await call.ConfigureAwait(false);
-            _items.Writer.TryComplete();
+            Complete();
         }
         catch (Exception failure)
         {
-            _items.Writer.TryComplete(failure);
+            Complete(failure);
         }
     }
 
     /// <summary>Ends the sequence. The reader first gets the items already received, and then the error, if there is one.</summary>
-    public void Complete(Exception? error = null) => _items.Writer.TryComplete(error);
+    public void Complete(Exception? error = null)
+    {
+        lock (_gate)
+        {
+            if (!_isComplete)
+            {
+                (_isComplete, _error) = (true, error);
+            }
+        }
+
+        WakeReader();
+    }
 
     /// <summary>The items. Can be read once.</summary>
     /// <exception cref="WetwareException">The call failed. Thrown after the received items.</exception>
@@ -85,13 +105,18 @@ public sealed class Inflow<T>(int itemsMax)
 
         try
         {
+            using var cancellation = Guard.Unowned.Register(WakeReader, cancellationToken);
             while (await HasMoreAsync(cancellationToken).ConfigureAwait(false))
             {
-                while (!cancellationToken.IsCancellationRequested && _items.Reader.TryRead(out var item))
+                while (!cancellationToken.IsCancellationRequested && TryRead(out var item))
                 {
-                    MakeRoom();
                     yield return item;
                 }
+            }
+
+            if (_error is not null)
+            {
+                ExceptionDispatchInfo.Throw(_error);
             }
         }
         finally
@@ -102,47 +127,85 @@ public sealed class Inflow<T>(int itemsMax)
 
     private static RpcException Abandoned() => new("the reader has stopped");
 
-    private void MakeRoom()
+    /// <summary>False at the end. True if there may be an item, or the token may have been canceled meanwhile.</summary>
+    private ValueTask<bool> HasMoreAsync(CancellationToken cancellationToken)
     {
-        TaskCompletionSource? room;
         lock (_gate)
         {
-            _unread--;
+            // Checked under the lock, so that a cancellation either is seen here or finds the reader waiting.
+            if (cancellationToken.IsCancellationRequested)
+            {
+                return ValueTask.FromCanceled<bool>(cancellationToken);
+            }
+
+            if (_items.Count > 0 || _isComplete)
+            {
+                return new(_items.Count > 0);
+            }
+
+            _isReaderWaiting = true;
+            return _arrival.Task;
+        }
+    }
+
+    private void WakeReader()
+    {
+        lock (_gate)
+        {
+            if (!_isReaderWaiting)
+            {
+                return;
+            }
+
+            _isReaderWaiting = false;
+        }
+
+        _arrival.SetResult(true);
+        _arrival.ResumeOnPool();
+    }
+
+    private bool TryRead([MaybeNullWhen(false)] out T item)
+    {
+        HeldCall? room;
+        lock (_gate)
+        {
+            if (!_items.TryDequeue(out item))
+            {
+                return false;
+            }
+
             _held.TryDequeue(out room);
             Check();
         }
 
-        room?.SetResult();
+        room?.ResumeOnPool();
+        return true;
     }
 
     /// <summary>Fails the waiting calls, because the reader has stopped.</summary>
     private void BreakOff()
     {
-        TaskCompletionSource[] held;
+        HeldCall[] held;
         lock (_gate)
         {
-            _items.Writer.TryComplete();
+            _isComplete = true;
             held = [.. _held];
             _held.Clear();
+            _items.Clear();
         }
 
         foreach (var call in held)
         {
             call.SetException(Abandoned());
+            call.ResumeOnPool();
         }
     }
 
-    private void Check() => Invariant.Check(_held.Count == Math.Max(0, _unread - itemsMax));
+    private void Check() => Invariant.Check(_held.Count == Math.Max(0, _items.Count - itemsMax));
 
-    private async ValueTask<bool> HasMoreAsync(CancellationToken cancellationToken)
+    /// <summary>The task of a call that waits for the reader.</summary>
+    private sealed class HeldCall : Completion<bool>
     {
-        try
-        {
-            return await _items.Reader.WaitToReadAsync(cancellationToken).ConfigureAwait(false);
-        }
-        catch (WetwareException failure) when (cancellationToken.IsCancellationRequested)
-        {
-            throw new OperationCanceledException(failure.Message, failure, cancellationToken);
-        }
+        protected override void Consumed() => Pool<HeldCall>.Return(this);
     }
 }

@@ -256,6 +256,15 @@ public static class Limits
     internal const int ClosingHandshakeMilliseconds = 1000;
 
     /// <summary>
+    /// The maximum number of objects to which a peer has a failed stream that it has neither ended nor released. One more ends the
+    /// connection.
+    /// </summary>
+    internal const int FailedStreamsMax = 1024;
+
+    /// <summary>The number of unread items of a generated sink up to which the sender's calls return at once.</summary>
+    internal const int SinkItemsMax = 64;
+
+    /// <summary>
     /// The smallest flow-control window: the bytes of streaming calls to one object that may be in flight. A smaller one reduces throughput
     /// even on loopback.
     /// </summary>

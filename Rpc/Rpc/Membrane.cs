@@ -1,4 +1,5 @@
 using Wetware.Capnp;
+using Wetware.Rpc.Hooks;
 
 namespace Wetware.Rpc;
 
@@ -51,7 +52,10 @@ public sealed class Membrane
         }
     }
 
-    private sealed class Wrapper(Membrane membrane, Capability target, bool facesOutside) : ICapabilityServer, IDisposable
+    private sealed class Wrapper(Membrane membrane, Capability target, bool facesOutside)
+        : ICapabilityServer,
+            IPeerLossListener,
+            IDisposable
     {
         // Completes when all earlier calls have passed the interceptor or were refused by it.
         private Task _passed = Task.CompletedTask;
@@ -117,6 +121,8 @@ public sealed class Membrane
             call.Results.Set(answer.Results);
             membrane.CrossAll(call.Results.Message.Capabilities, outward: facesOutside);
         }
+
+        public ClientHook PeerLost(CloseReason reason) => target.Hook;
 
         public void Dispose() => target.Dispose();
     }

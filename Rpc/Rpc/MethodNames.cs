@@ -64,13 +64,19 @@ internal static class MethodNames
                 continue;
             }
 
-            foreach (var known in assembly.GetCustomAttributes<RpcInterfaceAttribute>())
+            var lossy = AttributesOf<LossyStreamAttribute>(assembly);
+            foreach (var known in AttributesOf<RpcInterfaceAttribute>(assembly))
             {
                 found.TryAdd(
                     known.Id,
                     [
                         .. known.Methods.Select(
-                            (method, ordinal) => new KnownMethod(known.Name + "/" + method, known.Streaming.Contains((ushort)ordinal))
+                            (method, ordinal) =>
+                                new KnownMethod(
+                                    known.Name + "/" + method,
+                                    known.Streaming.Contains((ushort)ordinal),
+                                    lossy.Any(stream => stream.InterfaceId == known.Id && stream.MethodId == ordinal)
+                                )
                         ),
                     ]
                 );
@@ -78,5 +84,19 @@ internal static class MethodNames
         }
 
         return found.ToFrozenDictionary();
+    }
+
+    private static T[] AttributesOf<T>(Assembly assembly)
+        where T : Attribute
+    {
+        try
+        {
+            return [.. assembly.GetCustomAttributes<T>()];
+        }
+        catch (Exception failure) when (failure is IOException or TypeLoadException or BadImageFormatException)
+        {
+            // The host has loaded an assembly without the one that defines some other attribute of it. That must not fail a call.
+            return [];
+        }
     }
 }

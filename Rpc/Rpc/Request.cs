@@ -51,6 +51,10 @@ public readonly struct Request : IDisposable
     /// Stops the wait for flow control. The request is still sent, unless the token was already canceled when this method was called.
     /// </param>
     /// <returns>Completes when the next request of the stream may be sent. Fails once any of them has failed.</returns>
+    /// <remarks>
+    /// After a streaming call has failed, plain calls to the same object fail with its error too, without being started, until that error
+    /// has been thrown to the caller once. So the call that ends a stream reports a lost item, and a call that cleans up afterwards runs.
+    /// </remarks>
     public ValueTask SendStreamingAsync(CancellationToken cancellationToken = default)
     {
         var call = Live;
@@ -60,14 +64,13 @@ public readonly struct Request : IDisposable
             return ValueTask.FromCanceled(cancellationToken);
         }
 
-        if (call.Destination.StreamError is { } error)
+        if (call.Destination.FailedWindow is { } window && window.TryRefuse(out var refusal))
         {
             call.Dispose(_version);
-            return ValueTask.FromException(error.Copy());
+            return refusal;
         }
 
-        var room = call.Destination.Stream.SendAsync(call, call.Params!.SizeBytes);
-        return room.IsCompleted || !cancellationToken.CanBeCanceled ? room : new(StreamWait.UntilAsync(room.AsTask(), cancellationToken));
+        return call.Destination.Stream.SendAsync(call, call.Params!.SizeBytes, cancellationToken);
     }
 
     /// <summary>Makes the parameters' struct.</summary>
@@ -84,7 +87,7 @@ public readonly struct Request : IDisposable
         return new Request(call);
     }
 
-    /// <summary>Makes the request part of the trace of the call that it forwards, even if this process has no trace listener.</summary>
+    /// <summary>Gives the request the caller and the trace of the call that it forwards, even if this process has no trace listener.</summary>
     internal void Continue(CallContext outer) => Live.Continue(outer);
 
     internal void SendTail(CallContext outer) => Live.SendFor(outer);

@@ -52,6 +52,7 @@ public sealed class RevocableCapability : IDisposable
             }
 
             var request = target.NewRequest(interfaceId, methodId);
+            request.Continue(call);
             request.Params.Set(call.Parameters);
             call.ReleaseParams();
             call.TailCall(in request);

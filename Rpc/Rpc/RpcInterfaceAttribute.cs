@@ -5,7 +5,7 @@ namespace Wetware.Rpc;
 
 /// <summary>
 /// The names of a schema's interface and its methods, for traces and metrics. Generated code has one for each interface. It is read only
-/// when a name is needed: if <see cref="WetwareTelemetry"/> has a listener, or for <c>CallContext.MethodName</c>.
+/// if <see cref="WetwareTelemetry"/> has a listener, for <c>CallContext.MethodName</c>, or to learn whether a failed call was streaming.
 /// </summary>
 /// <param name="id">The id of the interface.</param>
 /// <param name="name">Its name in the schema, with its scopes.</param>

@@ -17,7 +17,9 @@ public struct CallContext<TParams, TResults>
     {
         ArgumentNullException.ThrowIfNull(untyped);
         Untyped = untyped;
-        if (typeof(TResults) == typeof(StreamResult.Builder))
+        var isStreaming = typeof(TResults) == typeof(StreamResult.Builder);
+        untyped.Source.Declare(isStreaming);
+        if (isStreaming)
         {
             untyped.HoldLaterCalls();
         }

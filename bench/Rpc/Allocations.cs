@@ -22,11 +22,13 @@ internal static class Allocations
     {
         using var listener = RpcListener.Listen(new IPEndPoint(IPAddress.Loopback, 0));
         using var server = Capability.Serve(new BenchServer());
+        using var sender = Capability.Serve(new Sender());
         var accepting = listener.AcceptAsync();
         await using var client = RpcConnection.Start(
             await Wetware.Rpc.Transport.Transports.ConnectAsync(listener.EndPoint),
             RpcOptions.Inline with
             {
+                Bootstrap = sender,
                 FlowControl = static () => new FixedWindow(WindowBytes),
             }
         );
@@ -40,7 +42,11 @@ internal static class Allocations
         using var bench = client.Bootstrap<Generated.Bench.Client>();
         var pings = await MeasureAsync("ping", count => PingAsync(bench, count));
         var pieces = await MeasureAsync("stream", count => StreamAsync(bench, count));
-        return pings <= BytesPerCallMax && pieces <= BytesPerCallMax ? 0 : 1;
+        using var feed = serving.Bootstrap<Generated.Bench.Client>();
+        using var stop = new CancellationTokenSource();
+        var items = await MeasureAsync("item through Inflow", count => ReadAsync(feed, count, isSlow: false, stop.Token));
+        var held = await MeasureAsync("item through Inflow to a slow reader", count => ReadAsync(feed, count, isSlow: true, stop.Token));
+        return new[] { pings, pieces, items, held }.Max() <= BytesPerCallMax ? 0 : 1;
     }
 
     private static async Task<double> MeasureAsync(string what, Func<int, Task> run)
@@ -72,6 +78,47 @@ internal static class Allocations
         {
             using var answer = bench.Ping((ulong)i);
             _ = (await answer).X;
+        }
+    }
+
+    /// <summary>Reads through the generated sink. A slow reader fills the window, so that calls and their sender wait.</summary>
+    private static async Task ReadAsync(Generated.Bench.Client feed, int count, bool isSlow, CancellationToken stop)
+    {
+        var read = 0;
+        await foreach (var _ in Generated.Bench.Client.ReadWriteAsync(Start, static write => write.Data.Length, stop))
+        {
+            if (isSlow)
+            {
+                Thread.SpinWait(100);
+            }
+
+            read++;
+        }
+
+        if (read != count)
+        {
+            throw new InvalidOperationException($"{read} of {count} items have arrived");
+        }
+
+        Answer<Generated.Bench.DoneResults.Reader, NoPipeline> Start(Generated.Bench.Client sink)
+        {
+            var request = feed.Capability.NewRequest(interfaceId: (ulong)count, methodId: 0);
+            Capability.Write(request.Params, sink.Capability);
+            return new(request.Send(stop));
+        }
+    }
+
+    /// <summary>Streams to the capability that is a call's parameter. The call's interface id is the number of items.</summary>
+    private sealed class Sender : ICapabilityServer
+    {
+        public async ValueTask DispatchAsync(ulong interfaceId, ushort methodId, CallContext call)
+        {
+            var sink = new Generated.Bench.Client(Capability.Read(call.Parameters));
+            var data = new byte[1024];
+            for (var i = 0UL; i < interfaceId; i++)
+            {
+                await sink.WriteAsync(data, call.Cancellation);
+            }
         }
     }
 }

@@ -31,13 +31,14 @@ public sealed class TurnTests
 
     [Theory]
     [MemberData(nameof(Places))]
-    public Task A_streaming_call_that_fails_lets_the_others_go(string place) => RunAsync(place, async (worker, server, _) =>
+    public Task A_streaming_call_that_fails_fails_the_calls_that_wait_for_it(string place) => RunAsync(place, async (worker, server, _) =>
         {
             await worker.SinkAsync(0, []);
             using var total = worker.Total();
             await StartedAsync(server, 1);
             server.EndOne(new RpcException("on purpose"));
-            await total;
+            Assert.Equal("on purpose", (await Assert.ThrowsAsync<RpcException>(async () => await total)).Message);
+            await worker.Total().WhenDoneAsync();
             var error = await Assert.ThrowsAsync<RpcException>(async () => await worker.SinkAsync(1, []));
             Assert.Equal("on purpose", error.Message);
         });

@@ -325,6 +325,18 @@ public static class Consensus
             return request.Send(cancellationToken);
         }
 
+        /// <summary>
+        /// The calls of step to a new sink, as a sequence. start makes the call that passes the sink to the sender, and select copies an item out of the parameters.
+        /// The sequence ends when that call has returned, and the sender has released the sink.
+        /// </summary>
+        public static global::System.Collections.Generic.IAsyncEnumerable<TItem> ReadStepAsync<TItem, TResults, TPipeline>(global::System.Func<Client, global::Wetware.Rpc.Answer<TResults, TPipeline>> start, global::System.Func<global::Wetware.Protocol.Wire.Consensus.StepParams.Reader, TItem> select, global::System.Threading.CancellationToken cancellationToken = default)
+            where TResults : struct, global::Wetware.Capnp.IStructReader<TResults>
+            where TPipeline : struct, global::Wetware.Rpc.IPipeline<TPipeline>
+        {
+            var signals = new (ulong, ushort)[] { };
+            return global::Wetware.Rpc.StreamSink.ReadAsync((global::Wetware.Protocol.Wire.Consensus.TypeId, 0), signals, sink => start(new(sink)).Untyped, select, cancellationToken);
+        }
+
         /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>
         public Client AddRef() => new(Capability.AddRef());
 
@@ -1083,6 +1095,18 @@ public static class Consensus
                 var request = DoneRequest();
                 request.Params.Crc = crc;
                 return request.Send(cancellationToken);
+            }
+
+            /// <summary>
+            /// The calls of write to a new sink, as a sequence. start makes the call that passes the sink to the sender, and select copies an item out of the parameters.
+            /// The sequence ends when that call has returned, and the sender has released the sink.
+            /// </summary>
+            public static global::System.Collections.Generic.IAsyncEnumerable<TItem> ReadWriteAsync<TItem, TResults, TPipeline>(global::System.Func<Client, global::Wetware.Rpc.Answer<TResults, TPipeline>> start, global::System.Func<global::Wetware.Protocol.Wire.Consensus.Sink.WriteParams.Reader, TItem> select, global::System.Threading.CancellationToken cancellationToken = default)
+                where TResults : struct, global::Wetware.Capnp.IStructReader<TResults>
+                where TPipeline : struct, global::Wetware.Rpc.IPipeline<TPipeline>
+            {
+                var signals = new (ulong, ushort)[] { };
+                return global::Wetware.Rpc.StreamSink.ReadAsync((global::Wetware.Protocol.Wire.Consensus.Sink.TypeId, 0), signals, sink => start(new(sink)).Untyped, select, cancellationToken);
             }
 
             /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>

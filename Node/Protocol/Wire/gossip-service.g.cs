@@ -40,6 +40,18 @@ public static class Gossip
             return request.SendAsync(cancellationToken);
         }
 
+        /// <summary>
+        /// The calls of deliver to a new sink, as a sequence. start makes the call that passes the sink to the sender, and select copies an item out of the parameters.
+        /// The sequence ends when that call has returned, and the sender has released the sink.
+        /// </summary>
+        public static global::System.Collections.Generic.IAsyncEnumerable<TItem> ReadDeliverAsync<TItem, TResults, TPipeline>(global::System.Func<Client, global::Wetware.Rpc.Answer<TResults, TPipeline>> start, global::System.Func<global::Wetware.Protocol.Wire.Gossip.DeliverParams.Reader, TItem> select, global::System.Threading.CancellationToken cancellationToken = default)
+            where TResults : struct, global::Wetware.Capnp.IStructReader<TResults>
+            where TPipeline : struct, global::Wetware.Rpc.IPipeline<TPipeline>
+        {
+            var signals = new (ulong, ushort)[] { };
+            return global::Wetware.Rpc.StreamSink.ReadAsync((global::Wetware.Protocol.Wire.Gossip.TypeId, 0), signals, sink => start(new(sink)).Untyped, select, cancellationToken);
+        }
+
         /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>
         public Client AddRef() => new(Capability.AddRef());
 

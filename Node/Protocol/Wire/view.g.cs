@@ -1005,6 +1005,18 @@ public static class View
             /// <summary>The next records of the result, at least one, in order.</summary>
             public global::Wetware.Rpc.StreamRequest<global::Wetware.Protocol.Wire.View.Handler.RecvParams.Builder> RecvRequest() => new(Capability.NewRequest(TypeId, 0));
 
+            /// <summary>
+            /// The calls of recv to a new sink, as a sequence. start makes the call that passes the sink to the sender, and select copies an item out of the parameters.
+            /// The sequence ends when that call has returned, and the sender has released the sink.
+            /// </summary>
+            public static global::System.Collections.Generic.IAsyncEnumerable<TItem> ReadRecvAsync<TItem, TResults, TPipeline>(global::System.Func<Client, global::Wetware.Rpc.Answer<TResults, TPipeline>> start, global::System.Func<global::Wetware.Protocol.Wire.View.Handler.RecvParams.Reader, TItem> select, global::System.Threading.CancellationToken cancellationToken = default)
+                where TResults : struct, global::Wetware.Capnp.IStructReader<TResults>
+                where TPipeline : struct, global::Wetware.Rpc.IPipeline<TPipeline>
+            {
+                var signals = new (ulong, ushort)[] { };
+                return global::Wetware.Rpc.StreamSink.ReadAsync((global::Wetware.Protocol.Wire.View.Handler.TypeId, 0), signals, sink => start(new(sink)).Untyped, select, cancellationToken);
+            }
+
             /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>
             public Client AddRef() => new(Capability.AddRef());
 
@@ -1145,6 +1157,18 @@ public static class View
             /// are the initial records, in order. Later changes are in no particular order.
             /// </summary>
             public global::Wetware.Rpc.StreamRequest<global::Wetware.Protocol.Wire.View.Follower.RecvParams.Builder> RecvRequest() => new(Capability.NewRequest(TypeId, 0));
+
+            /// <summary>
+            /// The calls of recv to a new sink, as a sequence. start makes the call that passes the sink to the sender, and select copies an item out of the parameters.
+            /// The sequence ends when that call has returned, and the sender has released the sink.
+            /// </summary>
+            public static global::System.Collections.Generic.IAsyncEnumerable<TItem> ReadRecvAsync<TItem, TResults, TPipeline>(global::System.Func<Client, global::Wetware.Rpc.Answer<TResults, TPipeline>> start, global::System.Func<global::Wetware.Protocol.Wire.View.Follower.RecvParams.Reader, TItem> select, global::System.Threading.CancellationToken cancellationToken = default)
+                where TResults : struct, global::Wetware.Capnp.IStructReader<TResults>
+                where TPipeline : struct, global::Wetware.Rpc.IPipeline<TPipeline>
+            {
+                var signals = new (ulong, ushort)[] { };
+                return global::Wetware.Rpc.StreamSink.ReadAsync((global::Wetware.Protocol.Wire.View.Follower.TypeId, 0), signals, sink => start(new(sink)).Untyped, select, cancellationToken);
+            }
 
             /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>
             public Client AddRef() => new(Capability.AddRef());

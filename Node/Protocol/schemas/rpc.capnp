@@ -115,12 +115,13 @@ struct Call {
   }
 
   trace @11 :AnyPointer;
-  # Not part of the published protocol: a TraceContext of the call, if the sender is traced. Later versions of the protocol may use this
+  # Not part of the published protocol: a TraceContext, if the call has any of its fields. Later versions of the protocol may use this
   # field, so everything except a struct that starts with TraceContext's magic number is ignored.
 }
 
 struct TraceContext {
-  # Not part of the published protocol. The trace context of a call, in the format of W3C Trace Context. Malformed values are ignored.
+  # Not part of the published protocol. The trace context of a call, in the format of W3C Trace Context, and what the callee needs to know
+  # of the caller's streams. Malformed values are ignored.
 
   const magicOfThisStruct :UInt64 = 0x8b3f6c1d57e2a94f;
   # A random number that identifies this struct.
@@ -133,6 +134,12 @@ struct TraceContext {
 
   tracestate @2 :Text;
   # At most 512 printable ASCII characters; null if there is none.
+
+  caller @3 :UInt64;
+  # Of a relayed call: the sender's name for the original caller, whose failed stream must not stop other callers. Otherwise zero.
+
+  hasSeenFailure @4 :Bool;
+  # The caller knows that its stream to the target has failed, so this call runs instead of reporting that.
 }
 
 struct Return {

@@ -6,7 +6,7 @@ namespace Wetware.Compiler.Emit;
 /// <summary>Writes the client of an interface.</summary>
 internal sealed class ClientEmitter(CodeWriter code, SymbolTable symbols, Symbol symbol, IReadOnlyList<InterfaceMethod> methods)
 {
-    private const string Cancellation = "global::System.Threading.CancellationToken cancellationToken = default";
+    public const string Cancellation = "global::System.Threading.CancellationToken cancellationToken = default";
 
     public void Emit()
     {
@@ -30,12 +30,14 @@ internal sealed class ClientEmitter(CodeWriter code, SymbolTable symbols, Symbol
             $"public static {self} Serve(IServer{TypeNames.ParameterList(symbol, View.Pair)} server) "
                 + $"=> new({Runtime.Capability}.Serve(server));"
         );
-        EmitSuperclasses();
+        var taken = new NameSet(methods.SelectMany(m => (string[])[m.Name, m.Request, m.Handler]));
+        EmitSuperclasses(taken);
         foreach (var method in methods)
         {
             EmitMethod(method);
         }
 
+        new SinkEmitter(code, symbols, symbol, methods).Emit(taken);
         code.Member(
             "Creates another reference to the same object, which must be disposed separately.",
             $"public {self} AddRef() => new(Capability.AddRef());"
@@ -53,10 +55,9 @@ internal sealed class ClientEmitter(CodeWriter code, SymbolTable symbols, Symbol
         code.Close();
     }
 
-    private void EmitSuperclasses()
+    private void EmitSuperclasses(NameSet taken)
     {
         var types = new TypeNames(symbols, symbol, View.Pair);
-        var taken = new NameSet(methods.SelectMany(m => (string[])[m.Name, m.Request, m.Handler]));
         foreach (var (above, brand) in Inheritance.Of(symbols, symbol))
         {
             var type = types.Reference(above.Node.Id, brand, View.Pair);

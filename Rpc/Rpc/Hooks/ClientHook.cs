@@ -12,6 +12,8 @@ internal abstract class ClientHook
 {
     private int _references = 1;
     private StreamGate? _stream;
+    private StreamFailure? _streamFailure;
+    private WeakReference<ClientHook>? _weakSelf;
 
     /// <summary>The largest number of resolved remote promises in any chain of promises that ends at this hook.</summary>
     private int _promisesBefore;
@@ -27,6 +29,45 @@ internal abstract class ClientHook
 
     /// <summary>The flow-control window that all streaming calls to this hook share.</summary>
     public StreamGate Stream => Resolution?.Innermost().Stream ?? _stream ?? MakeStream();
+
+    /// <summary>Whether this process has made a streaming call through this hook, or through its resolution.</summary>
+    public bool HasStream
+    {
+        get
+        {
+            var hook = this;
+            while (hook is not null && Volatile.Read(ref hook._stream) is null)
+            {
+                hook = hook.Resolution;
+            }
+
+            return hook is not null;
+        }
+    }
+
+    /// <summary>The latest failure of this process's stream to the hook's object; null if there is none.</summary>
+    public StreamFailure? StreamFailure
+    {
+        get
+        {
+            StreamFailure? found = null;
+            for (var hook = this; hook is not null && found is not { IsSeen: false }; hook = hook.Resolution)
+            {
+                found = Volatile.Read(ref hook._streamFailure) ?? found;
+            }
+
+            return found;
+        }
+    }
+
+    /// <summary>Whether the last reference has been released.</summary>
+    public bool IsReleased => Volatile.Read(ref _references) == 0;
+
+    /// <summary>Whether <see cref="WeakSelf"/> has been asked for. If not, no table has the hook as a key.</summary>
+    public bool HasWeakSelf => Volatile.Read(ref _weakSelf) is not null;
+
+    /// <summary>A key for the hook, always the same object, which does not keep the hook's server from being collected.</summary>
+    public WeakReference<ClientHook> WeakSelf => _weakSelf ?? Interlocked.CompareExchange(ref _weakSelf, new(this), null) ?? _weakSelf;
 
     /// <summary>Takes a call and delivers it to its object, after all calls that were delivered here before.</summary>
     /// <param name="call">The call. The hook owns it and completes it exactly once.</param>
@@ -44,6 +85,16 @@ internal abstract class ClientHook
     /// </summary>
     /// <param name="listener">The listener. It is called on the thread that resolves the promise, under no lock.</param>
     public virtual void WhenSettled(ISettleListener listener) => listener.Settled(this);
+
+    /// <summary>Tells the hook's object, if it is local and listens, that a peer with a reference to it is lost.</summary>
+    public void TellPeerLost(CloseReason reason)
+    {
+        var hook = this;
+        while (hook?.Innermost() is LocalHook { Server: IPeerLossListener listener })
+        {
+            hook = listener.PeerLost(reason);
+        }
+    }
 
     /// <summary>Adds a reference.</summary>
     public ClientHook AddReference()
@@ -113,17 +164,17 @@ internal abstract class ClientHook
     }
 
     /// <summary>
-    /// The first streaming error found along the chain of resolved promises that starts at this hook; null if no streaming call has failed.
+    /// The first window with a failed call along the chain of resolved promises that starts at this hook; null if there is none.
     /// </summary>
-    public RpcException? StreamError
+    public StreamGate? FailedWindow
     {
         get
         {
             for (var hook = this; hook is not null; hook = hook.Resolution)
             {
-                if (Volatile.Read(ref hook._stream)?.Error is { } error)
+                if (Volatile.Read(ref hook._stream) is { Error: not null } window)
                 {
-                    return error;
+                    return window;
                 }
             }
 
@@ -131,7 +182,7 @@ internal abstract class ClientHook
         }
     }
 
-    /// <summary>Clears <see cref="StreamError"/>.</summary>
+    /// <summary>Clears <see cref="FailedWindow"/>.</summary>
     public void ResumeStream()
     {
         for (var hook = this; hook is not null; hook = hook.Resolution)
@@ -140,15 +191,35 @@ internal abstract class ClientHook
         }
     }
 
+    /// <summary>Records that a streaming call of this process has failed. Must not be called under a lock.</summary>
+    public StreamFailure FailStream(long call, RpcException error)
+    {
+        while (true)
+        {
+            var known = Volatile.Read(ref _streamFailure);
+            if (known is not null && known.TryInclude(call))
+            {
+                return known;
+            }
+
+            var failure = new StreamFailure(error, call);
+            if (ReferenceEquals(Interlocked.CompareExchange(ref _streamFailure, failure, known), known))
+            {
+                new FailureHeir(failure).Follow(this);
+                return failure;
+            }
+        }
+    }
+
     /// <summary>Completes when all streaming calls made so far have been answered. Fails if one of them failed.</summary>
-    public async Task WhenStreamIdleAsync()
+    public async Task WhenStreamIdleAsync(CancellationToken cancellationToken)
     {
         // Wait for every hook in the chain: calls made before a promise was resolved used that promise's window.
         for (var hook = this; hook is not null; hook = hook.Resolution)
         {
             if (Volatile.Read(ref hook._stream) is { } stream)
             {
-                await stream.WhenIdleAsync().ConfigureAwait(false);
+                await stream.WhenIdleAsync(cancellationToken).ConfigureAwait(false);
             }
         }
     }
@@ -184,5 +255,36 @@ internal abstract class ClientHook
     {
         var made = new StreamGate(NewFlowController());
         return Interlocked.CompareExchange(ref _stream, made, null) ?? made;
+    }
+
+    /// <summary>
+    /// Passes a stream's failure on from a promise to its target. A caller may send its chunks through the pipeline of an answer, and the
+    /// closing call through the capability in that answer's results.
+    /// </summary>
+    private sealed class FailureHeir(StreamFailure failure) : ISettleListener
+    {
+        public void Follow(ClientHook hook)
+        {
+            for (; hook.Resolution is { } next; hook = next)
+            {
+                if (Volatile.Read(ref next._streamFailure) is not { IsSeen: false })
+                {
+                    Volatile.Write(ref next._streamFailure, failure);
+                }
+            }
+
+            if (hook.IsUnsettled)
+            {
+                hook.WhenSettled(this);
+            }
+        }
+
+        public void Settled(ClientHook hook)
+        {
+            if (hook.Resolution is not null)
+            {
+                Follow(hook);
+            }
+        }
     }
 }

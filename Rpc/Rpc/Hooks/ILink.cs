@@ -18,6 +18,9 @@ internal interface ILink
     /// <summary>The memory budget for the results that local handlers are building for the peer's calls.</summary>
     BuildBudget Building { get; }
 
+    /// <summary>The peer's streams that have failed.</summary>
+    FailedStreams FailedStreams { get; }
+
     /// <summary>Whether code that awaits an answer continues on the thread pool.</summary>
     bool ContinuesElsewhere { get; }
 

@@ -57,6 +57,12 @@ internal sealed class IncomingCall : CallContext
     /// </summary>
     public List<uint> ResultExports { get; } = [];
 
+    /// <summary>The later calls that need the results; null if there were none. Guarded by the connection's lock.</summary>
+    public Dependents? Dependents { get; set; }
+
+    /// <summary>Where this call counts as a dependent of earlier ones; null if nowhere. Guarded by the connection's lock.</summary>
+    public List<Dependents>? Needs { get; set; }
+
     /// <summary>Whether Return was sent. Guarded by the connection's lock.</summary>
     public bool IsReturned { get; set; }
 
@@ -88,6 +94,7 @@ internal sealed class IncomingCall : CallContext
         call.IsTaken = false;
         call.ResultExports.Clear();
         call.IsReturned = false;
+        call.Dependents = null;
         return call;
     }
 
@@ -188,6 +195,18 @@ internal sealed class IncomingCall : CallContext
         {
             results.Release();
             (results, error) = (null, refusal);
+        }
+
+        // A streaming call that the peer has canceled leaves the stream intact: the peer knows that the call may be lost.
+        if (error is not null && !(IsCanceled && IsReturned))
+        {
+            Source.Fail(this, error);
+        }
+
+        if (Source.ToReport(this) is { } earlier)
+        {
+            results?.Release();
+            (results, error, Reported) = (null, earlier.Error.Copy(), earlier);
         }
 
         var kept = error?.WithoutCause();

@@ -119,7 +119,7 @@ internal sealed class OutgoingCall : CallContext
     public bool IsTail => _outer is not null;
 
     /// <summary>The largest size in bytes that the request can have on the wire.</summary>
-    public long SentBytesMax => Params!.SentBytesMax + (Trace is null ? 0 : Wire.TraceBytesMax);
+    public long SentBytesMax => Params!.SentBytesMax + (Trace is not null || Source.MayBeSent ? Wire.ExtensionBytesMax : 0);
 
     /// <summary>Starts a request.</summary>
     public static OutgoingCall Rent(ClientHook destination, ulong interfaceId, ushort methodId)
@@ -142,8 +142,12 @@ internal sealed class OutgoingCall : CallContext
         return call;
     }
 
-    /// <summary>Makes the request part of the trace of <c>outer</c>, the call that it forwards.</summary>
-    public void Continue(CallContext outer) => Trace = outer.TraceOfCalls;
+    /// <summary>Gives the request the caller and the trace of <c>outer</c>, the call that it forwards.</summary>
+    public void Continue(CallContext outer)
+    {
+        Trace = outer.TraceOfCalls;
+        Source = outer.Source.Forwarded();
+    }
 
     /// <summary>
     /// Like <see cref="Continue"/>, for a forwarded call, which has no handler on this side. The current activity is ignored, because it
@@ -177,6 +181,11 @@ internal sealed class OutgoingCall : CallContext
         Invariant.Check(_destination is not null && Params is not null);
         var destination = _destination;
         _destination = null;
+        if (!Source.IsForwarded)
+        {
+            Source = CallSource.Here(destination, isStreaming: _stream is not null);
+        }
+
         destination.Deliver(this);
         destination.Release();
     }
@@ -186,6 +195,13 @@ internal sealed class OutgoingCall : CallContext
     {
         _outer = outer;
         Trace ??= outer.TraceOfCalls;
+
+        // A tail call of the same method forwards the outer call, unless it ends a stream that this process has sent in its own name.
+        if (outer.InterfaceId == InterfaceId && outer.MethodId == MethodId && !Destination.HasStream)
+        {
+            Source = outer.Source.Forwarded();
+        }
+
         outer.BindTail(this);
         Send();
     }
@@ -279,10 +295,37 @@ internal sealed class OutgoingCall : CallContext
     }
 
     /// <summary>The results. Throws the error if the call failed.</summary>
-    public RpcMessage GetResult() =>
-        !IsSettled ? throw new InvalidOperationException("the answer has not arrived yet; await it first")
-        : _error is null ? _response!
-        : throw _error.ForCaller(IsCanceled, _token);
+    public RpcMessage GetResult()
+    {
+        if (!IsSettled)
+        {
+            throw new InvalidOperationException("the answer has not arrived yet; await it first");
+        }
+
+        if (_error is null)
+        {
+            return _response!;
+        }
+
+        CallSource.SeeHere(Reported);
+        throw _error.ForCaller(IsCanceled, _token);
+    }
+
+    /// <summary>Frees the parameters of a settled call, unless its answer has been disposed.</summary>
+    public void ReleaseParams(uint version)
+    {
+        RpcMessage? parameters = null;
+        lock (Gate)
+        {
+            if (Version == version)
+            {
+                Invariant.Check(IsSettled);
+                (parameters, Params) = (Params, null);
+            }
+        }
+
+        parameters?.Release();
+    }
 
     /// <summary>Releases the call for the user. Cancels it if it is in progress.</summary>
     public void Dispose(uint version)
@@ -388,6 +431,15 @@ internal sealed class OutgoingCall : CallContext
     /// </remarks>
     private void Settle(RpcMessage? response, RpcException? error)
     {
+        var failure = error is not null && !IsCanceled ? Source.Fail(this, error) : null;
+
+        // A peer may not know the rule, or not know that a chunk was lost on the way. So the caller's side checks the answer too.
+        if (!Source.IsForwarded && !IsCanceled && Source.ToReport(this) is { } earlier)
+        {
+            response?.Release();
+            (response, error, Reported) = (null, earlier.Error.Copy(), earlier);
+        }
+
         error = error is not null && IsCanceled && _token.IsCancellationRequested ? error.CanceledBy(_token) : error;
         response?.Attribute(Origin);
         Pipelined.Entry[] waiting = [];
@@ -408,20 +460,22 @@ internal sealed class OutgoingCall : CallContext
         Span?.End(IsAnsweredElsewhere ? null : error?.TypeName, error?.Message, IsCanceled);
         SettleAll(waiting, response, error);
         _stage = Stage.Settled;
-        Announce(response, error);
+        Announce(response, error, failure);
         DropOwner();
     }
 
     /// <summary>Gives the outcome to its receiver: the stream, the outer call, or the code that awaits the answer.</summary>
-    private void Announce(RpcMessage? response, RpcException? error)
+    private void Announce(RpcMessage? response, RpcException? error, StreamFailure? failure)
     {
         if (_stream is { } stream)
         {
-            stream.Returned(in _stamp, error, _continuesElsewhere);
+            stream.Returned(in _stamp, error, failure, _continuesElsewhere);
             Dispose(Version);
         }
         else if (_outer is { } outer)
         {
+            CallSource.SeeHere(Reported);
+
             // The outer call takes ownership of the results, and pipelined calls find them there. The new version invalidates all handles
             // to this call.
             uint version;

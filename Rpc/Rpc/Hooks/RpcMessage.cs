@@ -1,7 +1,6 @@
 using Wetware.Capnp;
 using Wetware.Core;
 using Wetware.Core.Threading;
-using Wetware.Rpc.Tracing;
 using Wetware.Rpc.Transport;
 
 namespace Wetware.Rpc.Hooks;
@@ -216,17 +215,18 @@ internal sealed class RpcMessage : FramedMessage
     }
 
     /// <summary>
-    /// Adds a trace context to an outgoing Call. The Call struct is moved to a larger place, to make room for that field.
+    /// Adds Wetware's extension to an outgoing Call. The Call struct is moved to a larger place, to make room for that field.
     /// </summary>
-    public void WriteTrace(TraceContext trace)
+    public void WriteExtension(in CallExtension extension)
     {
         Invariant.Check(IsBuilder && Kind == Wire.Call);
-        _envelope = Builder.Root.GetStruct(Wire.MessageSize).GetPointer(0).GetStruct(Wire.TracedCallSize);
-        Wire.WriteTrace(_envelope.GetPointer(Wire.CallTrace).InitStruct(Wire.TraceSize), trace);
+        _envelope = Builder.Root.GetStruct(Wire.MessageSize).GetPointer(0).GetStruct(Wire.ExtendedCallSize);
+        extension.Write(_envelope.GetPointer(Wire.CallExtension));
     }
 
-    /// <summary>The trace context of a received call; null if it carries none.</summary>
-    public TraceContext? ReadTrace() => Body.HasPointer(Wire.CallTrace) ? Wire.ReadTrace(Body.GetPointer(Wire.CallTrace)) : null;
+    /// <summary>The extension of a received call; empty if it has none.</summary>
+    public CallExtension ReadExtension() =>
+        Body.HasPointer(Wire.CallExtension) ? CallExtension.Read(Body.GetPointer(Wire.CallExtension)) : default;
 
     /// <summary>
     /// Selects the Payload struct of a received message, from which its parameters or results and its capability descriptors are read.

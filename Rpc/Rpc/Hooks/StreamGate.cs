@@ -1,7 +1,5 @@
 using System.Diagnostics;
-using System.Threading.Tasks.Sources;
 using Wetware.Core;
-using Wetware.Core.Threading;
 using Wetware.Rpc.Flow;
 
 namespace Wetware.Rpc.Hooks;
@@ -13,13 +11,18 @@ namespace Wetware.Rpc.Hooks;
 internal sealed class StreamGate(IFlowController flow)
 {
     private readonly Lock _gate = new();
-    private readonly Queue<Waiter> _waiting = new();
-    private TaskCompletionSource? _idle;
+    private readonly LinkedList<StreamWaiter> _waiting = new();
+
+    /// <summary>Completes with true when all calls are answered, and with false if the last reference is released first.</summary>
+    private TaskCompletionSource<bool>? _idle;
     private long _inFlight;
     private int _unanswered;
     private bool _wasFull;
     private bool _isReleased;
     private RpcException? _error;
+
+    /// <summary>The failure that a caller has seen once <see cref="_error"/> is thrown to it; null if the stream tolerates loss.</summary>
+    private StreamFailure? _failure;
 
     /// <summary>The first error of the stream; null if there is none.</summary>
     public RpcException? Error => Volatile.Read(ref _error);
@@ -27,8 +30,9 @@ internal sealed class StreamGate(IFlowController flow)
     /// <summary>Sends a streaming call.</summary>
     /// <param name="call">Filled in; ownership passes to this method.</param>
     /// <param name="bytes">The size of its message.</param>
+    /// <param name="cancellationToken">Stops the waiting, but not the call.</param>
     /// <returns>Completes when the next call may be made. Fails once any call of the stream has failed.</returns>
-    public ValueTask SendAsync(OutgoingCall call, long bytes)
+    public ValueTask SendAsync(OutgoingCall call, long bytes, CancellationToken cancellationToken)
     {
         Invariant.Check(bytes > 0);
         FlowStamp stamp;
@@ -41,11 +45,12 @@ internal sealed class StreamGate(IFlowController flow)
         }
 
         call.SendStreaming(this, in stamp);
+        StreamWaiter waiter;
         lock (_gate)
         {
             if (_error is { } error)
             {
-                return ValueTask.FromException(error.Copy());
+                return StreamWaiter.Failed(error, _failure);
             }
 
             if (_isReleased || _inFlight < flow.WindowBytes)
@@ -54,42 +59,72 @@ internal sealed class StreamGate(IFlowController flow)
             }
 
             _wasFull = true;
-            var waiter = Waiter.Rent();
-            _waiting.Enqueue(waiter);
-            return waiter.Task;
+            waiter = StreamWaiter.Rent(this);
+            _waiting.AddLast(waiter.Place);
+        }
+
+        return waiter.WaitAsync(cancellationToken);
+    }
+
+    /// <summary>Makes the outcome of a call that is not sent, because the stream has failed. False if it has not.</summary>
+    public bool TryRefuse(out ValueTask refusal)
+    {
+        lock (_gate)
+        {
+            refusal = _error is { } error ? StreamWaiter.Failed(error, _failure) : default;
+            return _error is not null;
+        }
+    }
+
+    /// <summary>Takes a canceled waiter out of the queue. False if its wait has ended.</summary>
+    public bool TryDismiss(StreamWaiter waiter)
+    {
+        lock (_gate)
+        {
+            if (waiter.Place.List is null)
+            {
+                return false;
+            }
+
+            _waiting.Remove(waiter.Place);
+            return true;
         }
     }
 
     /// <summary>Completes when all calls made so far have been answered. Fails if any call of the stream failed.</summary>
-    public Task WhenIdleAsync()
+    public async Task WhenIdleAsync(CancellationToken cancellationToken)
     {
+        var idle = Task.FromResult(true);
         lock (_gate)
         {
-            if (_unanswered > 0 && _isReleased)
-            {
-                return Task.FromException(Disposed());
-            }
-
             if (_unanswered > 0)
             {
-                _idle ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-                return _idle.Task;
+                idle = _isReleased ? Task.FromResult(false) : (_idle ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
             }
+        }
 
-            return _error is { } error ? Task.FromException(error.Copy()) : Task.CompletedTask;
+        if (!await idle.WaitAsync(cancellationToken).ConfigureAwait(false))
+        {
+            throw new ObjectDisposedException(null, "the client was disposed before its stream was answered");
+        }
+
+        if (TryRefuse(out var refusal))
+        {
+            await refusal.ConfigureAwait(false);
         }
     }
 
     /// <summary>Reports that a call of the stream was answered.</summary>
-    public void Returned(in FlowStamp stamp, RpcException? error, bool continuesElsewhere)
+    public void Returned(in FlowStamp stamp, RpcException? error, StreamFailure? failure, bool continuesElsewhere)
     {
-        TaskCompletionSource? idle = null;
+        TaskCompletionSource<bool>? idle = null;
         lock (_gate)
         {
             _inFlight -= stamp.Bytes;
             _unanswered--;
             Invariant.Check(_inFlight >= 0 && _unanswered >= 0);
             flow.Returned(in stamp, Now());
+            _failure ??= failure;
             Volatile.Write(ref _error, _error ?? error);
             if (_unanswered == 0)
             {
@@ -99,17 +134,10 @@ internal sealed class StreamGate(IFlowController flow)
 
         while (NextWaiter() is { } waiter)
         {
-            waiter.Complete(_error, continuesElsewhere);
+            waiter.Complete(_error, _failure, continuesElsewhere);
         }
 
-        if (_error is { } failure)
-        {
-            idle?.SetException(failure.Copy());
-        }
-        else
-        {
-            idle?.SetResult();
-        }
+        idle?.SetResult(true);
     }
 
     /// <summary>Forgets the stream's error, so that further calls are sent.</summary>
@@ -128,68 +156,30 @@ internal sealed class StreamGate(IFlowController flow)
         {
             Invariant.Check(!_isReleased);
             _isReleased = true;
-            _idle?.SetException(Disposed());
+            _idle?.SetResult(false);
             _idle = null;
         }
 
         while (NextWaiter() is { } waiter)
         {
-            waiter.Complete(Error, continuesElsewhere: true);
+            waiter.Complete(Error, _failure, continuesElsewhere: true);
         }
     }
 
-    private Waiter? NextWaiter()
+    private StreamWaiter? NextWaiter()
     {
         lock (_gate)
         {
             var open = _error is not null || _isReleased || _inFlight < flow.WindowBytes;
-            return open && _waiting.Count > 0 ? _waiting.Dequeue() : null;
+            if (!open || _waiting.First is not { } first)
+            {
+                return null;
+            }
+
+            _waiting.RemoveFirst();
+            return first.Value;
         }
     }
-
-    private static ObjectDisposedException Disposed() => new(null, "the client was disposed before its stream was answered");
 
     private static long Now() => (long)(Stopwatch.GetTimestamp() * (1e9 / Stopwatch.Frequency));
-
-    /// <summary>A caller that waits for the window.</summary>
-    private sealed class Waiter : IValueTaskSource
-    {
-        private static readonly ObjectPool<Waiter> s_pool = new(Limits.PooledObjectsMax);
-        private ManualResetValueTaskSourceCore<bool> _core;
-
-        public ValueTask Task => new(this, _core.Version);
-
-        public static Waiter Rent() => s_pool.TryRent() ?? new Waiter();
-
-        public void Complete(RpcException? error, bool continuesElsewhere)
-        {
-            _core.RunContinuationsAsynchronously = continuesElsewhere;
-            if (error is null)
-            {
-                _core.SetResult(true);
-            }
-            else
-            {
-                _core.SetException(error.Copy());
-            }
-        }
-
-        public void GetResult(short token)
-        {
-            try
-            {
-                _core.GetResult(token);
-            }
-            finally
-            {
-                _core.Reset();
-                s_pool.Return(this);
-            }
-        }
-
-        public ValueTaskSourceStatus GetStatus(short token) => _core.GetStatus(token);
-
-        public void OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
-            _core.OnCompleted(continuation, state, token, flags);
-    }
 }

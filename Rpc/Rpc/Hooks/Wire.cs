@@ -1,5 +1,4 @@
 using Wetware.Capnp;
-using Wetware.Rpc.Tracing;
 
 namespace Wetware.Rpc.Hooks;
 
@@ -36,19 +35,14 @@ internal static class Wire
     public const int CallOnlyPromisePipeline = 130;
     public const int CallTarget = 0;
     public const int CallParams = 1;
-    public const int CallTrace = 3;
+    public const int CallExtension = 3;
     public const ushort ToCaller = 0;
     public const ushort ToYourself = 1;
 
-    // TraceContext.
-    public const ulong TraceMagic = Vat.Generated.TraceContext.MagicOfThisStruct;
-    public const int TraceParent = 0;
-    public const int TraceState = 1;
-
     /// <summary>
-    /// The maximum number of bytes that a trace context adds to a Call: a larger Call struct, and the context with its strings.
+    /// The maximum number of bytes that the extension adds to a Call: a larger Call struct, and the extension with its strings.
     /// </summary>
-    public const int TraceBytesMax = 56 + 24 + 8 + Limits.TraceParentBytes + 8 + Limits.TraceStateBytesMax;
+    public const int ExtensionBytesMax = 56 + 40 + 8 + Limits.TraceParentBytes + 8 + Limits.TraceStateBytesMax;
 
     // The Return message. Its releaseParamCaps is true by default, like releaseResultCaps of Finish, so the bit on the wire says the
     // opposite. That is why the constants for these two are named Keep.
@@ -114,9 +108,7 @@ internal static class Wire
 
     public static StructSize CallSize => new(3, 3);
 
-    public static StructSize TracedCallSize => new(3, 4);
-
-    public static StructSize TraceSize => new(1, 2);
+    public static StructSize ExtendedCallSize => new(3, 4);
 
     public static StructSize ReturnSize => new(2, 1);
 
@@ -194,38 +186,6 @@ internal static class Wire
         }
 
         return PipelinePath.FromPeer(fields[..depth]);
-    }
-
-    /// <summary>Writes a trace context.</summary>
-    public static void WriteTrace(StructBuilder envelope, TraceContext trace)
-    {
-        envelope.SetUInt64(0, TraceMagic);
-        envelope.GetPointer(TraceParent).SetText(trace.Parent);
-        if (trace.State is { } state)
-        {
-            envelope.GetPointer(TraceState).SetText(state);
-        }
-    }
-
-    /// <summary>Reads a trace context, if the field contains one. Other content belongs to another extension and is not an error.</summary>
-    public static TraceContext? ReadTrace(PointerReader pointer)
-    {
-        try
-        {
-            if (pointer.Kind != PointerKind.Struct)
-            {
-                return null;
-            }
-
-            var envelope = pointer.GetStruct();
-            return envelope.GetUInt64(0) == TraceMagic
-                ? TraceContext.FromPeer(envelope.GetPointer(TraceParent).GetText().Utf8, envelope.GetPointer(TraceState).GetText().Utf8)
-                : null;
-        }
-        catch (DecodeException)
-        {
-            return null;
-        }
     }
 
     /// <summary>Writes an error.</summary>

@@ -38,7 +38,11 @@ internal sealed class CallTraffic(LinkCore core)
     /// <summary>Sends a call to a remote capability.</summary>
     public void Deliver(RemoteHook hook, CallContext call)
     {
-        if (hook.Resolution is { } resolution)
+        if (call.Source.Reach(hook, call) is { } failure)
+        {
+            call.Fail(failure);
+        }
+        else if (hook.Resolution is { } resolution)
         {
             // Deliver the original call, not a copy, so that it can still become a tail call if the resolution leads back to its sender.
             resolution.Deliver(call);
@@ -95,6 +99,8 @@ internal sealed class CallTraffic(LinkCore core)
             {
                 core.Outbound.Return(call, results, told, effects);
             }
+
+            Dependencies.Ended(call, effects);
         }
 
         core.Effects.Run(effects);

@@ -148,9 +148,10 @@ internal sealed class EffectRunner(InboundBudget budget, Lock gate)
                 Start(in effect);
                 break;
             case CallVerdict.Refuse:
-                ((IncomingCall)effect.Argument!).Fail(
-                    new RpcException(RpcErrorType.Overloaded, "too many calls are in progress on this connection")
-                );
+                var call = (IncomingCall)effect.Argument!;
+                var error = new RpcException(RpcErrorType.Overloaded, "too many calls are in progress on this connection");
+                call.Source.Refuse((ClientHook)effect.Subject, call, error);
+                call.Fail(error);
                 ((ClientHook)effect.Subject).Release();
                 break;
             default:

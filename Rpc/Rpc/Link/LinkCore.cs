@@ -89,11 +89,14 @@ internal sealed class LinkCore : IVatLink
     /// <summary>Tracks the capability references that were sent and received.</summary>
     public ReferenceTraffic References { get; }
 
+    /// <inheritdoc/>
+    public FailedStreams FailedStreams { get; } = new();
+
     /// <summary>Limits the total memory that this side holds for the peer. Exceeding it ends the connection.</summary>
     public MemoryQuota Quota { get; }
 
     /// <summary>The bytes of memory that this side holds for the peer now.</summary>
-    public long HeapBytes => Budget.Bytes + Tables.HeapBytes + Calls.Building.Bytes + PartialBytes;
+    public long HeapBytes => Budget.Bytes + Tables.HeapBytes + Calls.Building.Bytes + FailedStreams.HeapBytes + PartialBytes;
 
     /// <summary>The memory of a message that has partly arrived, in bytes. Written by the receiving thread.</summary>
     public int PartialBytes { get; set; }
@@ -269,12 +272,22 @@ internal sealed class LinkCore : IVatLink
     }
 
     /// <summary>
-    /// Ends the connection if the peer exceeds its memory quota, or if the send queue holds more than twice its limit. Must not be called
-    /// under a lock.
+    /// Ends the connection if the peer exceeds its memory quota or has too many failed streams, or if the send queue holds more than twice
+    /// its limit. Must not be called under a lock.
     /// </summary>
     public void EndIfFull()
     {
         Quota.Report(HeapBytes);
+        if (FailedStreams.HasOverflowed)
+        {
+            Connection.End(
+                new CloseReason(
+                    CloseKind.ProtocolError,
+                    $"more than {Limits.FailedStreamsMax} failed streams were neither ended nor released"
+                )
+            );
+        }
+
         var bytes = Tables.SendQueue.Bytes;
         if (bytes > 2 * Options.SendQueueBytesMax)
         {

@@ -19,7 +19,7 @@ internal static class Closing
         {
             call.IsForgotten = true;
             effects.Add(new Effect(EffectKind.Cancel, call));
-            effects.Add(new Effect(EffectKind.Forget, call));
+            Dependencies.Forget(call, effects);
         }
 
         foreach (var import in tables.Imports.TakeAll())
@@ -63,6 +63,7 @@ internal static class Closing
         {
             if (tables.Exports.TryGet(id, out var export))
             {
+                export.Hook.TellPeerLost(tables.Closed!);
                 effects.Add(new Effect(EffectKind.Release, export.Hook));
                 tables.Exports.Remove(id);
             }

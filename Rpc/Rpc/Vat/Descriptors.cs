@@ -63,7 +63,8 @@ internal sealed class Descriptors(Tables tables)
 
     /// <summary>Reads the capability table of a received message.</summary>
     /// <param name="message">The message, to which the capabilities are added.</param>
-    public void Read(RpcMessage message)
+    /// <param name="dependent">The call whose parameters these are; null for results.</param>
+    public void Read(RpcMessage message, IncomingCall? dependent = null)
     {
         var list = message.CapTable;
         if (list.Count > Limits.MessageCapabilitiesMax)
@@ -73,13 +74,13 @@ internal sealed class Descriptors(Tables tables)
 
         for (var i = 0; i < list.Count; i++)
         {
-            message.AddCapability(Read(list[i]));
+            message.AddCapability(Read(list[i], dependent));
         }
     }
 
     /// <summary>Reads one descriptor.</summary>
     /// <returns>The caller owns one reference.</returns>
-    public ClientHook Read(StructReader descriptor)
+    public ClientHook Read(StructReader descriptor, IncomingCall? dependent = null)
     {
         var tag = descriptor.GetUInt16(Wire.DescriptorTag);
         switch (tag)
@@ -92,7 +93,7 @@ internal sealed class Descriptors(Tables tables)
             case Wire.ReceiverHosted:
                 return ByHere(FindExport(descriptor.GetUInt32(Wire.DescriptorId)).Hook.AddReference());
             case Wire.ReceiverAnswer:
-                return ByHere(FindPromised(descriptor.GetPointer(0).GetStruct(), out _));
+                return ByHere(FindPromised(descriptor.GetPointer(0).GetStruct(), dependent, out _));
             case Wire.ThirdPartyHosted:
                 // Three-party handoff (protocol level 3) is not supported. Use the protocol's fallback, the "vine": a capability of the
                 // sender that forwards calls to the third party.
@@ -104,14 +105,20 @@ internal sealed class Descriptors(Tables tables)
 
     /// <summary>Finds the capability that a PromisedAnswer names: one at a path in the results of an earlier call of the peer.</summary>
     /// <param name="promised">A PromisedAnswer.</param>
+    /// <param name="dependent">The call that needs the capability; null if the message is no call.</param>
     /// <param name="call">That earlier call; null if it has already been removed from the answer table.</param>
     /// <returns>The caller owns one reference.</returns>
-    public ClientHook FindPromised(StructReader promised, out IncomingCall? call)
+    public ClientHook FindPromised(StructReader promised, IncomingCall? dependent, out IncomingCall? call)
     {
         var id = promised.GetUInt32(Wire.PromisedQuestionId);
         var path = Wire.ReadPath(promised);
         if (tables.Answers.TryGet(id, out call))
         {
+            if (dependent is not null)
+            {
+                Dependencies.Add(dependent, call);
+            }
+
             return tables.Link.FindPipelined(call, path);
         }
 
@@ -145,6 +152,12 @@ internal sealed class Descriptors(Tables tables)
             if (tables.ExportIds.TryGetValue(export.Key, out var known) && known == id)
             {
                 tables.ExportIds.Remove(export.Key);
+            }
+
+            var target = export.Hook.Innermost();
+            if (target.HasWeakSelf && !tables.ExportIds.ContainsKey(target))
+            {
+                tables.Link.FailedStreams.Released(target);
             }
 
             effects.Add(new Effect(EffectKind.Release, export.Hook));

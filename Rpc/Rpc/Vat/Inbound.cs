@@ -89,15 +89,17 @@ internal sealed class Inbound(Tables tables, Descriptors descriptors, Outbound o
             message,
             sendTo == Wire.ToYourself
         );
-        if (message.ReadTrace() is { } trace)
+        var extension = message.ReadExtension();
+        call.Source = CallSource.Of(tables.Link.FailedStreams, extension.Caller, extension.HasSeenFailure);
+        if (extension.Trace is { } trace)
         {
             call.Carries(trace);
         }
 
         call.IsOnlyPipelined = body.GetBool(Wire.CallOnlyPromisePipeline) && sendTo == Wire.ToCaller;
-        descriptors.Read(message);
+        descriptors.Read(message, call);
         call.Carries(message.CapabilityCount);
-        var target = FindTarget(body.GetPointer(Wire.CallTarget).GetStruct(), effects);
+        var target = FindTarget(body.GetPointer(Wire.CallTarget).GetStruct(), call, effects);
         effects.Add(new Effect(EffectKind.Deliver, target, call));
         return true;
     }
@@ -120,11 +122,22 @@ internal sealed class Inbound(Tables tables, Descriptors descriptors, Outbound o
         if (!call.IsReturned)
         {
             outbound.ReturnCanceled(call);
+            if (Dependencies.TryKeep(call))
+            {
+                outbound.Remove(call);
+                return;
+            }
+
             effects.Add(new Effect(EffectKind.Cancel, call));
         }
         else if (call.IsTailed)
         {
             effects.Add(new Effect(EffectKind.Cancel, call));
+        }
+        else if (call is { Reported: { } failure, IsOnlyPipelined: false })
+        {
+            // The peer has received the error of this plain call, so it makes its next calls knowing that its stream has failed.
+            tables.Link.FailedStreams.See(failure);
         }
 
         if (!body.GetBool(Wire.FinishKeepResultCaps))
@@ -172,7 +185,7 @@ internal sealed class Inbound(Tables tables, Descriptors descriptors, Outbound o
         switch (body.GetUInt16(Wire.DisembargoTag))
         {
             case Wire.SenderLoopback:
-                var target = FindTarget(body.GetPointer(0).GetStruct(), effects);
+                var target = FindTarget(body.GetPointer(0).GetStruct(), null, effects);
                 effects.Add(new Effect(EffectKind.Pass, target, new DisembargoMark(tables.Link, id, target)));
                 break;
             case Wire.ReceiverLoopback:
@@ -242,14 +255,14 @@ internal sealed class Inbound(Tables tables, Descriptors descriptors, Outbound o
         tables.SendQueue.Add(RpcMessage.NewUnimplemented(message));
     }
 
-    private ClientHook FindTarget(StructReader target, List<Effect> effects)
+    private ClientHook FindTarget(StructReader target, IncomingCall? dependent, List<Effect> effects)
     {
         switch (target.GetUInt16(Wire.TargetTag))
         {
             case Wire.ImportedCap:
                 return descriptors.FindExport(target.GetUInt32(Wire.TargetImportedCap)).Hook.AddReference();
             case Wire.PromisedAnswer:
-                var hook = descriptors.FindPromised(target.GetPointer(0).GetStruct(), out var call);
+                var hook = descriptors.FindPromised(target.GetPointer(0).GetStruct(), dependent, out var call);
                 if (call is not null)
                 {
                     call.AddOwner();

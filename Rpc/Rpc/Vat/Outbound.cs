@@ -30,9 +30,10 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
         Invariant.Check(target.Resolution is null && call.Params is not null);
         var message = call.Params;
         call.Params = null;
-        if (call.Trace is { } trace)
+        var extension = new CallExtension(call.Trace, call.Source.AliasAt(tables.Link), call.Source.HasSeenFailure);
+        if (extension != default)
         {
-            message.WriteTrace(trace);
+            message.WriteExtension(in extension);
         }
 
         var id = AddQuestion(call);
@@ -108,11 +109,17 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
     /// <summary>Removes a call of the peer from the answer table.</summary>
     public void Forget(IncomingCall call, List<Effect> effects)
     {
+        Remove(call);
+        Dependencies.Forget(call, effects);
+    }
+
+    /// <summary>Like <see cref="Forget"/>, but the table's ownership of the call passes to the code that called this method.</summary>
+    public void Remove(IncomingCall call)
+    {
         Invariant.Check(!call.IsForgotten);
         call.IsForgotten = true;
         Hold(call, 0);
         tables.Answers.Remove(call.AnswerId);
-        effects.Add(new Effect(EffectKind.Forget, call));
     }
 
     /// <summary>Sends Finish for a question, unless it has been sent. Frees the question if the peer's Return has arrived.</summary>

@@ -85,6 +85,18 @@ public static class Bench
             return request.Send(cancellationToken);
         }
 
+        /// <summary>
+        /// The calls of write to a new sink, as a sequence. start makes the call that passes the sink to the sender, and select copies an item out of the parameters.
+        /// The sequence ends when that call has returned, and the sender has released the sink.
+        /// </summary>
+        public static global::System.Collections.Generic.IAsyncEnumerable<TItem> ReadWriteAsync<TItem, TResults, TPipeline>(global::System.Func<Client, global::Wetware.Rpc.Answer<TResults, TPipeline>> start, global::System.Func<global::Wetware.Bench.Rpc.Generated.Bench.WriteParams.Reader, TItem> select, global::System.Threading.CancellationToken cancellationToken = default)
+            where TResults : struct, global::Wetware.Capnp.IStructReader<TResults>
+            where TPipeline : struct, global::Wetware.Rpc.IPipeline<TPipeline>
+        {
+            var signals = new (ulong, ushort)[] { };
+            return global::Wetware.Rpc.StreamSink.ReadAsync((global::Wetware.Bench.Rpc.Generated.Bench.TypeId, 2), signals, sink => start(new(sink)).Untyped, select, cancellationToken);
+        }
+
         /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>
         public Client AddRef() => new(Capability.AddRef());
 

@@ -665,6 +665,18 @@ internal static class Store
             return request.SendAsync(cancellationToken);
         }
 
+        /// <summary>
+        /// The calls of watch to a new sink, as a sequence. start makes the call that passes the sink to the sender, and select copies an item out of the parameters.
+        /// The sequence ends when that call has returned, and the sender has released the sink.
+        /// </summary>
+        public static global::System.Collections.Generic.IAsyncEnumerable<TItem> ReadWatchAsync<TItem, TResults, TPipeline>(global::System.Func<Client<TReader, TBuilder>, global::Wetware.Rpc.Answer<TResults, TPipeline>> start, global::System.Func<global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.WatchParams.Reader<TReader, TBuilder>, TItem> select, global::System.Threading.CancellationToken cancellationToken = default)
+            where TResults : struct, global::Wetware.Capnp.IStructReader<TResults>
+            where TPipeline : struct, global::Wetware.Rpc.IPipeline<TPipeline>
+        {
+            var signals = new (ulong, ushort)[] { };
+            return global::Wetware.Rpc.StreamSink.ReadAsync((global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.TypeId, 4), signals, sink => start(new(sink)).Untyped, select, cancellationToken);
+        }
+
         /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>
         public Client<TReader, TBuilder> AddRef() => new(Capability.AddRef());
 
@@ -889,6 +901,18 @@ internal static class Store
 
             /// <summary>Starts a request of changed. Fill it in and send it.</summary>
             public global::Wetware.Rpc.StreamRequest<global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.Watcher.ChangedParams.Builder<TReader, TBuilder>> ChangedRequest() => new(Capability.NewRequest(TypeId, 0));
+
+            /// <summary>
+            /// The calls of changed to a new sink, as a sequence. start makes the call that passes the sink to the sender, and select copies an item out of the parameters.
+            /// The sequence ends when that call has returned, and the sender has released the sink.
+            /// </summary>
+            public static global::System.Collections.Generic.IAsyncEnumerable<TItem> ReadChangedAsync<TItem, TResults, TPipeline>(global::System.Func<Client<TReader, TBuilder>, global::Wetware.Rpc.Answer<TResults, TPipeline>> start, global::System.Func<global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.Watcher.ChangedParams.Reader<TReader, TBuilder>, TItem> select, global::System.Threading.CancellationToken cancellationToken = default)
+                where TResults : struct, global::Wetware.Capnp.IStructReader<TResults>
+                where TPipeline : struct, global::Wetware.Rpc.IPipeline<TPipeline>
+            {
+                var signals = new (ulong, ushort)[] { };
+                return global::Wetware.Rpc.StreamSink.ReadAsync((global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.Watcher.TypeId, 0), signals, sink => start(new(sink)).Untyped, select, cancellationToken);
+            }
 
             /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>
             public Client<TReader, TBuilder> AddRef() => new(Capability.AddRef());
@@ -2424,6 +2448,30 @@ internal static class Words2
         /// <summary>Calls getRequest.</summary>
         public global::Wetware.Rpc.Answer<global::Wetware.Generator.Tests.Generated.HardInterfaces.Words2.GetRequestResults.Reader, global::Wetware.Rpc.NoPipeline> GetRequest_(global::System.Threading.CancellationToken cancellationToken = default) => GetRequest_Request().Send(cancellationToken);
 
+        /// <summary>
+        /// The calls of from to a new sink, as a sequence. start makes the call that passes the sink to the sender, and select copies an item out of the parameters.
+        /// The sequence ends when that call has returned, and the sender has released the sink.
+        /// </summary>
+        public static global::System.Collections.Generic.IAsyncEnumerable<TItem> ReadFrom_Async<TItem, TResults, TPipeline>(global::System.Func<Client, global::Wetware.Rpc.Answer<TResults, TPipeline>> start, global::System.Func<global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.FromParams.Reader, TItem> select, global::System.Threading.CancellationToken cancellationToken = default)
+            where TResults : struct, global::Wetware.Capnp.IStructReader<TResults>
+            where TPipeline : struct, global::Wetware.Rpc.IPipeline<TPipeline>
+        {
+            var signals = new (ulong, ushort)[] { (global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.TypeId, 0), (global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.TypeId, 3), (global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.TypeId, 4), (global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.TypeId, 8), (global::Wetware.Generator.Tests.Generated.HardInterfaces.Words2.TypeId, 1), (global::Wetware.Generator.Tests.Generated.HardInterfaces.Words2.TypeId, 2), };
+            return global::Wetware.Rpc.StreamSink.ReadAsync((global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.TypeId, 5), signals, sink => start(new(sink)).Untyped, select, cancellationToken);
+        }
+
+        /// <summary>
+        /// The calls of watch to a new sink, as a sequence. start makes the call that passes the sink to the sender, and select copies an item out of the parameters.
+        /// The sequence ends when that call has returned, and the sender has released the sink.
+        /// </summary>
+        public static global::System.Collections.Generic.IAsyncEnumerable<TItem> ReadWatchAsync<TItem, TResults, TPipeline>(global::System.Func<Client, global::Wetware.Rpc.Answer<TResults, TPipeline>> start, global::System.Func<global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.WatchParams.Reader<global::Wetware.Generator.Tests.Generated.Hard.Point.Reader, global::Wetware.Generator.Tests.Generated.Hard.Point.Builder>, TItem> select, global::System.Threading.CancellationToken cancellationToken = default)
+            where TResults : struct, global::Wetware.Capnp.IStructReader<TResults>
+            where TPipeline : struct, global::Wetware.Rpc.IPipeline<TPipeline>
+        {
+            var signals = new (ulong, ushort)[] { (global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.TypeId, 0), (global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.TypeId, 3), (global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.TypeId, 4), (global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.TypeId, 8), (global::Wetware.Generator.Tests.Generated.HardInterfaces.Words2.TypeId, 1), (global::Wetware.Generator.Tests.Generated.HardInterfaces.Words2.TypeId, 2), };
+            return global::Wetware.Rpc.StreamSink.ReadAsync((global::Wetware.Generator.Tests.Generated.HardInterfaces.Store.TypeId, 4), signals, sink => start(new(sink)).Untyped, select, cancellationToken);
+        }
+
         /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>
         public Client AddRef() => new(Capability.AddRef());
 
@@ -2930,6 +2978,18 @@ internal static class Keyword
 
         /// <summary>Calls clash.</summary>
         public global::Wetware.Rpc.Answer<global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.ClashResults.Reader, global::Wetware.Rpc.NoPipeline> Clash(global::System.Threading.CancellationToken cancellationToken = default) => ClashRequest().Send(cancellationToken);
+
+        /// <summary>
+        /// The calls of from to a new sink, as a sequence. start makes the call that passes the sink to the sender, and select copies an item out of the parameters.
+        /// The sequence ends when that call has returned, and the sender has released the sink.
+        /// </summary>
+        public static global::System.Collections.Generic.IAsyncEnumerable<TItem> ReadFrom_Async<TItem, TResults, TPipeline>(global::System.Func<Client, global::Wetware.Rpc.Answer<TResults, TPipeline>> start, global::System.Func<global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.FromParams.Reader, TItem> select, global::System.Threading.CancellationToken cancellationToken = default)
+            where TResults : struct, global::Wetware.Capnp.IStructReader<TResults>
+            where TPipeline : struct, global::Wetware.Rpc.IPipeline<TPipeline>
+        {
+            var signals = new (ulong, ushort)[] { (global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.TypeId, 0), (global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.TypeId, 3), (global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.TypeId, 4), (global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.TypeId, 8), };
+            return global::Wetware.Rpc.StreamSink.ReadAsync((global::Wetware.Generator.Tests.Generated.HardInterfaces.Keyword.TypeId, 5), signals, sink => start(new(sink)).Untyped, select, cancellationToken);
+        }
 
         /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>
         public Client AddRef() => new(Capability.AddRef());

@@ -432,6 +432,18 @@ public static class Worker
             return request.Send(cancellationToken);
         }
 
+        /// <summary>
+        /// The calls of sink to a new sink, as a sequence. start makes the call that passes the sink to the sender, and select copies an item out of the parameters.
+        /// The sequence ends when that call has returned, and the sender has released the sink.
+        /// </summary>
+        public static global::System.Collections.Generic.IAsyncEnumerable<TItem> ReadSinkAsync<TItem, TResults, TPipeline>(global::System.Func<Client, global::Wetware.Rpc.Answer<TResults, TPipeline>> start, global::System.Func<global::Wetware.Rpc.Tests.Generated.Worker.SinkParams.Reader, TItem> select, global::System.Threading.CancellationToken cancellationToken = default)
+            where TResults : struct, global::Wetware.Capnp.IStructReader<TResults>
+            where TPipeline : struct, global::Wetware.Rpc.IPipeline<TPipeline>
+        {
+            var signals = new (ulong, ushort)[] { (global::Wetware.Rpc.Tests.Generated.Worker.TypeId, 3), (global::Wetware.Rpc.Tests.Generated.Worker.TypeId, 5), };
+            return global::Wetware.Rpc.StreamSink.ReadAsync((global::Wetware.Rpc.Tests.Generated.Worker.TypeId, 9), signals, sink => start(new(sink)).Untyped, select, cancellationToken);
+        }
+
         /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>
         public Client AddRef() => new(Capability.AddRef());
 

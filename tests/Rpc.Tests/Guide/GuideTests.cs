@@ -110,11 +110,7 @@ public sealed class GuideTests : IDisposable
         Assert.Equal(21.5, celsius);
 
         var seen = new List<double>();
-        var readings = new Inflow<double>(itemsMax: 16);
-        using var sink = Sink.Client.Serve(new SinkServer(readings));
-        using var watch = station.Watch(1000, sink, cancellationToken);
-        _ = readings.CompleteAsync(watch.Untyped);
-        await foreach (var reading in readings.ReadAsync(cancellationToken))
+        await foreach (var reading in Sink.Client.ReadPushAsync(sink => station.Watch(1000, sink), push => push.Celsius, cancellationToken))
         {
             seen.Add(reading);
         }

@@ -763,7 +763,7 @@ public static class Call
         public bool HasTrace => _raw.HasPointer(3);
 
         /// <summary>
-        /// Not part of the published protocol: a TraceContext of the call, if the sender is traced. Later versions of the protocol may use this
+        /// Not part of the published protocol: a TraceContext, if the call has any of its fields. Later versions of the protocol may use this
         /// field, so everything except a struct that starts with TraceContext's magic number is ignored.
         /// </summary>
         public global::Wetware.Capnp.PointerReader Trace => _raw.GetPointer(3);
@@ -886,7 +886,7 @@ public static class Call
         public bool HasTrace => _raw.HasPointer(3);
 
         /// <summary>
-        /// Not part of the published protocol: a TraceContext of the call, if the sender is traced. Later versions of the protocol may use this
+        /// Not part of the published protocol: a TraceContext, if the call has any of its fields. Later versions of the protocol may use this
         /// field, so everything except a struct that starts with TraceContext's magic number is ignored.
         /// </summary>
         public global::Wetware.Capnp.PointerBuilder Trace => _raw.GetPointer(3);
@@ -1032,7 +1032,10 @@ public static class Call
     }
 }
 
-/// <summary>Not part of the published protocol. The trace context of a call, in the format of W3C Trace Context. Malformed values are ignored.</summary>
+/// <summary>
+/// Not part of the published protocol. The trace context of a call, in the format of W3C Trace Context, and what the callee needs to know
+/// of the caller's streams. Malformed values are ignored.
+/// </summary>
 public static class TraceContext
 {
     /// <summary>The id of the type.</summary>
@@ -1064,6 +1067,12 @@ public static class TraceContext
         /// <summary>At most 512 printable ASCII characters; null if there is none.</summary>
         public global::Wetware.Capnp.TextReader Tracestate => _raw.GetPointer(1).GetText();
 
+        /// <summary>Of a relayed call: the sender's name for the original caller, whose failed stream must not stop other callers. Otherwise zero.</summary>
+        public ulong Caller => _raw.GetUInt64(1);
+
+        /// <summary>The caller knows that its stream to the target has failed, so this call runs instead of reporting that.</summary>
+        public bool HasSeenFailure => _raw.GetBool(128);
+
         /// <summary>The content, for logs and debuggers.</summary>
         public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
 
@@ -1072,6 +1081,8 @@ public static class TraceContext
             print("magic", this.Magic);
             if (HasTraceparent) print("traceparent", this.Traceparent);
             if (HasTracestate) print("tracestate", this.Tracestate);
+            print("caller", this.Caller);
+            print("hasSeenFailure", this.HasSeenFailure);
         }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
@@ -1133,17 +1144,31 @@ public static class TraceContext
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownTracestate() => _raw.GetPointer(1).Disown();
 
+        /// <summary>Of a relayed call: the sender's name for the original caller, whose failed stream must not stop other callers. Otherwise zero.</summary>
+        public ulong Caller
+        {
+            get => _raw.GetUInt64(1);
+            set => _raw.SetUInt64(1, value);
+        }
+
+        /// <summary>The caller knows that its stream to the target has failed, so this call runs instead of reporting that.</summary>
+        public bool HasSeenFailure
+        {
+            get => _raw.GetBool(128);
+            set => _raw.SetBool(128, value);
+        }
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Rpc.Vat.Generated.TraceContext.Reader AsReader() => new(_raw.AsReader());
 
         /// <summary>The content, for logs and debuggers.</summary>
         public override string ToString() => AsReader().ToString();
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 2);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 2);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 2)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(3, 2)));
     }
 
     /// <summary>A random number that identifies this struct.</summary>
