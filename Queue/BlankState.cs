@@ -22,6 +22,7 @@ internal static class BlankState
             0x881127c5f192c070,
             0x3b83e3b4b0e175a0,
             0x61489ea67373d496,
+            0x14ff5b1532425ac7,
         ];
 
     /// <summary>Computes the digest and the snapshot of the blank state at a cluster level.</summary>

@@ -41,12 +41,15 @@ public static class ClusterLevel
     /// <summary>A log entry carries independent commands, and the data folder has format 11.</summary>
     internal const int Ninth = 9;
 
+    /// <summary>A JSON machine stores fields and refuses only damaged values, and the data folder has format 12.</summary>
+    internal const int Tenth = 10;
+
     /// <summary>
     /// The highest level as a constant, which the compiler copies into the code that implements it. So a runtime assembly that is loaded
     /// with a later build of this assembly still reports only the level that it implements. With <see cref="Max"/>, it would report the
     /// later build's level.
     /// </summary>
-    internal const int Implemented = Ninth;
+    internal const int Implemented = Tenth;
 
     /// <summary>The lowest level at which this release can run.</summary>
     public static int Min => First;
