@@ -96,6 +96,9 @@ public sealed record ExploreOptions
     /// </summary>
     public GapKinds Accepts { get; init; }
 
+    /// <summary>The kinds of gaps that fail the test although they would only be listed, such as <see cref="GapKinds.MissingBarrier"/>.</summary>
+    public GapKinds Rejects { get; init; }
+
     /// <inheritdoc cref="FuzzOptions.ReportFolder"/>
     public string? ReportFolder { get; init; } = FuzzOptions.Default.ReportFolder;
 
@@ -121,6 +124,11 @@ public sealed record ExploreOptions
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(UncontrolledTimeout, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(UncontrolledTimeout, TimeSpan.FromDays(1));
         ArgumentOutOfRangeException.ThrowIfLessThan(TimeJumpMax, TimeSpan.Zero);
+        if ((Accepts & Rejects) != GapKinds.None)
+        {
+            throw new ArgumentException($"the options both accept and reject {Accepts & Rejects}", nameof(Rejects));
+        }
+
         return new FuzzOptions
         {
             Programs = Programs,

@@ -7,7 +7,10 @@ namespace Wetware.Linearizability;
 /// <param name="Calls">The calls of all runs. A call that was left waiting, as the model allows, has an unknown outcome.</param>
 public sealed record FuzzSummary(ulong Seed, long Runs, long OverlappingRuns, CallCounts Calls)
 {
-    /// <summary>What a test under controlled schedules has not checked, such as a timer that never fired.</summary>
+    /// <summary>What a test of <see cref="Linearizable"/> has compared of each operation. Empty for other tests.</summary>
+    public IReadOnlyList<OperationSummary> Operations { get; init; } = ValueList<OperationSummary>.None;
+
+    /// <summary>What the test has not checked, such as a timer that never fired.</summary>
     public IReadOnlyList<Gap> Unchecked { get; init; } = ValueList<Gap>.None;
 
     /// <summary>
@@ -22,6 +25,7 @@ public sealed record FuzzSummary(ulong Seed, long Runs, long OverlappingRuns, Ca
     /// <inheritdoc/>
     public override string ToString() =>
         $"seed {Seed}: {Runs} runs, {OverlappingRuns} of them with overlap; calls: {Calls}"
+        + string.Concat(Operations.Select(static one => $"\ncompared: {one}"))
         + string.Concat(Unchecked.Select(static gap => $"\nunchecked: {gap}"))
         + string.Concat(Unreached.Select(static lines => $"\nnever reached: {lines}"))
         + string.Concat(NeverOverlapped.Select(static lines => $"\nnever overlapped: {lines}"));

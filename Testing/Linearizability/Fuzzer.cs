@@ -63,7 +63,7 @@ public static class Fuzzer
         );
     }
 
-    internal static void Dispose<TSystem>(TSystem system)
+    private static void Dispose<TSystem>(TSystem system)
     {
         if (system is IAsyncDisposable disposable)
         {

@@ -5,6 +5,9 @@ namespace Wetware.Linearizability;
 /// <param name="Name">The name of what was not checked: a place in the code, a type, an assembly or a simulated host.</param>
 public sealed record Gap(GapKinds Kind, string Name)
 {
+    internal static Gap OfDisposal =>
+        new(GapKinds.UnobservedWork, "the disposal of the object hung or threw after some calls, as it does with one thread");
+
     /// <inheritdoc/>
     public override string ToString() =>
         Kind switch
@@ -22,7 +25,9 @@ public sealed record Gap(GapKinds Kind, string Name)
             GapKinds.CapturedObject => $"the captured {Name} kept its state between runs; create it inside the test's function",
             GapKinds.UndecidedHistory => $"{Name} had too many possible orders, and were not judged",
             GapKinds.ReachableObjects => $"some objects that one {Name} reaches were not checked for races",
-            GapKinds.UnobservedWork => Name,
+            GapKinds.MissingBarrier => $"missing barrier: {Name}",
+            GapKinds.ResetVariable => $"runs changed the captured {Name}, and it was reset after them",
+            GapKinds.UnobservedWork or GapKinds.UncomparedResult => Name,
             _ => $"{Kind}: {Name}",
         };
 

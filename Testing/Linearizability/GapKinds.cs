@@ -89,4 +89,19 @@ public enum GapKinds
     /// expression, or the collection behind a synchronized wrapper. This never fails the test.
     /// </summary>
     ReachableObjects = 1 << 13,
+
+    /// <summary>
+    /// A test without a model left out a part of a result, or an operation never returned. This never fails the test. If the options accept
+    /// this kind, a result may also depend on when background work has run, even after that work has ended.
+    /// </summary>
+    UncomparedResult = 1 << 14,
+
+    /// <summary>
+    /// Threads shared a plain field or array element with no lock, volatile access or other barrier between them. The schedules cannot show
+    /// what the compiler or an Arm processor may then reorder. This fails the test only if <see cref="ExploreOptions.Rejects"/> has it.
+    /// </summary>
+    MissingBarrier = 1 << 15,
+
+    /// <summary>Runs changed a variable that the test's functions capture, and later runs did not see that. This never fails the test.</summary>
+    ResetVariable = 1 << 16,
 }

@@ -13,13 +13,13 @@ public static class Linearizable
     public static Linearizable<T> Of<T>(Func<T> create)
     {
         ArgumentNullException.ThrowIfNull(create);
-        return new(() => create(), []);
+        return new(new(() => create(), [], []));
     }
 
     /// <inheritdoc cref="Of{T}(Func{T})"/>
     public static Linearizable<T> Of<T>(Func<Task<T>> create)
     {
         ArgumentNullException.ThrowIfNull(create);
-        return new(() => TaskHooks.Ended(create()).GetAwaiter().GetResult(), []);
+        return new(new(() => TaskHooks.Ended(create()).GetAwaiter().GetResult(), [], []));
     }
 }

@@ -34,6 +34,49 @@ public sealed class CapturedObjectTests
     }
 
     [Fact]
+    public void A_counter_picks_the_variant_of_a_scenario()
+    {
+        var next = 0;
+        Assert.Contains(
+            "the run began with the captured next = ",
+            Fails(CountAsync, Small with { Programs = 50 }),
+            StringComparison.Ordinal
+        );
+
+        async Task CountAsync()
+        {
+            var (isRacy, count) = (next++ % 10 == 7, 0);
+            await InParallelAsync(Add, Add);
+            Assert.Equal(2, count);
+
+            void Add() => _ = isRacy ? count++ : Interlocked.Increment(ref count);
+        }
+    }
+
+    [Fact]
+    public void A_test_may_still_rely_on_the_reset_which_is_listed()
+    {
+        var (runs, published) = (0, 0);
+        var summary = Passes(async () =>
+        {
+            Assert.Equal(0, runs++);
+            var data = 0;
+            await InParallelAsync(
+                () =>
+                {
+                    data = 1;
+                    Interlocked.Increment(ref published);
+                },
+                () => Assert.True(Volatile.Read(ref published) == 0 || data == 1)
+            );
+        });
+        Assert.Equal(
+            ["counter, with which every schedule fails at runs = 1", "published", "runs"],
+            summary.Unchecked.Select(static gap => gap.Name)
+        );
+    }
+
+    [Fact]
     public void A_stream_and_a_collection_that_the_test_reads_afterwards_keep_their_state_and_are_named()
     {
         using var log = new MemoryStream();

@@ -49,7 +49,10 @@ public sealed class GuidedSearchTests
     public void An_assertion_that_expects_no_expiry_is_only_listed()
     {
         var test = Linearizable.Of(static () => new Tokens(isLocked: true)).Operation(static tokens => Assert.Equal(0, tokens.Get()));
-        Assert.Equal(GapKinds.TimeAssumption, Assert.Single(test.Explore(s_options with { Programs = 10 }, Stop).Unchecked).Kind);
+        Assert.Equal(
+            [GapKinds.TimeAssumption, GapKinds.UncomparedResult],
+            test.Explore(s_options with { Programs = 10 }, Stop).Unchecked.Select(static gap => gap.Kind)
+        );
     }
 
     [Fact]
@@ -62,7 +65,9 @@ public sealed class GuidedSearchTests
     [Fact]
     public void Small_arguments_in_a_tuple_are_not_all_zero()
     {
-        var transfers = Sequential.Arguments.Default<(int, int, decimal)>().Generator.Sample(500, new FsCheck.Rnd(1), 2);
+        var transfers = new Sequential.Arguments(FsCheck.Fluent.ArbMap.Default)
+            .Of<(int, int, decimal)>()
+            .Generator.Sample(500, new FsCheck.Rnd(1), 2);
         Assert.Contains((1, 2, 1m), transfers);
     }
 

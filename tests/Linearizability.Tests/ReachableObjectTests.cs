@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Data;
 using System.Linq.Expressions;
+using System.Security.Claims;
 using System.Text.Json;
 using static Wetware.Linearizability.Tests.Scenarios;
 
@@ -55,6 +56,37 @@ public sealed class ReachableObjectTests
     {
         Assert.True(IsListed(static () => _ = ArrayList.Synchronized([]).Cast<object>().ToList()));
         Assert.False(IsListed(static () => ArrayList.Synchronized([]).Add(1)));
+    }
+
+    [Fact]
+    public void A_part_that_two_objects_share_is_listed()
+    {
+        Assert.Contains("one ClaimsPrincipal", Passes(() => AskAsync(isLocked: false), Strict).ToString(), StringComparison.Ordinal);
+        Assert.Empty(Passes(() => AskAsync(isLocked: true), Strict).Unchecked);
+
+        static Task AskAsync(bool isLocked)
+        {
+            var identity = new ClaimsIdentity();
+            var user = new ClaimsPrincipal(identity);
+            return InParallelAsync(
+                () => Locked(identity, () => identity.AddClaim(new(ClaimTypes.Role, "buyer"))),
+                () => Locked(isLocked ? identity : user, () => user.IsInRole("admin"))
+            );
+        }
+    }
+
+    [Fact]
+    public void A_cache_that_a_read_fills_is_listed_until_it_is_full()
+    {
+        Assert.Contains("one HttpRequestMessage", Passes(() => ReadAsync(isWarm: false), Strict).ToString(), StringComparison.Ordinal);
+        Assert.Empty(Passes(() => ReadAsync(isWarm: true), Strict).Unchecked);
+
+        static Task ReadAsync(bool isWarm)
+        {
+            var request = new HttpRequestMessage();
+            _ = isWarm ? request.Headers : null;
+            return InParallelAsync(() => _ = request.Headers, () => _ = request.Headers);
+        }
     }
 
     private static bool IsListed(Action action) =>

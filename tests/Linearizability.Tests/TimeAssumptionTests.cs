@@ -66,10 +66,70 @@ public sealed class TimeAssumptionTests
         }
     }
 
+    [Fact]
+    public void A_value_that_has_expired_may_be_null_but_a_timer_must_not_clear_it()
+    {
+        IsListed(static async () =>
+        {
+            var session = new Session();
+            await InParallelAsync(session.Greet, session.Greet);
+        });
+        Fails(
+            static async () =>
+            {
+                var session = new Session();
+                using var timer = new Timer(_ => session.User = null, null, 60_000, Timeout.Infinite);
+                await InParallelAsync(session.Greet, session.Greet);
+            },
+            s_options
+        );
+    }
+
+    [Fact]
+    public void A_clock_that_is_read_before_the_lock_is_stale_after_a_millisecond()
+    {
+        Assert.Contains("1 ms pass", Classes.Fails(TestOf(readsEarly: true)), StringComparison.Ordinal);
+        Assert.Empty(Classes.Passes(TestOf(readsEarly: false)).Unchecked);
+
+        static Linearizable<Stamps> TestOf(bool readsEarly) =>
+            Linearizable.Of(() => new Stamps(readsEarly)).Operation(stamps => stamps.TryNext());
+    }
+
     private static void IsListed(Func<Task> scenario)
     {
         Assert.Contains(Passes(scenario, s_options).Unchecked, static gap => gap.Kind == GapKinds.TimeAssumption);
         Fails(scenario, s_options with { Strict = true });
+    }
+
+    private sealed class Session
+    {
+        private readonly DateTime _expiry = DateTime.UtcNow.AddMinutes(20);
+
+        public string? User
+        {
+            get => DateTime.UtcNow < _expiry ? field : null;
+            set;
+        } = "ann";
+
+        public void Greet() => Assert.NotEqual(0, User!.Length);
+    }
+
+    private sealed class Stamps(bool readsEarly)
+    {
+        private readonly Lock _gate = new();
+        private long _last;
+
+        public bool TryNext()
+        {
+            var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+            lock (_gate)
+            {
+                now = readsEarly ? now : DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+                var isInOrder = now >= _last;
+                _last = now;
+                return isInOrder;
+            }
+        }
     }
 
     private sealed class Till(bool ignoresTimeout)

@@ -19,11 +19,12 @@ internal sealed class ControlledRun<TInput, TOutput>(
 )
 {
     /// <summary>
-    /// The scheduler counts a thread's steps within an activity, which is usually a call. These are the ids of client 0's two other
-    /// activities: starting the clients, and disposing of the object.
+    /// The scheduler counts a thread's steps within an activity, which is usually a call. These are the ids of client 0's other
+    /// activities: starting the clients, disposing of the object, and checking it before that.
     /// </summary>
     private const int Starting = 1 << 20;
     private const int Disposing = Starting + 1;
+    private const int Checking = Starting + 2;
 
     private readonly ObjectCopier _inward = new(sandbox.Inward, twins);
     private readonly ObjectCopier _outward = new(sandbox.Outward, twins);
@@ -40,6 +41,16 @@ internal sealed class ControlledRun<TInput, TOutput>(
     public Exception? Unawaited { get; set; }
 
     public bool IsCreated { get; private set; }
+
+    /// <summary>Whether the test's check after all calls is under way, or has thrown.</summary>
+    public bool IsChecking { get; private set; }
+
+    /// <summary>It does not change while the run is aborted.</summary>
+    public Disposal Disposal
+    {
+        get;
+        private set => field = scheduler.IsAborting || scheduler.Failure is not null ? field : value;
+    }
 
     /// <summary>The position in the history of the call that has thrown the exception that failed the run; null for none.</summary>
     public int? Thrower { get; private set; }
@@ -63,6 +74,7 @@ internal sealed class ControlledRun<TInput, TOutput>(
         _system = subject.Create();
         IsCreated = true;
         Perform(0, program.Before);
+        scheduler.Memory?.OnSynchronized(thread);
         var others = program
             .Clients.Index()
             .Skip(1)
@@ -75,18 +87,43 @@ internal sealed class ControlledRun<TInput, TOutput>(
         Perform(0, program.Clients.FirstOrDefault([]));
         scheduler.Block(thread, null, () => others.TrueForAll(static other => other.HasEnded));
         others.ForEach(other => thread.Clock = thread.Clock.Join(other.Clock));
+        scheduler.Memory?.OnSynchronized(thread);
         Perform(0, program.After);
-        scheduler.Begin(thread, Disposing);
-        if (_system is IAsyncDisposable disposable)
+        if (subject.Check is { } check)
         {
-            TaskHooks.Ended(disposable.DisposeAsync().AsTask()).GetAwaiter().GetResult();
-        }
-        else
-        {
-            (_system as IDisposable)?.Dispose();
+            scheduler.Begin(thread, Checking);
+            scheduler.Settle(thread);
+            IsChecking = !scheduler.IsAborting;
+            check(_system);
+            IsChecking = false;
         }
 
+        scheduler.Begin(thread, Disposing);
+        DisposeOfSystem();
         scheduler.IsFinished = true;
+    }
+
+    private void DisposeOfSystem()
+    {
+        Disposal = Disposal.Unfinished;
+        try
+        {
+            if (_system is IAsyncDisposable disposable)
+            {
+                TaskHooks.Ended(disposable.DisposeAsync().AsTask()).GetAwaiter().GetResult();
+            }
+            else
+            {
+                (_system as IDisposable)?.Dispose();
+            }
+
+            Disposal = Disposal.None;
+        }
+        catch (Exception failure) when (!FailedAssertions.IsAssertion(failure.GetType()))
+        {
+            Disposal = Disposal.Threw;
+            throw;
+        }
     }
 
     private void Perform(int client, PlannedCall<TInput>[] calls)

@@ -45,6 +45,9 @@ internal sealed class Coverage(Sandbox sandbox, RaceDetector races, CodeGenerato
     /// <summary>If set, is told of each statement and branch of the user's code.</summary>
     public Action<SiteId>? Listener { get; set; }
 
+    /// <summary>The first call of F#'s library that would hand work to the real thread pool, with its place; null for none.</summary>
+    public string? FSharpCall { get; private set; }
+
     public FailedAssertions Assertions { get; private set; } = new();
 
     public IReadOnlyList<Gap> Gaps =>
@@ -160,6 +163,8 @@ internal sealed class Coverage(Sandbox sandbox, RaceDetector races, CodeGenerato
     public void OnGeneratedCode(SiteId site) => _generators.Add(site);
 
     public void OnCompilation() => generators.Note();
+
+    public void OnFSharpCall(SiteId site) => FSharpCall ??= $"{sandbox.Find(site)?.Action} at {PlaceOf(site)}";
 
     public void OnExternalCall(SiteId site) => _externalCalls.Add(site);
 

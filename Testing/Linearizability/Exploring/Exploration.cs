@@ -13,6 +13,9 @@ internal sealed class Exploration<TInput, TOutput>(ProgramRunner<TInput, TOutput
     /// <summary>The minimum number of schedules for each program, however many steps they take.</summary>
     private const int SchedulesMin = 4;
 
+    /// <summary>If this many schedules of a variant all fail, its failure is no race. See <see cref="Weaving.CapturedCounters"/>.</summary>
+    private const int VariantSchedules = 40;
+
     private readonly TimeAssumptions _time = new(options, runner.Scheduler, runner.Sandbox, runner.Coverage.TestClass);
 
     /// <summary>Null if the test has set the number of its programs.</summary>
@@ -24,6 +27,12 @@ internal sealed class Exploration<TInput, TOutput>(ProgramRunner<TInput, TOutput
 
     /// <summary>Whether the test is one case of a property. It then writes no summary, and FsCheck says how to replay it.</summary>
     public bool IsSilent { get; init; }
+
+    /// <summary>Whether the test allows a program, which shrinking may have changed.</summary>
+    public Func<ConcurrentProgram<TInput>, bool> Allows { get; init; } = static _ => true;
+
+    /// <summary>Whether the test goes on after this number of programs, although the options ask for no more.</summary>
+    public Predicate<int> WantsMore { get; init; } = static _ => false;
 
     /// <summary>The work so far, in schedules. Without explicit counts, a budget of steps is worth as much as <c>ShrinkSchedules</c>.</summary>
     public long Effort =>
@@ -40,7 +49,7 @@ internal sealed class Exploration<TInput, TOutput>(ProgramRunner<TInput, TOutput
     /// <param name="shrinker">Returns simpler variants of a call; null if the program must not be shrunk.</param>
     public FuzzSummary Run(Func<Prng, int, ConcurrentProgram<TInput>> draw, Func<TInput, IEnumerable<TInput>>? shrinker)
     {
-        for (var number = 0; number < options.Programs && !IsSpent; number++)
+        for (var number = 0; (number < options.Programs || WantsMore(number)) && !IsSpent; number++)
         {
             var id = 0;
             var program = draw(_random.Fork(), number).Select((call, client) => new PlannedCall<TInput>(call, id++, client));
@@ -77,9 +86,14 @@ internal sealed class Exploration<TInput, TOutput>(ProgramRunner<TInput, TOutput
                 failure = Try(program, new PostponingStrategy([.. runner.Scheduler.Switches], suspect.Activity, suspect.Step), seed);
             }
 
-            if (failure is not null)
+            if (failure is not null && (_shrunk is not null || IsMeant(failure)))
             {
                 return failure;
+            }
+
+            if (failure is null && _shrunk is null)
+            {
+                runner.Counters?.Advance();
             }
 
             if (!runner.Scheduler.WasConcurrent || IsSpent)
@@ -104,10 +118,34 @@ internal sealed class Exploration<TInput, TOutput>(ProgramRunner<TInput, TOutput
             return failure;
         }
 
+        if (TimeAssumptions.Shortened(failure.Switches) is { } shorter && Try(program, new ReplayStrategy(shorter), seed) is { } race)
+        {
+            return race;
+        }
+
         // A loop that catches up on each skipped moment would make all further idle times as slow as this one.
         runner.Scheduler.AllowsIdleTime &= failure.Kind.Type != typeof(Hang) || _shrunk is not null;
         runner.Coverage.Add(GapKinds.TimeAssumption, failure.Kind.ToString());
         return null;
+    }
+
+    /// <summary>False if a failure is due only to the value of a captured counter. That value is then not used again.</summary>
+    private bool IsMeant(Failure<TInput> failure)
+    {
+        var strategy = new RandomStrategy(failure.Seed);
+        if (
+            runner.Counters is not { Variant: { } variant } counters
+            || Enumerable
+                .Range(0, VariantSchedules)
+                .Any(tried => runner.Execute(failure.Program, tried == 0 ? new ReplayStrategy([]) : strategy.Next(), failure.Seed) is null)
+        )
+        {
+            return true;
+        }
+
+        runner.Coverage.Add(GapKinds.ResetVariable, $"counter, with which every schedule fails at {variant}");
+        counters.Reject();
+        return false;
     }
 
     /// <summary>Shrinks the first failure, and describes what remains.</summary>
@@ -174,12 +212,19 @@ internal sealed class Exploration<TInput, TOutput>(ProgramRunner<TInput, TOutput
 
         var summary = runner.Summary with
         {
+            Operations = runner.Operations,
             Unchecked = runner.Coverage.Gaps,
             Unreached = runner.Coverage.Lines.Unreached,
             NeverOverlapped = runner.Coverage.Lines.NeverOverlapped,
         };
+        if (summary.Unchecked.FirstOrDefault(gap => options.Rejects.HasFlag(gap.Kind)) is { } rejected)
+        {
+            throw new LinearizabilityException($"{rejected}, and the options reject {rejected.Kind}\n{summary}") { Seed = summary.Seed };
+        }
+
         var hasNews =
-            summary.Unchecked.Any(gap => !options.Accepts.HasFlag(gap.Kind)) || summary.Unreached.Count + summary.NeverOverlapped.Count > 0;
+            summary.Unchecked.Any(gap => !options.Accepts.HasFlag(gap.Kind))
+            || summary.Operations.Count + summary.Unreached.Count + summary.NeverOverlapped.Count > 0;
         if (hasNews && !IsSilent)
         {
             TestOutput.WriteLine(summary.ToString());

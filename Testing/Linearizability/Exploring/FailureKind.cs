@@ -1,3 +1,4 @@
+using Wetware.Linearizability.Barriers;
 using Wetware.Linearizability.Races;
 using Wetware.Linearizability.Weaving;
 
@@ -9,6 +10,9 @@ namespace Wetware.Linearizability.Exploring;
 /// <param name="IsCrash">Whether it is a bug whatever the test expects: a data race, or a runtime error in the code under test.</param>
 internal readonly record struct FailureKind(Type Type, string? Place = null, bool IsCrash = false)
 {
+    /// <summary>Whether it is a runtime error that a call has received. A value that has expired can cause that in correct code.</summary>
+    public bool MayFollowExpiry { get; init; }
+
     public static FailureKind Of(Exception thrown, Site? origin, string testClass)
     {
         var isRuntimeError =
@@ -19,7 +23,14 @@ internal readonly record struct FailureKind(Type Type, string? Place = null, boo
                 or DivideByZeroException
                 or SemaphoreFullException
                 or SynchronizationLockException;
-        return new(thrown.GetType(), origin?.Place, thrown is DataRaceException || (isRuntimeError && origin?.Class != testClass));
+        return new(
+            thrown.GetType(),
+            origin?.Place,
+            thrown is DataRaceException or MissingBarrierException || (isRuntimeError && origin?.Class != testClass)
+        )
+        {
+            MayFollowExpiry = isRuntimeError && thrown is not (SemaphoreFullException or SynchronizationLockException),
+        };
     }
 
     public override string ToString() =>

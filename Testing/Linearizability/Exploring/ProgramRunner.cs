@@ -1,4 +1,5 @@
 using System.Runtime.ExceptionServices;
+using Wetware.Linearizability.Barriers;
 using Wetware.Linearizability.Fuzzing;
 using Wetware.Linearizability.Races;
 using Wetware.Linearizability.Scheduling;
@@ -14,6 +15,10 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
 
     /// <summary>The factor by which the option <c>StepsMax</c>, the limit for a livelock, is raised while the object is created.</summary>
     private const int CreationFactor = 100;
+
+    /// <summary>The number of first runs that are checked for missing barriers. After them, one in so many is, unless they fail the test.</summary>
+    private const int BarrierRunsMin = 1_000;
+    private const int BarrierPeriod = 4;
 
     private static readonly DateTime s_start = new(2025, 1, 1, 0, 0, 0, DateTimeKind.Utc);
 
@@ -40,10 +45,14 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
     private readonly Scheduler _alone;
     private readonly CapturedObjects _captured;
     private readonly RaceDetector _races;
+    private readonly BarrierDetector _barriers;
     private readonly CodeGenerators _generators;
     private readonly Boundaries<TInput> _boundaries = new();
     private readonly Twins _twins = new();
     private readonly Subject _subject;
+
+    /// <summary>The ways in which disposing of the object has failed with one thread.</summary>
+    private readonly HashSet<Disposal> _disposalsAlone = [];
     private long _overheadSteps;
     private bool _hasHung;
 
@@ -52,7 +61,7 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
     /// <param name="options">The options.</param>
     /// <param name="cancellationToken">Cancels the test.</param>
     public ProgramRunner(
-        Func<Func<TInput[], int, TOutput[]>, IJudge<TInput, TOutput>> judge,
+        Func<RunAlone<TInput, TOutput>, IJudge<TInput, TOutput>> judge,
         Subject subject,
         ExploreOptions options,
         CancellationToken cancellationToken
@@ -66,6 +75,7 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
         Sandbox.Statics = options.Accepts.HasFlag(GapKinds.StaticFields) ? null : new(Sandbox.IsUsers, Sandbox.Contains);
         _generators = new(Sandbox.IsPackage, hasBudget: options.ExplicitPrograms is null);
         _races = new(Sandbox.Contains, options.Accepts, options.Strict);
+        _barriers = new(Sandbox.Find);
         Coverage = new(Sandbox, _races, _generators, subject.Entry.Method);
         Scheduler = new(options.UncontrolledTimeout)
         {
@@ -73,9 +83,15 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
             AllowsIdleTime = options.TimeJumpMax > TimeSpan.Zero,
             Observer = Coverage,
             Detector = _races,
+            Forked = () => Counters?.OnFork(),
+            Stopping = _races.OnStop,
         };
-        var copies = (Delegate[])new ObjectCopier(Sandbox.Inward, _twins).Copy(new Delegate[] { subject.Create, subject.Execute })!;
-        _subject = new(subject.Entry, (Func<object?>)copies[0], (Func<object?, object?, object?>)copies[1]);
+        var copies = (Delegate[])
+            new ObjectCopier(Sandbox.Inward, _twins).Copy(new Delegate[] { subject.Create, subject.Execute, subject.Check! })!;
+        _subject = new(subject.Entry, (Func<object?>)copies[0], (Func<object?, object?, object?>)copies[1])
+        {
+            Check = (Action<object?>?)copies[2],
+        };
         _captured = new(copies, Sandbox, keepsAll: options.Accepts.HasFlag(GapKinds.CapturedObject));
         _alone = new(options.UncontrolledTimeout) { Observer = Coverage, HasExactTimers = true };
         AppDomain.CurrentDomain.FirstChanceException += OnThrown;
@@ -96,6 +112,15 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
     /// <summary>Whether the program is one call of a function that starts its own threads.</summary>
     public bool IsScenario { get; init; }
 
+    /// <summary>Whether the class is its own model, so that whatever it does with one thread is right.</summary>
+    public bool IsOwnModel { get; init; }
+
+    /// <summary>Null if they always start anew. Instances that are compared with each other must be of one variant.</summary>
+    public CapturedCounters? Counters => IsOwnModel ? null : _captured.Counters;
+
+    /// <inheritdoc cref="FuzzSummary.Operations"/>
+    public IReadOnlyList<OperationSummary> Operations => _judge.Operations;
+
     /// <summary>Whether any run had more than one possible schedule.</summary>
     public bool WasConcurrent { get; private set; }
 
@@ -103,7 +128,12 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
     public Access? Suspect => _races.Suspect;
 
     /// <summary>The gaps that <see cref="Coverage"/> cannot observe.</summary>
-    public IEnumerable<Gap> OtherGaps => _captured.Kept.Select(static name => new Gap(GapKinds.CapturedObject, name)).Concat(_judge.Gaps);
+    public IEnumerable<Gap> OtherGaps =>
+        _captured
+            .Kept.Select(static name => new Gap(GapKinds.CapturedObject, name))
+            .Concat(_captured.Reset.Select(static name => new Gap(GapKinds.ResetVariable, name)))
+            .Concat(_barriers.Gaps)
+            .Concat(_judge.Gaps);
 
     public bool ReadsClock { get; private set; }
 
@@ -121,11 +151,15 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
         + StepBudget.OfRewriting(Sandbox.PackageBytes)
         + ((_captured.Restored + (Sandbox.Statics?.Restored ?? 0)) / 4);
 
+    private bool RejectsBarriers => _options.Rejects.HasFlag(GapKinds.MissingBarrier);
+
     /// <summary>Returns null if the run passes.</summary>
     public Failure<TInput>? Execute(ConcurrentProgram<PlannedCall<TInput>> program, IStrategy strategy, ulong seed)
     {
         Scheduler.Reset(strategy, new(s_start, seed));
         _races.Reset();
+        _barriers.BeginRun();
+        Scheduler.Memory = RejectsBarriers || Summary.Runs < BarrierRunsMin || seed % BarrierPeriod == 0 ? _barriers : null;
         var run = Start(Scheduler, program);
         var hang = Drive(Scheduler, run);
         ReadsClock |= Scheduler.Host.HasClockBeenRead;
@@ -150,16 +184,35 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
         var lost = _options.Accepts.HasFlag(GapKinds.UnobservedWork) ? null : run.Unawaited;
         var thrown = caught ?? Scheduler.Failure ?? lost;
         hang = hang is not null && thrown is null && _judge.ExplainsHang(history) ? null : hang;
-        var wrong = thrown is null ? _judge.FindWrong(history) : null;
-        if (thrown is null && wrong is null && hang is null)
+        var isOfDisposal =
+            run.Disposal == Disposal.Threw
+                ? IsOwnModel && thrown == Scheduler.Failure
+                : run.Disposal == Disposal.Unfinished && thrown is null;
+        var wrong = thrown is null || isOfDisposal ? _judge.FindWrong(history) : null;
+        if (isOfDisposal && (wrong is not null || FailsAlone(run.Disposal, history)))
         {
-            return null;
+            Coverage.Add(Gap.OfDisposal.Kind, Gap.OfDisposal.Name);
+            thrown = null;
+            hang = null;
         }
 
-        var thrower =
-            run.Thrower is not { } at ? $"code outside the calls, on {Scheduler.FailedThread},"
-            : IsScenario ? "the scenario"
-            : $"'{ValueText.Of(history[at].Input)}'";
+        if (thrown is null && wrong is null && hang is null)
+        {
+            _barriers.EndRun();
+            if (!RejectsBarriers || _barriers.Found is not { } barrier)
+            {
+                return null;
+            }
+
+            thrown = new MissingBarrierException(barrier);
+        }
+
+        var thrower = run switch
+        {
+            { Thrower: { } at } => IsScenario ? "the scenario" : $"'{ValueText.Of(history[at].Input)}'",
+            { IsChecking: true } => "the invariant",
+            _ => $"code outside the calls, on {Scheduler.FailedThread},",
+        };
         var trace = new TraceWriter<TInput, TOutput>(Sandbox, [.. Scheduler.Trace], history);
         var kind = thrown?.GetBaseException() is { } cause
             ? FailureKind.Of(cause, trace.OriginOf(cause), Coverage.TestClass)
@@ -167,8 +220,12 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
 
         // An exception that no call has received ends a real process.
         var isUnhandled =
-            thrown is not null && thrown == Scheduler.Failure && run.Thrower is null && !FailedAssertions.IsAssertion(kind.Type);
-        return new(program, [.. Scheduler.Switches], seed, kind with { IsCrash = kind.IsCrash || isUnhandled }, () =>
+            thrown is not null
+            && thrown == Scheduler.Failure
+            && run.Thrower is null
+            && !run.IsChecking
+            && !FailedAssertions.IsAssertion(kind.Type);
+        return new(program, [.. Scheduler.Switches], seed, isUnhandled ? kind with { IsCrash = true, MayFollowExpiry = false } : kind, () =>
             (IsScenario ? Describe() : Describe().With(program, history)).With(trace.Write()) with
             {
                 Advice = AdviceOn(jumped),
@@ -179,6 +236,7 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
             thrown switch
             {
                 DataRaceException race => new($"{trace.Describe(race)}\nif you know that this is safe: {Gap.Remedy(race.Gap)}"),
+                BrokenInvariantException or MissingBarrierException => new(thrown.Message),
                 not null when thrown == caught => new(
                     $"an assertion failed, and {thrown.GetType().Name} did not reach the test: {trace.Describe(thrown)}\n{Gap.Remedy(GapKinds.CaughtAssertion)}",
                     Exception: run.Outside(thrown)
@@ -194,7 +252,7 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
 
     public Boundary<TInput> FindBoundary(TInput[] calls)
     {
-        var run = StartAlone(calls, variant: 0);
+        var run = StartAlone(calls, variant: 0, preempts: false);
         var taken = new HashSet<(SiteId, int)>();
         Coverage.Listener = site =>
         {
@@ -216,20 +274,29 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
         Sandbox.Dispose();
     }
 
-    /// <summary>Makes calls one after another on a new object, and returns the outputs until one blocks or fails.</summary>
-    /// <param name="calls">The calls.</param>
-    /// <param name="variant">Decides the random numbers, the time, and the schedule of the object's own threads.</param>
-    private TOutput[] RunAlone(TInput[] calls, int variant)
+    private TOutput[] RunAlone(TInput[] calls, int variant, bool preempts)
     {
-        var run = StartAlone(calls, variant);
+        var run = StartAlone(calls, variant, preempts);
         _ = Drive(_alone, run);
+        _disposalsAlone.Add(run.Disposal);
         return [.. run.History.TakeWhile(static one => one.IsKnown).Select(static one => one.Output!)];
     }
 
-    private ControlledRun<TInput, TOutput> StartAlone(TInput[] calls, int variant)
+    /// <summary>Whether the disposal has also failed like this with one thread, as that of a lock does which the calls have left taken.</summary>
+    private bool FailsAlone(Disposal disposal, Operation<TInput, TOutput>[] history)
     {
-        IStrategy strategy = variant == 0 ? new ReplayStrategy([]) : new RandomStrategy((ulong)variant).Next();
-        _alone.Reset(strategy, new(s_start.AddMilliseconds(variant * 7), (ulong)variant));
+        if (!_disposalsAlone.Contains(disposal))
+        {
+            _ = RunAlone([.. history.OrderBy(static one => one.Returned).Select(static one => one.Input)], variant: 0, preempts: false);
+        }
+
+        return _disposalsAlone.Contains(disposal);
+    }
+
+    private ControlledRun<TInput, TOutput> StartAlone(TInput[] calls, int variant, bool preempts)
+    {
+        IStrategy strategy = preempts ? new RandomStrategy((ulong)variant).Next() : new ReplayStrategy([]);
+        _alone.Reset(strategy, new(s_start.AddMilliseconds(variant * 7), (ulong)variant) { TicksPerRead = variant });
         return Start(_alone, new([.. calls.Select(static (call, id) => new PlannedCall<TInput>(call, id, 0))], [], []));
     }
 
@@ -242,7 +309,13 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
         Sandbox.Statics?.Restore(_generators.Keeps);
         _captured.Restore();
         Coverage.BeginRun();
-        var run = new ControlledRun<TInput, TOutput>(scheduler, Sandbox, new(_twins), _subject, _options);
+        var run = new ControlledRun<TInput, TOutput>(
+            scheduler,
+            Sandbox,
+            new(_twins),
+            scheduler == _alone ? _subject with { Check = null } : _subject,
+            _options
+        );
         run.Start(program);
         return run;
     }
@@ -250,6 +323,7 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
     private string AdviceOn(TimeSpan jumped)
     {
         var lines = _captured.Kept.Select(static name => $"{new Gap(GapKinds.CapturedObject, name)}\n").ToList();
+        lines.AddRange(Counters?.Variant is { } variant ? [$"the run began with the captured {variant}\n"] : []);
         if (jumped > TimeSpan.Zero)
         {
             lines.Add(
@@ -324,9 +398,16 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
         }
 
         run.Mistake?.Throw();
-        if (isControlled && !scheduler.HasEscape)
+        if (isControlled && !scheduler.HasEscape && (hang is null || Coverage.FSharpCall is null))
         {
             return hang;
+        }
+
+        if (Coverage.FSharpCall is { } call)
+        {
+            throw new NotSupportedException(
+                $"F#'s {call} uses threads or timers that no schedule controls; use tasks and channels, or use Fuzz"
+            );
         }
 
         var place = new TraceWriter<TInput, TOutput>(Sandbox, [.. scheduler.Trace], []).DescribeEscape(scheduler.Running.Site);

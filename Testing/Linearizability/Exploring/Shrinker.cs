@@ -72,7 +72,11 @@ internal sealed class Shrinker<TInput, TOutput>(
     )
     {
         while (
-            candidates(_least.Program).TakeWhile(_ => HasBudget).Select(Try).FirstOrDefault(static failure => failure is not null)
+            candidates(_least.Program)
+                .TakeWhile(_ => HasBudget)
+                .Where(program => exploration.Allows(program.Select(static (call, _) => call.Input)))
+                .Select(Try)
+                .FirstOrDefault(static failure => failure is not null)
                 is { } smaller
         )
         {

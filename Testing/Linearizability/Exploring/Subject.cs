@@ -8,4 +8,8 @@ namespace Wetware.Linearizability.Exploring;
 /// </param>
 /// <param name="Create">Creates the object.</param>
 /// <param name="Execute">Makes a call on that object, and waits for the output.</param>
-internal sealed record Subject(Delegate Entry, Func<object?> Create, Func<object?, object?, object?> Execute);
+internal sealed record Subject(Delegate Entry, Func<object?> Create, Func<object?, object?, object?> Execute)
+{
+    /// <summary>Checks the object after all calls, and throws if it is wrong.</summary>
+    public Action<object?>? Check { get; init; }
+}

@@ -10,13 +10,23 @@ namespace Wetware.Linearizability.Exploring;
 /// is wrong. It is also wrong if the timer runs between two calls, so no race is needed: the failure is excused. A timer that flushes a
 /// buffer without its lock loses an item only if it overlaps a call. No serial schedule fails, so that failure stands.
 /// A timeout can expire only in the middle of a call. Its failure is excused if it also occurs while no two threads use the same field.
+/// A failure is also excused if a call has stood still for long. See <see cref="Shortened"/>.
 /// </remarks>
 internal sealed class TimeAssumptions(ExploreOptions options, Scheduler scheduler, Sandbox sandbox, string testClass)
 {
     /// <summary>How many schedules look for the same failure without a race.</summary>
     private const int Trials = 500;
 
-    private readonly Dictionary<(FailureKind Kind, bool HasTimedOut), bool> _isExcused = [];
+    private readonly Dictionary<(FailureKind Kind, bool HasTimedOut, bool IsBrief), bool> _isExcused = [];
+
+    /// <summary>
+    /// The same schedule in which calls stand still only for a moment; null if none did for longer. A clock that is read before a lock is
+    /// stale after a millisecond, while a session expires only after the long stall.
+    /// </summary>
+    public static Switch[]? Shortened(Switch[] switches) =>
+        Array.Exists(switches, static one => one.StallsCall && one.Idle > SkippedTime.Moment)
+            ? Array.ConvertAll(switches, static one => one.StallsCall ? one with { Idle = SkippedTime.Moment } : one)
+            : null;
 
     /// <summary>Whether the failure of the run that has just ended needs nothing but time.</summary>
     /// <param name="kind">That failure.</param>
@@ -34,28 +44,32 @@ internal sealed class TimeAssumptions(ExploreOptions options, Scheduler schedule
         var isAskedFor = options.Strict || (options.ExplicitTimeJumpMax is not null && skipped.BetweenCalls == TimeSpan.Zero);
         if (
             skipped.Total == TimeSpan.Zero
-            || kind.IsCrash
+            || (skipped.IsBrief && skipped.BetweenCalls == TimeSpan.Zero)
+            || (kind.IsCrash && !(kind.MayFollowExpiry && skipped.BetweenCalls > TimeSpan.Zero))
             || (isAskedFor && !skipped.HasStalledCall && !options.Accepts.HasFlag(GapKinds.TimeAssumption))
         )
         {
             return false;
         }
 
-        if (skipped.HasStalledCall || IsTimeoutWithoutRace())
+        if (skipped.HasStalledCall || (!kind.IsCrash && IsTimeoutWithoutRace()))
         {
             return true;
         }
 
-        if (!_isExcused.TryGetValue((kind, skipped.HasTimedOut), out var isExcused))
+        if (!_isExcused.TryGetValue((kind, skipped.HasTimedOut, skipped.IsBrief), out var isExcused))
         {
             TimeSpan[] idleTimes = [.. scheduler.Switches.Select(static one => one.Idle).Where(static idle => idle > TimeSpan.Zero)];
             var random = new Prng(seed);
             var any = new RandomStrategy(seed);
+
+            // A runtime error that a timer causes is a bug, so only idle time may explain one.
+            var jump = kind.IsCrash ? TimeSpan.Zero : skipped.ToTimers;
             for (var trial = 0; trial < Trials && !isExcused; trial++)
             {
                 // Each statement of the test's class counts as a call, so a serial schedule can still break a critical section there.
                 isExcused =
-                    run(new SerialStrategy(random.Fork(), skipped.ToTimers, idleTimes)) == kind
+                    run(new SerialStrategy(random.Fork(), jump, idleTimes)) == kind
                     && !(scheduler.Skipped.HasTimedOut && HasConflict(site => site.Class == testClass));
                 if (isExcused && scheduler.Skipped.Total == TimeSpan.Zero)
                 {
@@ -64,10 +78,10 @@ internal sealed class TimeAssumptions(ExploreOptions options, Scheduler schedule
                     break;
                 }
 
-                isExcused = isExcused || (skipped.HasTimedOut && run(any.Next()) == kind && IsTimeoutWithoutRace());
+                isExcused = isExcused || (skipped.HasTimedOut && !kind.IsCrash && run(any.Next()) == kind && IsTimeoutWithoutRace());
             }
 
-            _isExcused[(kind, skipped.HasTimedOut)] = isExcused;
+            _isExcused[(kind, skipped.HasTimedOut, skipped.IsBrief)] = isExcused;
         }
 
         return isExcused;

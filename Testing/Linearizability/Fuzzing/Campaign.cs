@@ -43,6 +43,9 @@ internal sealed class Campaign<TInput, TOutput, TSystem>(
 
     private FuzzSummary _summary = new(options.Begin(), 0, 0, default);
 
+    /// <summary>Whether the test allows a program, which shrinking may have changed.</summary>
+    public Func<ConcurrentProgram<TInput>, bool> Allows { get; init; } = static _ => true;
+
     public FuzzSummary Run()
     {
         var random = new Prng(_summary.Seed);
@@ -63,7 +66,7 @@ internal sealed class Campaign<TInput, TOutput, TSystem>(
             }
         }
 
-        _summary = _summary with { Unchecked = new ValueList<Gap>(judge.Gaps) };
+        _summary = _summary with { Unchecked = new ValueList<Gap>(judge.Gaps), Operations = judge.Operations };
         return _summary.RequireCoverage(
             (wanted + 9) / 10,
             "use Explore, which needs no second core, or set ClientsMax = 1 for a sequential test"
@@ -94,7 +97,12 @@ internal sealed class Campaign<TInput, TOutput, TSystem>(
             for (var triesAgain = true; triesAgain && finding.CanShrink; )
             {
                 triesAgain = false;
-                foreach (var simpler in program.Shrink(shrinker).TakeWhile(_ => Stopwatch.GetElapsedTime(started) < options.ShrinkTimeout))
+                foreach (
+                    var simpler in program
+                        .Shrink(shrinker)
+                        .Where(Allows)
+                        .TakeWhile(_ => Stopwatch.GetElapsedTime(started) < options.ShrinkTimeout)
+                )
                 {
                     if (Try(simpler, effort) is { } again && again.Exception?.GetType() == finding.Exception?.GetType() && again.CanShrink)
                     {
@@ -156,6 +164,13 @@ internal sealed class Campaign<TInput, TOutput, TSystem>(
         if (execution.Bug is var (input, failure))
         {
             return new($"'{ValueText.Of(input)}' threw {failure.GetType().Name}: {failure.Message}", Exception: failure);
+        }
+
+        if (execution.BrokenInvariant is { } broken)
+        {
+            var text =
+                broken is BrokenInvariantException ? broken.Message : $"the invariant threw {broken.GetType().Name}: {broken.Message}";
+            return new(text, Exception: broken);
         }
 
         _summary = _summary.Plus(CallCounts.Of(history));

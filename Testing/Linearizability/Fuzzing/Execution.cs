@@ -39,6 +39,9 @@ internal sealed class Execution<TInput, TOutput>
     /// <summary>A call that threw an unexpected exception, and that exception.</summary>
     public Tuple<TInput, Exception>? Bug { get; private set; }
 
+    /// <summary>What the check after all calls has thrown.</summary>
+    public Exception? BrokenInvariant { get; private set; }
+
     public bool HasHung { get; set; }
 
     /// <summary>
@@ -64,6 +67,18 @@ internal sealed class Execution<TInput, TOutput>
             {
                 Throw(at, failure);
             }
+        }
+    }
+
+    public void Check<TSystem>(TSystem system, Action<TSystem>? check)
+    {
+        try
+        {
+            check?.Invoke(system);
+        }
+        catch (Exception failure)
+        {
+            BrokenInvariant = Abandoned is null ? failure : null;
         }
     }
 

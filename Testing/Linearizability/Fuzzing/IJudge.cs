@@ -9,6 +9,9 @@ internal interface IJudge<TInput, TOutput>
     /// <summary>What it could not judge.</summary>
     IEnumerable<Gap> Gaps => [];
 
+    /// <inheritdoc cref="FuzzSummary.Operations"/>
+    IReadOnlyList<OperationSummary> Operations => ValueList<OperationSummary>.None;
+
     /// <summary>Returns the result of a history that fails, and null for one that passes.</summary>
     CheckResult? FindWrong(Operation<TInput, TOutput>[] history);
 

@@ -39,6 +39,9 @@ internal sealed class ThreadRunner<TSystem, TInput, TOutput>(
 
     private readonly List<(Thread Thread, BlockingCollection<Action> Jobs)> _threads = [];
 
+    /// <summary>Checks the object after all calls of a run, and throws if it is wrong.</summary>
+    public Action<TSystem>? Check { get; init; }
+
     /// <summary>Runs a program at least once, each time on a new object.</summary>
     /// <param name="program">The program.</param>
     /// <param name="count">The most runs.</param>
@@ -141,6 +144,7 @@ internal sealed class ThreadRunner<TSystem, TInput, TOutput>(
                 if (batch.Meet(++meetings) && client == 0)
                 {
                     execution.Run(execution.LastPart, system, execute);
+                    execution.Check(system, Check);
                     dispose(system);
                     batch.Done.Enqueue(execution);
                 }

@@ -94,6 +94,8 @@ internal static class Probes
 
     public static void External(int site) => ControlledThread.Current?.Scheduler.Observer?.OnExternalCall(new(site));
 
+    public static void FSharpCall(int site) => ControlledThread.Current?.Scheduler.Observer?.OnFSharpCall(new(site));
+
     public static void Assert(bool holds, string? message)
     {
         if (!holds && ControlledThread.Current is not null)

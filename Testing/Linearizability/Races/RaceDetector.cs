@@ -29,6 +29,9 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds acc
     private const int SuspicionsMin = 4;
     private const int SuspicionPeriod = 32;
 
+    /// <summary>The number of stops before one call at which its operands are read. After that, only one in <see cref="SuspicionPeriod"/> is.</summary>
+    private const int WatchedStopsMin = 200;
+
     private readonly Operands _operands = new(isRewritten);
     private readonly Dictionary<(SiteId, SiteId), (int Count, int Run)> _suspicions = [];
     private readonly Dictionary<object, History> _histories = new(ReferenceEqualityComparer.Instance);
@@ -45,6 +48,13 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds acc
     /// The accesses that stopped threads are about to make, followed by those collected for the running thread's next call.
     /// </summary>
     private readonly List<Access> _pending = [];
+
+    /// <summary>For each thread that is stopped before a call, its operands of the base library, and what they reached when it stopped.</summary>
+    private readonly List<(Access Access, List<object?> State)> _stopped = [];
+    private readonly LibraryGraph _graph = new();
+
+    /// <summary>How often the operands of each call were read for that.</summary>
+    private readonly Dictionary<SiteId, int> _stops = [];
     private int _run;
     private int _time;
     private int _threads;
@@ -78,6 +88,7 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds acc
         _histories.Clear();
         _released.Clear();
         _pending.Clear();
+        _stopped.Clear();
         _outside.Clear();
         _files.Clear();
     }
@@ -88,6 +99,24 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds acc
     {
         ref var clock = ref CollectionsMarshal.GetValueRefOrAddDefault(_released, gate, out _);
         clock = clock.Join(thread.Clock);
+    }
+
+    /// <summary>Remembers what the thread's next call can reach, to see afterwards whether other threads have changed it.</summary>
+    public void OnStop(ControlledThread thread)
+    {
+        foreach (var access in _pending)
+        {
+            if (
+                access.Thread == thread
+                && access is { Use: Use.Read or Use.Write, Extent: null }
+                && _graph.IsRoot(access.Target)
+                && ++CollectionsMarshal.GetValueRefOrAddDefault(_stops, access.Site, out _) is var stops
+                && (stops <= WatchedStopsMin || stops % SuspicionPeriod == 0)
+            )
+            {
+                _stopped.Add((access, _graph.Read(access.Target)));
+            }
+        }
     }
 
     /// <summary>Notes an operand of the thread's next call.</summary>
@@ -156,6 +185,7 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds acc
         if (isPoint)
         {
             thread.Scheduler.Point(thread, site);
+            CompareStopped(thread);
         }
 
         for (var at = _pending.Count - 1; at >= 0; at--)
@@ -164,6 +194,25 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds acc
             {
                 Record(_pending[at] with { Activity = thread.Activity, Step = step, Time = ++_time });
                 _pending.RemoveAt(at);
+            }
+        }
+    }
+
+    /// <summary>The call may not use what has changed, so that is only listed.</summary>
+    private void CompareStopped(ControlledThread thread)
+    {
+        for (var at = _stopped.Count - 1; at >= 0; at--)
+        {
+            var (access, state) = _stopped[at];
+            if (access.Thread != thread)
+            {
+                continue;
+            }
+
+            _stopped.RemoveAt(at);
+            if (thread.Scheduler is { IsAborting: false, Failure: null } && !LibraryGraph.AreSame(state, _graph.Read(access.Target)))
+            {
+                Unwatched.Add((access.TargetName, access.Site));
             }
         }
     }

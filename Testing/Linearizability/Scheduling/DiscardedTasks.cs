@@ -28,16 +28,20 @@ internal sealed class DiscardedTasks
     /// <see cref="IOException"/> to show that the code under test works without that service.
     /// </summary>
     public Exception? FirstBug =>
-        _tasks
-            .Select(static one => FailureOf(one.Task))
-            .FirstOrDefault(static failure =>
-                failure
-                    is NullReferenceException
-                        or IndexOutOfRangeException
-                        or InvalidCastException
-                        or KeyNotFoundException
-                        or ArithmeticException
-            );
+        _tasks.Select(static one => FailureOf(one.Task)).FirstOrDefault(static failure => IndicatesBug(failure?.GetType()));
+
+    public static bool IndicatesBug(Type? thrown) =>
+        thrown is not null
+        && Array.Exists(
+            [
+                typeof(NullReferenceException),
+                typeof(IndexOutOfRangeException),
+                typeof(InvalidCastException),
+                typeof(KeyNotFoundException),
+                typeof(ArithmeticException),
+            ],
+            thrown.IsAssignableTo
+        );
 
     public void Add(Task task, string place)
     {

@@ -47,4 +47,7 @@ internal interface IRunObserver
 
     /// <summary>The site calls the file system or native code.</summary>
     void OnExternalCall(SiteId site);
+
+    /// <summary>The site calls a part of F#'s library that starts threads or timers outside the scheduler.</summary>
+    void OnFSharpCall(SiteId site);
 }

@@ -38,6 +38,9 @@ internal sealed class Scheduler : IDisposable
     /// </summary>
     private const int PassedOverMax = 64;
 
+    /// <summary>The most steps for which a thread waits until the others are at rest. A thread that spins never is.</summary>
+    private const int SettleStepsMax = 20_000;
+
     /// <summary>How many abort exceptions a thread may catch and ignore. After that, it is left blocked for ever.</summary>
     private const int AbortsMax = 100;
 
@@ -46,6 +49,9 @@ internal sealed class Scheduler : IDisposable
     /// that is due within what remains of this time is "near"; any other is "distant".
     /// </summary>
     private static readonly TimeSpan s_slackMax = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>The most virtual time for which a thread waits until the others are at rest. A short periodic timer never is.</summary>
+    private static readonly TimeSpan s_settleTimeMax = TimeSpan.FromMilliseconds(500);
 
     private readonly List<Carrier> _carriers = [];
     private readonly Carrier _caller = new(-1);
@@ -89,8 +95,17 @@ internal sealed class Scheduler : IDisposable
 
     public IRunObserver? Observer { get; init; }
 
+    /// <summary>Is called when a controlled thread has started another one.</summary>
+    public Action? Forked { get; init; }
+
+    /// <summary>Is called when a thread stops, before another one runs.</summary>
+    public Action<ControlledThread>? Stopping { get; init; }
+
     /// <summary>The race detector, which the probes of rewritten code find here.</summary>
     public object? Detector { get; init; }
+
+    /// <summary>Null in a run that is not checked for missing barriers.</summary>
+    public IMemoryObserver? Memory { get; set; }
 
     public VirtualHost Host { get; private set; } = new(default, 0);
 
@@ -248,6 +263,7 @@ internal sealed class Scheduler : IDisposable
     /// <summary>Starts an activity, which shows that the run makes progress.</summary>
     public void Begin(ControlledThread thread, int activity)
     {
+        Memory?.OnCall(thread);
         thread.Activity = activity;
         thread.Cause = null;
         thread.Steps = 0;
@@ -285,6 +301,10 @@ internal sealed class Scheduler : IDisposable
 
         thread.IsBetweenCalls = false;
         Note(thread, StepKind.Access);
+        if (!IsAborting)
+        {
+            Memory?.OnStep(thread, site);
+        }
     }
 
     /// <summary>
@@ -337,6 +357,11 @@ internal sealed class Scheduler : IDisposable
         ThrowIfAborting(thread);
         thread.Until = null;
         thread.Resource = null;
+        if (resource is not null)
+        {
+            Memory?.OnSynchronized(thread);
+        }
+
         if (until())
         {
             return true;
@@ -344,6 +369,22 @@ internal sealed class Scheduler : IDisposable
 
         thread.ThrowIfInterrupted();
         return false;
+    }
+
+    /// <summary>Whether no other thread can run, and no timer is about to change that.</summary>
+    public bool IsSettled(ControlledThread thread)
+    {
+        Collect(thread);
+        return AreOthersAtRest(thread);
+    }
+
+    /// <summary>Lets the other threads run until they are at rest, or have had enough time for that.</summary>
+    public void Settle(ControlledThread thread)
+    {
+        Collect(thread);
+        var (stepsEnd, timeEnd) = (Steps + SettleStepsMax, Host.Elapsed + s_settleTimeMax);
+        Block(thread, null, () => Steps > stepsEnd || Host.Elapsed > timeEnd || AreOthersAtRest(thread));
+        Memory?.OnSynchronized(thread);
     }
 
     public void Note(ControlledThread thread, StepKind kind, long? number = null, object? reference = null)
@@ -362,6 +403,19 @@ internal sealed class Scheduler : IDisposable
             ref var step = ref CollectionsMarshal.AsSpan(Trace)[^1];
             step = step with { Number = number, Reference = reference, HasReference = number is null };
         }
+    }
+
+    private bool AreOthersAtRest(ControlledThread thread)
+    {
+        foreach (var other in Threads)
+        {
+            if (other != thread && !other.HasEnded && other.Until?.Invoke() != false)
+            {
+                return false;
+            }
+        }
+
+        return Timers.Count == 0 || Timers[0].Due - Host.Elapsed > s_slackMax;
     }
 
     private void OnContextChanged(AsyncLocalValueChangedArgs<ControlledThread?> change)
@@ -384,6 +438,11 @@ internal sealed class Scheduler : IDisposable
         thread.Cause = _firing ?? parent?.Cause;
         thread.IsDue = _firing is not null;
         thread.IsBetweenCalls = _firing is null && parent is not null && Observer?.StartsCall(parent.Site) == true;
+        if (parent is not null)
+        {
+            Forked?.Invoke();
+        }
+
         Threads.Add(thread);
     }
 
@@ -418,6 +477,7 @@ internal sealed class Scheduler : IDisposable
                 Observer.OnFirstUseOfThread();
             }
 
+            Memory?.OnSynchronized(thread);
             thread.Body();
         }
         catch (Exception failure)
@@ -426,6 +486,7 @@ internal sealed class Scheduler : IDisposable
         }
 
         Collect(thread);
+        Memory?.OnSynchronized(thread);
         thread.HasEnded = true;
         thread.Carrier!.Assigned = thread.IsPooled && thread.Locks.Count == 0 ? null : thread;
         if (thread.Locks.Count == 0)
@@ -462,6 +523,7 @@ internal sealed class Scheduler : IDisposable
             return;
         }
 
+        Stopping?.Invoke(thread);
         Threads.Remove(thread);
         Threads.Add(thread);
         Resume(next);
@@ -586,8 +648,9 @@ internal sealed class Scheduler : IDisposable
             (JumpMax - Skipped.BetweenCalls).Ticks,
             Timers.Count == 0 ? long.MaxValue : (Timers[0].Due - Host.Elapsed).Ticks / 2
         );
-        var time = TimeSpan.FromTicks(Math.Min(_strategy.IdleTime(thread).Ticks, room));
-        if (time <= s_slackMax)
+        var wanted = _strategy.IdleTime(thread);
+        var time = TimeSpan.FromTicks(Math.Min(wanted.Ticks, room));
+        if (time <= s_slackMax && (time != SkippedTime.Moment || time != wanted))
         {
             return;
         }
@@ -599,8 +662,12 @@ internal sealed class Scheduler : IDisposable
                 !other.IsBetweenCalls
                 && (other.HasStarted ? other.Until?.Invoke() != false || other.Resource is not (null or Task) : other.IsPooled)
             );
-        Skipped = Skipped with { BetweenCalls = Skipped.BetweenCalls + time, HasStalledCall = Skipped.HasStalledCall || stallsCall };
-        Switches.Add(new(thread.Activity, thread.Steps, thread.Id) { Idle = time });
+        Skipped = Skipped with
+        {
+            BetweenCalls = Skipped.BetweenCalls + time,
+            WithinCalls = Skipped.WithinCalls + (stallsCall ? time : TimeSpan.Zero),
+        };
+        Switches.Add(new(thread.Activity, thread.Steps, thread.Id) { Idle = time, StallsCall = stallsCall });
         Host.Elapsed += time;
         Note(_clock, StepKind.Time, time.Ticks);
     }

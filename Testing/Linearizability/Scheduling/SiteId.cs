@@ -7,11 +7,11 @@ namespace Wetware.Linearizability.Scheduling;
 internal readonly record struct SiteId(int Value)
 {
     public SiteId(int number, SiteTraits traits)
-        : this((number << 5) | (int)traits) { }
+        : this((number << 6) | (int)traits) { }
 
-    public int Number => Value >> 5;
+    public int Number => Value >> 6;
 
-    public SiteTraits Traits => (SiteTraits)(Value & 31);
+    public SiteTraits Traits => (SiteTraits)(Value & 63);
 
     public bool IsWrite => (Traits & SiteTraits.Writes) != 0;
 
@@ -37,4 +37,7 @@ internal enum SiteTraits
 
     /// <summary>The site is neither in the base library nor in the user's code.</summary>
     InPackage = 16,
+
+    /// <summary>The site has an <see cref="Ordering"/>.</summary>
+    Orders = 32,
 }

@@ -15,4 +15,7 @@ internal readonly record struct Switch(int Activity, int Step, int Target)
 
     /// <summary>If above zero, no other thread runs. This much time passes before the thread's next call instead.</summary>
     public TimeSpan Idle { get; init; }
+
+    /// <summary>Whether another thread was in the middle of a call during that time.</summary>
+    public bool StallsCall { get; init; }
 }

@@ -31,6 +31,9 @@ internal sealed class VirtualHost(DateTime start, ulong seed, int hashSeed = 0)
     /// </summary>
     public int GuidSalt { get; set; }
 
+    /// <summary>Further ticks that each read of the clock takes, so that measured durations differ from those of another run.</summary>
+    public int TicksPerRead { get; init; }
+
     public bool HasClockBeenRead => _reads > 0;
 
     public Random Shared => _shared ??= new(NextSeed());
@@ -43,7 +46,7 @@ internal sealed class VirtualHost(DateTime start, ulong seed, int hashSeed = 0)
     /// <summary>Reads the clock and advances it by a growing amount, so that a loop that waits for a time ends.</summary>
     public DateTime ReadClock()
     {
-        Elapsed += TimeSpan.FromTicks(1 + (_reads++ / 8));
+        Elapsed += TimeSpan.FromTicks(1 + TicksPerRead + (_reads++ / 8));
         return start + Elapsed + Paused;
     }
 }

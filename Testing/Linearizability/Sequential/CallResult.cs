@@ -1,10 +1,28 @@
 namespace Wetware.Linearizability.Sequential;
 
 /// <summary>What a call has returned or thrown, in a form that can be compared between two instances of the class under test.</summary>
-/// <param name="Text">Its content when the call returned.</param>
-/// <param name="Value">The returned value, if it can change later.</param>
-/// <param name="HasIdentity">Whether callers compare that value by reference.</param>
-internal sealed record CallResult(string Text, object? Value = null, bool HasIdentity = false)
+/// <param name="Content">What it showed when the call returned.</param>
+internal sealed record CallResult(Content Content)
 {
+    /// <summary>The result of a call that has no value.</summary>
+    public static CallResult Done { get; } = new(new Content("ok"));
+
+    public string Text => Content.Text;
+
+    /// <summary>The returned value, if it can change later.</summary>
+    public object? Value { get; init; }
+
+    /// <summary>Whether callers compare that value by reference.</summary>
+    public bool HasIdentity { get; init; }
+
+    /// <summary>The type of the exception, if the call has thrown one.</summary>
+    public Type? Thrown { get; init; }
+
+    /// <summary>The parts that could not be read.</summary>
+    public IReadOnlyCollection<string> Unread { get; init; } = [];
+
+    /// <summary>Whether all other threads were at rest before and after the call; null on real threads, where that is unknown.</summary>
+    public bool? IsSettled { get; init; }
+
     public override string ToString() => Text;
 }

@@ -24,13 +24,18 @@ internal sealed partial class OperationName
     [GeneratedRegex(@"(?<![\w.""])(?<name>\w+)(?![\w:])(?<dot>\.?)", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Variable { get; }
 
-    public string With(object?[] arguments) =>
+    /// <summary>The operation, with the names of its parameters.</summary>
+    public override string ToString() => _parameters.Length == 0 ? _text : With(_parameters[1..]!);
+
+    public string With(object?[] arguments) => With(Array.ConvertAll(arguments, ValueText.Of));
+
+    private string With(string[] arguments) =>
         _parameters.Length != arguments.Length + 1
-            ? $"{_text}({string.Join(", ", arguments.Select(ValueText.Of))})"
+            ? $"{_text}({string.Join(", ", arguments)})"
             : Variable.Replace(_text, match => Array.IndexOf(_parameters, match.Groups["name"].Value) switch
                 {
                     0 when match.Groups["dot"].Length > 0 => "",
-                    > 0 and var at => ValueText.Of(arguments[at - 1]) + match.Groups["dot"].Value,
+                    > 0 and var at => arguments[at - 1] + match.Groups["dot"].Value,
                     _ => match.Value,
                 });
 }

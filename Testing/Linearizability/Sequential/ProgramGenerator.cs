@@ -10,11 +10,13 @@ namespace Wetware.Linearizability.Sequential;
 /// <param name="specs">The same operations, as the user has declared them.</param>
 /// <param name="options">The size of the programs.</param>
 /// <param name="feedback">What earlier runs have shown.</param>
+/// <param name="rules">Who may call what.</param>
 internal sealed class ProgramGenerator(
     Gen<Invocation>[] operations,
     OperationSpec[] specs,
     ExploreOptions options,
-    IFeedback<Invocation> feedback
+    IFeedback<Invocation> feedback,
+    CallerRules rules
 )
 {
     /// <summary>The number of first programs that are kept small, so that a simple bug needs little shrinking.</summary>
@@ -39,12 +41,14 @@ internal sealed class ProgramGenerator(
             callsMax,
             Math.Pow(_random.NextDouble(), 8)
         );
-        return (number % 8) switch
-        {
-            0 when !isSmall => Filled(program),
-            2 or 4 or 6 when !isSmall => AtBoundary(program),
-            _ => program with { Before = [.. program.Before, .. Pause(chance: 0.3)] },
-        };
+        return rules.Arrange(
+            (number % 8) switch
+            {
+                0 when !isSmall => Filled(program),
+                2 or 4 or 6 when !isSmall => AtBoundary(program),
+                _ => program with { Before = [.. program.Before, .. Pause(chance: 0.3)] },
+            }
+        );
     }
 
     /// <summary>First repeats one operation, which may fill the object up to a resize, and at last another, which may empty it.</summary>
@@ -76,7 +80,13 @@ internal sealed class ProgramGenerator(
             .. Sample(_random.Chance(0.25) ? FewOf(calls, size) : calls, feedback.FillCallsMax, size)
                 .SelectMany(call => Pause(pauses).Append(call)),
         ];
-        return Drained(Observed(program.AtBranch(feedback.FindBoundary(sequence), _random.Fork(), static call => call.Pause is null)));
+        return Drained(
+            Observed(
+                program.AtBranch(feedback.FindBoundary(rules.WithoutRepeats(sequence, [])), _random.Fork(), static call =>
+                    call.Pause is null
+                )
+            )
+        );
     }
 
     /// <summary>

@@ -1,133 +1,61 @@
-using System.Collections;
-using System.Collections.Concurrent;
-using System.Globalization;
-using System.Runtime.CompilerServices;
-using System.Text;
-using Wetware.Linearizability.Hooks;
+using System.Reflection;
 using Wetware.Linearizability.Scheduling;
 using Wetware.Linearizability.Values;
-using Wetware.Linearizability.Weaving;
 
 namespace Wetware.Linearizability.Sequential;
 
 /// <summary>Makes a call, and turns its outcome into a <see cref="CallResult"/>. Safe for concurrent use.</summary>
-internal sealed class ResultReader
+/// <param name="test">The assembly of the test.</param>
+internal sealed class ResultReader(Assembly test)
 {
-    /// <summary>The most objects of one result whose content is compared. Of further ones, only the type is.</summary>
-    private const int ObjectsMax = 500;
+    private readonly Awaitables _awaitables = new();
+    private readonly ContentReader _contents = new(new(test.GetName().Name!));
 
-    private readonly ConcurrentDictionary<Type, Shape> _shapes = [];
+    /// <inheritdoc cref="Awaitables.Finish"/>
+    public object? Finish(object? value, Type declared) => _awaitables.Finish(value, declared);
 
-    /// <summary>The result of a call that has no value.</summary>
-    public static CallResult Done { get; } = new("ok");
-
-    /// <summary>Waits for a task or a value task, and runs a lazy query, because all that is part of the call.</summary>
-    public static object? Complete<T>(T result)
+    /// <param name="call">Calls the operation, and finishes it.</param>
+    public CallResult Call(Func<object?> call)
     {
-        if (typeof(T).Name is "ValueTask" or "ValueTask`1")
-        {
-            return Await((Task)typeof(T).GetMethod(nameof(ValueTask.AsTask))!.Invoke(result, null)!, typeof(T).IsGenericType);
-        }
-
-        return result is Task task ? Await(task, typeof(T).IsGenericType) : Enumerate(result);
+        var thread = ControlledThread.Current;
+        var wasSettled = thread?.Scheduler.IsSettled(thread);
+        var result = Outcome(call);
+        return thread is null ? result : result with { IsSettled = wasSettled is true && thread.Scheduler.IsSettled(thread) };
     }
 
-    public CallResult Call(Func<object?, object?[], object?> operation, object? system, object?[] arguments)
+    /// <summary>The parts of a returned value that have changed since, as those of a reference into the object under test may.</summary>
+    public List<Content.Difference> ChangesOf(CallResult result) =>
+        result.Value is { } value ? result.Content.DifferencesFrom(_contents.Read(value).Content) : [];
+
+    private CallResult Outcome(Func<object?> call)
     {
         object? value;
         try
         {
-            value = operation(system, arguments);
+            value = call();
         }
         catch (Exception thrown)
             when (thrown is not (RunAbortedException or ThreadInterruptedException) && !FailedAssertions.IsAssertion(thrown.GetType()))
         {
-            return new($"throws {thrown.GetType().Name}");
+            return new(new Content($"throws {ContentReader.NameOf(thrown)}")) { Thrown = thrown.GetType() };
         }
 
-        if (value is null or CallResult || Shape.IsScalar(value.GetType()))
+        if (value is CallResult done)
         {
-            return value as CallResult ?? new(Show(value, []));
+            return done;
         }
 
-        return new(Read(value), value, ShapeOf(value).Equality == Equality.Identity);
-    }
-
-    /// <summary>Whether the returned value has another content by now, as a reference into the object under test may.</summary>
-    public bool HasChanged(CallResult result) => result.Value is { } value && Read(value) != result.Text;
-
-    private static object? Await(Task task, bool hasResult)
-    {
-        TaskHooks.Ended(task).GetAwaiter().GetResult();
-        return hasResult ? Enumerate(task.GetType().GetProperty(nameof(Task<>.Result))!.GetValue(task)) : Done;
-    }
-
-    private static object? Enumerate(object? value)
-    {
-        if (value is not (IEnumerable items and IEnumerator))
+        if (value is not Exception && ContentReader.OfPlain(value) is { } plain)
         {
-            return value;
+            return new(plain);
         }
 
-        return items.Cast<object?>().ToArray();
-    }
-
-    private Shape ShapeOf(object value) => _shapes.GetOrAdd(value.GetType(), static type => new(type));
-
-    private string Read(object value)
-    {
-        Probes.BeginAtomic();
-        try
+        var (content, unread) = _contents.Read(value!);
+        return new(content)
         {
-            return Show(value, new(ReferenceEqualityComparer.Instance));
-        }
-        catch (InvalidOperationException)
-        {
-            // A collection of the object under test was changed meanwhile, or is disposed.
-            return "unreadable";
-        }
-        finally
-        {
-            Probes.EndAtomic();
-        }
-    }
-
-    /// <summary>Unlike <see cref="ValueText"/>, it shortens nothing, sorts sets, and ignores the ToString of the user's types.</summary>
-    /// <param name="value">A part of a result.</param>
-    /// <param name="seen">The objects so far, each with whether it contains the value.</param>
-    private string Show(object? value, Dictionary<object, bool> seen)
-    {
-        switch (value)
-        {
-            case null or bool:
-                return ValueText.Of(value);
-            case string or StringBuilder:
-                return $"\"{value}\"";
-            case IFormattable plain when value is Enum || Shape.IsIn(value.GetType(), "System"):
-                return plain.ToString(value is DateTime or DateTimeOffset or TimeOnly ? "O" : null, CultureInfo.InvariantCulture);
-        }
-
-        var name = value is ITuple ? "" : Site.Plain(value.GetType().Name);
-        if (seen.Count >= ObjectsMax || seen.GetValueOrDefault(value))
-        {
-            return name;
-        }
-
-        seen[value] = true;
-        var shape = ShapeOf(value);
-        var isOfLibrary = Shape.IsIn(value.GetType(), "System") || value is Exception or Delegate;
-        var text = shape.Equality switch
-        {
-            Equality.Items when shape.IsDefault(value) => "default",
-            Equality.Items when shape.IsUnordered => $"[{string.Join(", ", Each(shape.ItemsOf(value)).Order(StringComparer.Ordinal))}]",
-            Equality.Items => $"[{string.Join(", ", Each(shape.ItemsOf(value).Concat(shape.MembersOf(value))))}]",
-            Equality.Own or Equality.Document when isOfLibrary => shape.TextOf(value),
-            Equality.Identity when isOfLibrary => name,
-            _ => $"{name}({string.Join(", ", Each(shape.ValuesOf(value)))})",
+            Value = value,
+            HasIdentity = _contents.ShapeOf(value!).Equality == Equality.Identity,
+            Unread = unread,
         };
-        seen[value] = false;
-        return text;
-
-        IEnumerable<string> Each(IEnumerable<object?> parts) => parts.Select(part => Show(part, seen));
     }
 }

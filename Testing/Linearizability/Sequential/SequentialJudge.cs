@@ -9,14 +9,10 @@ namespace Wetware.Linearizability.Sequential;
 /// <summary>
 /// Judges histories by the class under test itself: some order of the calls must give the same results on a new instance, with one thread
 /// (Burckhardt and others, Line-Up, PLDI 2010). An instance can be neither copied nor compared, so each order is run from the start. A
-/// trie keeps the results, because the schedules of one program mostly need the same few orders.
+/// trie keeps the results, because the schedules of one program mostly need the same few orders. Invariant: a history passes with a
+/// result that differs from that of one thread only if <see cref="Gaps"/> says so.
 /// </summary>
-/// <param name="reader">Has made the results.</param>
-/// <param name="runAlone">
-/// Makes calls one after another on a new instance, and returns the results until one blocks. Each value of its second argument gives
-/// other random numbers and times.
-/// </param>
-internal sealed class SequentialJudge(ResultReader reader, Func<Invocation[], int, CallResult[]> runAlone) : IJudge<Invocation, CallResult>
+internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
 {
     /// <summary>The most orders that are run for one history. If that is not enough, the history is not judged.</summary>
     private const int OrdersMax = 1_000;
@@ -24,46 +20,57 @@ internal sealed class SequentialJudge(ResultReader reader, Func<Invocation[], in
     /// <summary>The trie is emptied when it has more results than this.</summary>
     private const int NodesMax = 20_000;
 
-    /// <summary>How many wrong results of each operation are checked for chance, and by how many runs each.</summary>
-    private const int ChecksMax = 4;
-    private const int CheckRuns = 16;
+    /// <summary>How many wrong results of each operation are investigated in vain. Shrinking gives thousands more of the same.</summary>
+    private const int InvestigationsMax = 4;
 
-    /// <summary>The operations that return a part of the instance. Other calls can change its content before the caller has read it.</summary>
-    private readonly HashSet<int> _returnLive = [];
-    private readonly Dictionary<int, int> _checks = [];
+    private readonly SequentialRuns _runs;
+    private readonly UnstableParts[] _unstable;
+    private readonly OperationTally[] _tallies;
+    private readonly Dictionary<int, int> _investigations = [];
+    private readonly bool _hasInvariant;
     private Node _root = new(null, 0);
+    private bool _rootSettles;
     private int _nodes;
     private int _undecided;
 
-    /// <summary>
-    /// Set once results after a pause have differed with one thread. For example, a cache removes expired entries in the background, so
-    /// its count depends on that work only after a pause.
-    /// </summary>
-    private Gap? _pauseGap;
+    /// <param name="test">The operations.</param>
+    /// <param name="reader">Has made the results.</param>
+    /// <param name="runAlone">Runs the class with one thread.</param>
+    /// <param name="accepted">The gaps that the test accepts.</param>
+    public SequentialJudge(ClassSpec test, ResultReader reader, RunAlone<Invocation, CallResult> runAlone, GapKinds accepted)
+    {
+        _unstable = Array.ConvertAll(test.Operations, _ => new UnstableParts(accepted.HasFlag(GapKinds.UncomparedResult)));
+        _tallies = Array.ConvertAll(test.Operations, static one => new OperationTally(one.Name.ToString()));
+        _runs = new(reader, runAlone, _unstable);
+        _hasInvariant = test.Invariants.Length > 0;
+    }
 
     public IEnumerable<Gap> Gaps =>
-        new[] { _pauseGap, _undecided == 0 ? null : new(GapKinds.UndecidedHistory, $"{_undecided} runs") }.OfType<Gap>();
+        new[]
+        {
+            _runs.PauseGap,
+            _undecided == 0 ? null : new(GapKinds.UndecidedHistory, $"{_undecided} runs"),
+            _hasInvariant || Array.Exists(_tallies, static one => one.HasResult)
+                ? null
+                : new(GapKinds.UncomparedResult, "no operation returns a value, so only an assertion can show a lost update"),
+        }
+            .OfType<Gap>()
+            .Concat(_tallies.SelectMany(static one => one.Gaps));
+
+    public IReadOnlyList<OperationSummary> Operations => new ValueList<OperationSummary>(_tallies.Select(static one => one.Summary));
+
+    /// <summary>Whether each operation has ended without an exception at least once.</summary>
+    public bool HasEachReturned => Array.TrueForAll(_tallies, static one => one.HasReturned);
+
+    /// <summary>Whether some result can be judged only after background work has ended.</summary>
+    public bool ShowsProgress => Array.Exists(_unstable, static one => one.ShowsProgress);
 
     /// <exception cref="InvalidOperationException">The class gives different results for the same calls of one thread.</exception>
     public CheckResult? FindWrong(Call[] history)
     {
-        var live = _returnLive.Count;
-        var search = new OrderSearch(this, history);
-        if (!Array.TrueForAll(history, static one => one.IsKnown) || HasUnjudgedPause(history) || search.Run())
+        if (!Array.TrueForAll(history, static one => one.IsKnown) || Refute(history) is not { } search)
         {
             return null;
-        }
-
-        var operation = search.Closest[^1].Input.Operation;
-        _checks[operation] = _checks.GetValueOrDefault(operation) + 1;
-        if (_checks[operation] <= ChecksMax || Array.Exists(history, static one => one.Input.Pause is not null))
-        {
-            RequireDeterminism([.. search.Closest.Union(history).Select(static one => one.Input)], search.Closest.Length);
-        }
-
-        if (_returnLive.Count > live || HasUnjudgedPause(history))
-        {
-            return FindWrong(history);
         }
 
         const string Headline = "not linearizable: no order of these calls gives these results with one thread";
@@ -72,63 +79,51 @@ internal sealed class SequentialJudge(ResultReader reader, Func<Invocation[], in
         );
     }
 
-    public bool ExplainsHang(Call[] history) => Array.Exists(history, static one => !one.IsKnown) && new OrderSearch(this, history).Run();
-
-    /// <summary>Shrinking can move a pause to a concurrent client. Time then passes within another call, which no order can repeat.</summary>
-    private bool HasUnjudgedPause(Call[] history) =>
-        Array.Exists(history, one =>
-            one.Input.Pause is not null
-            && (_pauseGap is not null || history.Any(other => other.Invoked < one.Invoked && one.Invoked < other.Returned))
-        );
+    public bool ExplainsHang(Call[] history) => Array.Exists(history, static one => !one.IsKnown) && Refute(history) is null;
 
     /// <summary>The position of the first result that is the same object as the one at a position.</summary>
     private static int FirstSame(IEnumerable<CallResult> results, CallResult last, int position) =>
         last.HasIdentity ? results.Take(position).TakeWhile(one => !ReferenceEquals(one.Value, last.Value)).Count() : position;
 
-    private CallResult[] Run(Invocation[] calls, int variant)
+    /// <summary>Returns the search that has found no order; null if the history passes.</summary>
+    private OrderSearch? Refute(Call[] history)
     {
-        var results = runAlone(calls, variant);
-        _returnLive.UnionWith(calls.Zip(results).Where(one => reader.HasChanged(one.Second)).Select(static one => one.First.Operation));
-        return results;
+        var hasPause = Array.Exists(history, static one => one.Input.Pause is not null);
+        while (!hasPause || _runs.PauseGap is null || !Array.TrueForAll(history, static one => one.IsKnown))
+        {
+            var (search, known) = (new OrderSearch(this, history), _runs.Knowledge);
+            if (search.Run())
+            {
+                return null;
+            }
+
+            Array.ForEach(Array.FindAll(history, static one => one.IsKnown), one => _runs.Reread(one.Input, one.Output!));
+            if (
+                search.Closest is [.., { Input.Operation: var operation }]
+                && (hasPause || _investigations.GetValueOrDefault(operation) < InvestigationsMax)
+            )
+            {
+                _runs.Investigate([.. search.Closest.Union(history).Select(static one => one.Input)], search.Closest.Length);
+                _investigations[operation] = _investigations.GetValueOrDefault(operation) + (_runs.Knowledge == known ? 1 : 0);
+            }
+
+            if (_runs.Knowledge == known)
+            {
+                return search;
+            }
+        }
+
+        return null;
     }
 
     private void Learn(Invocation[] calls)
     {
-        var (results, node) = (Run(calls, variant: 0), _root);
+        var (results, node) = (_runs.Run(calls), _root);
         for (var at = 0; at < calls.Length && at <= results.Length; at++)
         {
             var next = at < results.Length ? new Node(results[at], FirstSame(results, results[at], at)) : new(null, at);
             _nodes += node.Next.TryAdd(calls[at], next) ? 1 : 0;
             node = node.Next[calls[at]];
-        }
-    }
-
-    private bool AreSame(Invocation call, CallResult one, CallResult other) =>
-        one.Text == other.Text
-        || (_returnLive.Contains(call.Operation) && one.Value is not null && one.Value.GetType() == other.Value?.GetType());
-
-    /// <summary>The runs end after different calls, so that a returned part also shows a change that a later call undoes.</summary>
-    private void RequireDeterminism(Invocation[] calls, int lengthMin)
-    {
-        var usual = Run(calls, variant: 0);
-        for (var variant = 1; variant <= CheckRuns; variant++)
-        {
-            var other = Run(calls[..Math.Min(calls.Length, lengthMin + variant)], variant);
-            var at = calls.Zip(usual, other).TakeWhile(one => AreSame(one.First, one.Second, one.Third)).Count();
-            if (at < Math.Min(usual.Length, other.Length))
-            {
-                if (calls.Take(at).Any(static call => call.Pause is not null))
-                {
-                    _pauseGap = new(GapKinds.TimeAssumption, "a wrong result");
-                    return;
-                }
-
-                throw new InvalidOperationException(
-                    $"the class is not deterministic even with one thread, so it cannot be its own model: after [{string.Join("; ", calls.Take(at).TakeLast(Limits.ExplainedOperationsMax))}], "
-                        + $"{calls[at]} gave {ValueText.Of(usual[at])} on one instance, and {ValueText.Of(other[at])} on another. "
-                        + "Leave times, random values and the progress of background work out of the results, share no state between instances, or write a Model"
-                );
-            }
         }
     }
 
@@ -154,14 +149,23 @@ internal sealed class SequentialJudge(ResultReader reader, Func<Invocation[], in
         /// <summary>Returns false only if no order fits.</summary>
         public bool Run()
         {
-            if (judge._nodes > NodesMax)
+            if (judge._nodes > NodesMax || judge._rootSettles != judge._runs.SettlesEachCall)
             {
                 judge._root = new(null, 0);
+                judge._rootSettles = judge._runs.SettlesEachCall;
                 judge._nodes = 0;
             }
 
             var fits = Extend(judge._root);
             judge._undecided += _runs > OrdersMax ? 1 : 0;
+            if (fits && _runs <= OrdersMax)
+            {
+                foreach (var call in _order.Where(static one => one.Input.IsOperation))
+                {
+                    judge._tallies[call.Input.Operation].Add(call.Output!);
+                }
+            }
+
             return fits;
         }
 
@@ -170,13 +174,32 @@ internal sealed class SequentialJudge(ResultReader reader, Func<Invocation[], in
             var (last, at) = (Closest[^1], Closest.Length - 1);
             var alone = _expected switch
             {
-                { Result: { } result } when !judge.AreSame(last.Input, result, last.Output!) => ValueText.Of(result),
+                { Result: { } result } when Compare(last, result, []) == UnstableParts.Match.Different => Describe(result, last),
                 { Result: not null, First: var first } when first < at => $"the same object as call {first + 1}",
                 { Result: not null } => "an object that no earlier call has given",
                 _ => "none, because it blocks",
             };
             var lines = Closest.Select(static (call, place) => $"\n  {place + 1}. {call}").TakeLast(Limits.ExplainedOperationsMax);
-            return $"the closest order:{string.Concat(lines)}, but with one thread the result is: {alone}";
+            var background = judge._rootSettles
+                ? "\nthe class has background work, which is one more thread; with one thread, that work ends after each call"
+                : "";
+            return $"the closest order:{string.Concat(lines)}, but with one thread the result is: {alone}{background}";
+        }
+
+        private string Describe(CallResult expected, Call call) =>
+            judge._unstable[call.Input.Operation].Unexplained(expected, call.Output!) is [{ Path.Length: > 0 } part, ..]
+                ? $"{ValueText.Of(expected)}, which differs in {part}"
+                : ValueText.Of(expected);
+
+        private UnstableParts.Match Compare(Call call, CallResult expected, List<string> leftOut)
+        {
+            if (expected.Text == call.Output!.Text)
+            {
+                return UnstableParts.Match.Same;
+            }
+
+            var isAlone = history.Count(other => other.Invoked <= call.Returned && call.Invoked <= other.Returned) == 1;
+            return judge._unstable[call.Input.Operation].Compare(expected, call.Output, isAlone, leftOut);
         }
 
         private bool Extend(Node node)
@@ -190,14 +213,15 @@ internal sealed class SequentialJudge(ResultReader reader, Func<Invocation[], in
             {
                 var call = _left[at];
                 _left.RemoveAt(at);
-                var next = Step(node, call);
+                var (next, leftOut) = (Step(node, call), new List<string>());
+                var match = next.Result is { } result ? Compare(call, result, leftOut) : UnstableParts.Match.Different;
                 var fits =
-                    next.Result is { } result
-                    && judge.AreSame(call.Input, result, call.Output!)
+                    match == UnstableParts.Match.Same
                     && next.First == FirstSame(_order.Select(static one => one.Output!), call.Output!, _order.Count);
                 _order.Add(call);
-                if (fits && Extend(next))
+                if (match == UnstableParts.Match.Diverged || (fits && Extend(next)))
                 {
+                    leftOut.ForEach(part => judge._tallies[call.Input.Operation].LeaveOut(part));
                     return true;
                 }
 

@@ -12,61 +12,112 @@ internal sealed class SequentialTest
     /// <summary>The schedules of each program within a budget. With generated arguments, the right calls are rarer than the right schedule.</summary>
     private const int BudgetSchedules = 12;
 
-    private readonly ResultReader _reader = new();
-    private readonly OperationSpec[] _operations;
+    /// <summary>A case of a property goes on up to this many programs, until calls have overlapped and each operation has returned.</summary>
+    private const int CaseProgramsMax = 24;
+
+    /// <summary>How long background work gets on real threads, where its end cannot be seen.</summary>
+    private static readonly TimeSpan s_settleTime = TimeSpan.FromMilliseconds(1);
+
+    private readonly ClassSpec _spec;
+    private readonly ResultReader _reader;
+    private readonly Arbitrary<object?[]>[] _arguments;
     private readonly Gen<Invocation>[] _calls;
     private readonly Subject _subject;
 
-    public SequentialTest(Func<object?> create, OperationSpec[] operations)
+    /// <param name="spec">The test.</param>
+    /// <param name="generators">The generators of FsCheck's configuration.</param>
+    public SequentialTest(ClassSpec spec, IArbMap generators)
     {
-        _operations =
-            operations.Length > 0 ? operations : throw new InvalidOperationException("the test has no operation; add one with Operation");
+        var entry = spec.Operations.FirstOrDefault()?.Source
+            ?? throw new InvalidOperationException("the test has no operation; add one with Operation");
+        var arguments = new Arguments(generators);
+        _spec = spec;
+        _reader = new(entry.Method.Module.Assembly);
+        _arguments = Array.ConvertAll(spec.Operations, one => one.Arguments(arguments));
         _calls =
         [
-            .. operations.Select(
-                static (one, number) => one.Arguments.Generator.Select(arguments => new Invocation(number, one.Name, arguments))
-            ),
+            .. spec.Operations.Select((one, number) => _arguments[number].Generator.Select(all => new Invocation(number, one.Name, all))),
         ];
-        _subject = new(operations[0].Source, create, Bind(_reader, Array.ConvertAll(operations, static one => one.Execute)));
+        _subject = new(entry, spec.Create, Bind(_reader, Finishing(spec.Operations)))
+        {
+            Check =
+                spec.Invariants.Length == 0
+                    ? null
+                    : Checking(Finishing(spec.Invariants), [.. spec.Invariants.Select(static one => one.Name.ToString())]),
+        };
     }
 
     /// <param name="options">The options.</param>
-    /// <param name="isPart">Whether this is one of many short tests, which together must cover programs of all shapes.</param>
+    /// <param name="isCase">Whether this is one of many short tests, which together must cover programs of all shapes.</param>
     /// <param name="stop">Cancels the test.</param>
-    public FuzzSummary Explore(ExploreOptions options, bool isPart, CancellationToken stop)
+    public FuzzSummary Explore(ExploreOptions options, bool isCase, CancellationToken stop)
     {
         options = options is { ExplicitPrograms: null, ExplicitSchedules: null } ? options with { Schedules = BudgetSchedules } : options;
+        SequentialJudge judge = null!;
         using var runner = new ProgramRunner<Invocation, CallResult>(
-            runAlone => new SequentialJudge(_reader, runAlone),
+            runAlone => judge = new SequentialJudge(_spec, _reader, runAlone, options.Accepts),
             _subject,
             options,
             stop
-        );
-        var programs = new ProgramGenerator(_calls, _operations, options, runner);
-        var first = isPart ? ProgramGenerator.SmallPrograms + (int)(options.Seed.GetValueOrDefault() % 8) : 0;
-        return new Exploration<Invocation, CallResult>(runner, options) { IsSilent = isPart }
-            .Run((random, number) => programs.Draw(random, first + number), Shrink)
-            .RequireCoverage(options.ClientsMax > 1 && !isPart ? 1 : 0, "the calls touch no shared memory in code that can be rewritten");
+        )
+        {
+            IsOwnModel = true,
+        };
+        var rules = new CallerRules(_spec.Operations, options.CallsMax);
+        var programs = new ProgramGenerator(_calls, _spec.Operations, options, runner, rules);
+        var first = isCase ? ProgramGenerator.SmallPrograms + (int)(options.Seed.GetValueOrDefault() % 8) : 0;
+        var overlapsMin = options.ClientsMax > 1 ? 1 : 0;
+        var exploration = new Exploration<Invocation, CallResult>(runner, options)
+        {
+            IsSilent = isCase,
+            Allows = rules.Allows,
+            WantsMore = count =>
+                isCase && count < CaseProgramsMax && (runner.Summary.OverlappingRuns < overlapsMin || !judge.HasEachReturned),
+        };
+        return exploration
+            .Run((random, number) => Settled(programs.Draw(random, first + number)), Shrink)
+            .RequireCoverage(overlapsMin, "the calls touch no shared memory in code that can be rewritten, or all have a single caller");
+
+        ConcurrentProgram<Invocation> Settled(ConcurrentProgram<Invocation> program) =>
+            judge.ShowsProgress ? program with { After = [Invocation.Settle, .. program.After] } : program;
     }
 
     public FuzzSummary Fuzz(FuzzOptions options, CancellationToken stop)
     {
-        using var runner = new ThreadRunner<object?, Invocation, CallResult>(_subject.Create, Execute, Fuzzer.Dispose, options, stop);
-        var summary = new Campaign<Invocation, CallResult, object?>(
-            new SequentialJudge(_reader, RunAlone),
+        var (disposal, rules) = (new RealDisposal(), new CallerRules(_spec.Operations, options.CallsMax));
+        using var runner = new ThreadRunner<object?, Invocation, CallResult>(_subject.Create, Execute, disposal.DisposeOf, options, stop)
+        {
+            Check = _subject.Check,
+        };
+        var campaign = new Campaign<Invocation, CallResult, object?>(
+            new SequentialJudge(_spec, _reader, RunAlone, GapKinds.None),
             (random, progress) =>
-                ConcurrentProgram<Invocation>.Draw(Gen.OneOf(_calls), random, options.ClientsMax, options.CallsMax, Math.Pow(progress, 3)),
+                rules.Arrange(
+                    ConcurrentProgram<Invocation>.Draw(
+                        Gen.OneOf(_calls),
+                        random,
+                        options.ClientsMax,
+                        options.CallsMax,
+                        Math.Pow(progress, 3)
+                    )
+                ),
             Shrink,
             runner,
             options,
             stop
-        ).Run();
+        )
+        {
+            Allows = rules.Allows,
+        };
+        var summary = campaign.Run();
+        summary = disposal.Gap is { } gap ? summary with { Unchecked = new ValueList<Gap>([.. summary.Unchecked, gap]) } : summary;
+        TestOutput.WriteLine(summary.ToString());
         options.OnPassed?.Invoke(summary);
         return summary;
 
         CallResult Execute(object? system, Invocation call) => (CallResult)_subject.Execute(system, call)!;
 
-        CallResult[] RunAlone(Invocation[] calls, int _) =>
+        CallResult[] RunAlone(Invocation[] calls, int variant, bool preempts) =>
             [
                 .. runner
                     .Run(new([], [calls], []), 1, static _ => false)[0]
@@ -75,27 +126,60 @@ internal sealed class SequentialTest
             ];
     }
 
-    /// <summary>It is static, because the sandbox copies all that the function captures.</summary>
+    // These functions are static, because the sandbox copies all that their lambdas capture.
+    private static Func<object?, object?[], object?> Finishing(
+        ResultReader reader,
+        Func<object?, object?[], object?> execute,
+        Type declared
+    ) => (system, arguments) => reader.Finish(execute(system, arguments), declared);
+
     private static Func<object?, object?, object?> Bind(ResultReader reader, Func<object?, object?[], object?>[] operations) =>
         (system, input) =>
         {
             var call = (Invocation)input!;
-            if (call.Pause is not { } time)
+            if (call.IsOperation)
             {
-                return reader.Call(operations[call.Operation], system, call.Arguments);
+                return reader.Call(() => operations[call.Operation](system, call.Arguments));
             }
 
-            VirtualHost.Current!.Paused += time;
-            return ResultReader.Done;
+            if (call.Pause is { } time)
+            {
+                VirtualHost.Current!.Paused += time;
+            }
+            else if (ControlledThread.Current is { } thread)
+            {
+                thread.Scheduler.Settle(thread);
+            }
+            else
+            {
+                Thread.Sleep(s_settleTime);
+            }
+
+            return CallResult.Done;
         };
+
+    private static Action<object?> Checking(Func<object?, object?[], object?>[] invariants, string[] names) =>
+        system =>
+        {
+            foreach (var (invariant, name) in invariants.Zip(names))
+            {
+                if (invariant(system, []) is false)
+                {
+                    throw new BrokenInvariantException(name);
+                }
+            }
+        };
+
+    private Func<object?, object?[], object?>[] Finishing(OperationSpec[] operations) =>
+        Array.ConvertAll(operations, one => Finishing(_reader, one.Execute, one.Source.Method.ReturnType));
 
     private IEnumerable<Invocation> Shrink(Invocation call)
     {
-        if (call.Pause is { } time)
+        if (!call.IsOperation)
         {
-            return time.TotalSeconds > 1 ? [Invocation.PauseOf(time / 2)] : [];
+            return call.Pause is { TotalSeconds: > 1 } time ? [Invocation.PauseOf(time / 2)] : [];
         }
 
-        return _operations[call.Operation].Arguments.Shrinker(call.Arguments).Select(simpler => call with { Arguments = simpler });
+        return _arguments[call.Operation].Shrinker(call.Arguments).Select(simpler => call with { Arguments = simpler });
     }
 }

@@ -83,6 +83,10 @@ internal sealed class Shape
 
     public bool HasOwnHash { get; }
 
+    /// <summary>The names for <see cref="MembersOf"/>.</summary>
+    public IEnumerable<string> MemberNames =>
+        _type.IsVariableBoundArray ? Enumerable.Repeat("Length", _type.GetArrayRank()) : _members.Select(static member => member.Name);
+
     public bool IsInlineArray => _inlineItems is not null;
 
     /// <summary>Whether it derives from a collection of the base library, which holds its items.</summary>
@@ -167,7 +171,7 @@ internal sealed class Shape
         }
     }
 
-    private static IEnumerable<Type> Lineage(Type type)
+    public static IEnumerable<Type> Lineage(Type type)
     {
         for (var level = type; level is not null; level = level.BaseType)
         {

@@ -60,6 +60,7 @@ internal static class Accesses
         var isShared = (space, type.Name) switch
         {
             _ when type.IsArray => true,
+            ("Microsoft.FSharp.Core", "FSharpRef`1") => callee.Name != ".ctor",
             ("System.Timers" or "System.Threading", "Timer" or "PeriodicTimer") or ("System.Net.Http", "HttpClient") => true,
             ("System.Threading", "CancellationTokenSource") when callee is { Name: ".ctor", HasParameters: true } => true,
             (
@@ -118,6 +119,7 @@ internal static class Accesses
             type.Name is "Interlocked" or "Volatile" ? KindOf(Resolve(callee.ReturnType, type, callee)) : MetadataType.Void
         )
         {
+            Ordering = Orderings.OfCall(callee),
             Awaits =
                 (space, type.Name) is ("System.Threading.Tasks", "Task" or "Task`1" or "ValueTask" or "ValueTask`1")
                 || (space == "System.Runtime.CompilerServices" && callee.Name is "get_IsCompleted" or "SetResult" or "SetException"),
@@ -237,7 +239,12 @@ internal static class Accesses
 
         public bool Awaits { get; init; }
 
+        public Ordering Ordering { get; init; }
+
         public SiteTraits Traits =>
-            (IsWrite ? SiteTraits.Writes : default) | (Awaits ? SiteTraits.Awaits : default) | (Synchronizes ? default : SiteTraits.Plain);
+            (IsWrite ? SiteTraits.Writes : default)
+            | (Awaits ? SiteTraits.Awaits : default)
+            | (Ordering == Ordering.None ? default : SiteTraits.Orders)
+            | (Synchronizes ? default : SiteTraits.Plain);
     }
 }

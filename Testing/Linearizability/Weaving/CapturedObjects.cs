@@ -13,10 +13,16 @@ namespace Wetware.Linearizability.Weaving;
 /// </remarks>
 internal sealed class CapturedObjects
 {
+    /// <summary>Looking for changes costs as much as undoing them, so after this many runs, only one of so many does.</summary>
+    private const int WatchPeriod = 32;
+
     private readonly List<(string Name, StaticSnapshot State)> _restored = [];
     private readonly List<(string Name, StaticSnapshot State)> _shared = [];
     private readonly List<string> _unrestorable = [];
+    private readonly List<(object Scope, FieldInfo Field)> _numbers = [];
+    private readonly HashSet<string> _reset = [];
     private bool _keepsAll;
+    private long _runs;
 
     /// <param name="functions">The copies of the test's functions.</param>
     /// <param name="sandbox">The rewritten code.</param>
@@ -63,6 +69,12 @@ internal sealed class CapturedObjects
                     .SelectMany(static one => one.State.Shared.Select(part => $"{one.Name} (with a {Site.Plain(part.Name)})"))
             );
 
+    /// <summary>The variables that some run has changed, and the next has not inherited.</summary>
+    public IEnumerable<string> Reset => _keepsAll ? [] : _reset;
+
+    /// <summary>Null while nothing is reset.</summary>
+    public CapturedCounters? Counters => _keepsAll ? null : field ??= new([.. _numbers]);
+
     /// <summary>The number of fields and arrays that were restored, over all runs.</summary>
     public long Restored { get; private set; }
 
@@ -70,11 +82,19 @@ internal sealed class CapturedObjects
     public void Restore()
     {
         _keepsAll = _keepsAll || (_restored.Count > 0 && _shared.Exists(static one => one.State.HasChanged));
-        foreach (var (_, state) in _keepsAll ? [] : _restored)
+        var watches = ++_runs < WatchPeriod || _runs % WatchPeriod == 0;
+        foreach (var (name, state) in _keepsAll ? [] : _restored)
         {
+            if (watches && !_reset.Contains(name) && state.HasChanged)
+            {
+                _reset.Add(name);
+            }
+
             state.Restore();
             Restored += state.Size;
         }
+
+        Counters?.BeginRun();
     }
 
     /// <summary>Finds the objects whose fields are captured variables: closures, and the instance of the test's class.</summary>
@@ -124,6 +144,7 @@ internal sealed class CapturedObjects
         else if (!field.Name.StartsWith("<>", StringComparison.Ordinal))
         {
             _restored.Add((name, state));
+            _numbers.AddRange(CapturedCounters.CanCount(field.FieldType) ? [(scope, field)] : []);
         }
     }
 }

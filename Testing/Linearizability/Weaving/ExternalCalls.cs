@@ -60,4 +60,32 @@ internal static class ExternalCalls
         : MemberNames.Has(["WriteAll", "AppendAll"], callee.Name) ? Use.Write
         : MemberNames.Has(["Read", "Copy", "OpenRead", "OpenText"], callee.Name) ? Use.Read
         : Use.None;
+
+    /// <summary>
+    /// The name in F# of a call that uses the real thread pool or real timers, because FSharp.Core is not rewritten; null for any other call.
+    /// </summary>
+    public static string? NameInFSharp(MethodReference callee) =>
+        (HookTable.NamespaceOf(callee.DeclaringType), callee.DeclaringType.Name, callee.Name) switch
+        {
+            ("Microsoft.FSharp.Control", "FSharpMailboxProcessor`1", _) => "MailboxProcessor",
+            (
+                "Microsoft.FSharp.Control",
+                "FSharpAsync",
+                "Sleep"
+                    or "Start"
+                    or "StartAsTask"
+                    or "StartChild"
+                    or "StartChildAsTask"
+                    or "RunSynchronously"
+                    or "Parallel"
+                    or "Sequential"
+                    or "Choice"
+                    or "SwitchToThreadPool"
+                    or "SwitchToNewThread"
+                    or "AwaitWaitHandle"
+                    or "AwaitIAsyncResult"
+            ) => $"Async.{callee.Name}",
+            ("Microsoft.FSharp.Collections", "Parallel", _) => "Array.Parallel",
+            _ => null,
+        };
 }

@@ -21,6 +21,9 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
     private const int Escaping = (int)(TaskCreationOptions.LongRunning | TaskCreationOptions.PreferFairness);
 
     private readonly List<Instruction> _code = [];
+
+    /// <summary>Null outside the user's code.</summary>
+    private LocationProbes? _locations;
     private SequencePoint? _line;
     private bool _isAsserted;
     private bool _isPause;
@@ -32,7 +35,7 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
     private bool IsInLibrary => hooks.IsBaseLibrary(method.Module.Assembly.Name);
 
     /// <param name="tracksStatics">Whether a static constructor tells the <see cref="Sandbox"/> of its start and its end.</param>
-    /// <param name="marksStatements">Whether each statement and branch reports that it is reached.</param>
+    /// <param name="marksStatements">Whether each statement and branch reports that it is reached, and each access its target.</param>
     public void Weave(bool tracksStatics, bool marksStatements)
     {
         var body = method.Body;
@@ -44,6 +47,7 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         // Unoptimized code compiles fastest, and keeps every frame and line in stack traces.
         method.NoInlining = method.NoOptimization = true;
         method.AggressiveInlining = method.AggressiveOptimization = false;
+        _locations = marksStatements ? new(method, hooks) : null;
         body.SimplifyMacros();
         if (method.IsSynchronized)
         {
@@ -205,12 +209,13 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         }
         else if (!IsOwnStruct(instruction) && Accesses.OfMemory(instruction, previous) is { } access)
         {
-            Probe(Probes.Point, access);
+            _code.AddRange(_locations?.OfAccess(instruction, previous, access.IsWrite) ?? []);
+            Probe(Probes.Point, access with { Ordering = Orderings.OfMemory(group, access.IsWrite) });
             _code.AddRange(access.IsWrite ? [.. Show(access), .. Tearing(group, access) ?? group] : [.. group, .. Show(access)]);
         }
         else
         {
-            _code.AddRange(group);
+            _code.AddRange([.. _locations?.OfHolder(instruction) ?? [], .. group]);
         }
     }
 
@@ -277,7 +282,7 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
                 callee,
                 factory,
                 nameof(Probes.Factory),
-                new("publish the factory's result", false, MetadataType.Void) { Synchronizes = true }
+                new("publish the factory's result", false, MetadataType.Void) { Synchronizes = true, Ordering = Ordering.Library }
             );
         }
 
@@ -302,6 +307,14 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
             isWatched |= memory is not null;
         }
 
+        if (
+            _locations is { } locations
+            && callee is { HasParameters: true, DeclaringType.FullName: "System.Threading.Volatile" or "System.Threading.Interlocked" }
+        )
+        {
+            Beneath(callee, 1, () => _code.AddRange(locations.OfAtomic(callee)));
+        }
+
         if (isWatched)
         {
             var isPoint = access is not null || isOpaque;
@@ -313,7 +326,16 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         }
         else if (callee.Name is "AwaitUnsafeOnCompleted" or "AwaitOnCompleted")
         {
-            Probe(Probes.Point, new("await", false, MetadataType.Void) { Synchronizes = true, Awaits = true }, isAwait: true);
+            Probe(
+                Probes.Point,
+                new("await", false, MetadataType.Void)
+                {
+                    Synchronizes = true,
+                    Awaits = true,
+                    Ordering = Ordering.Library,
+                },
+                isAwait: true
+            );
         }
         else if (
             space == "System.Runtime.CompilerServices"
@@ -323,6 +345,7 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
             _code.Add(hooks.Call(Probes.Guard));
         }
 
+        _code.AddRange(Orderings.EndsAwait(callee) ? [hooks.Call(BarrierProbes.Resume)] : []);
         var capturesContext = space == "System" && callee is { Name: ".ctor", DeclaringType.Name: "Progress`1" };
         _code.AddRange(capturesContext ? [hooks.Call(ContextHooks.BeginCapture)] : []);
         _code.AddRange(Replacement(group[^1].OpCode.Code, callee, constraint) ?? ThroughStream(callee) ?? group);
@@ -372,6 +395,10 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         if (ExternalCalls.LeavesProcess(callee))
         {
             Probe(Probes.External, access);
+        }
+        else if (ExternalCalls.NameInFSharp(callee) is { } name)
+        {
+            Probe(Probes.FSharpCall, access with { Action = name });
         }
         else if (ExternalCalls.MayCompileRegex(callee))
         {
@@ -572,6 +599,7 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
             IsAwait = isAwait,
             IsAsserted = _isAsserted,
             IsPause = _isPause,
+            Ordering = access.Ordering,
             IsFlag = access.Value == MetadataType.Boolean,
         };
         return Create(OpCodes.Ldc_I4, register(site, access.Traits).Value);

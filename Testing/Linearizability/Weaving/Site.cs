@@ -1,3 +1,5 @@
+using Wetware.Linearizability.Scheduling;
+
 namespace Wetware.Linearizability.Weaving;
 
 /// <summary>An instruction before which threads can switch.</summary>
@@ -29,6 +31,11 @@ internal sealed record Site(string Action, string Method, string? File, int Line
 
     /// <summary>Whether the call is a sleep, or a delay that the code waits for. See <see cref="CallResults.IsPause"/>.</summary>
     public bool IsPause { get; init; }
+
+    public Ordering Ordering { get; init; }
+
+    /// <summary>The field that is read or written here, with its class; null for any other site.</summary>
+    public string? Field => Action.Split(' ') is ["read" or "write", not "element" and var name] ? $"{Class}.{name}" : null;
 
     /// <summary>Whether the value that is read or written here is a boolean.</summary>
     public bool IsFlag { get; init; }

@@ -1,0 +1,161 @@
+using Wetware.Core;
+using Wetware.Linearizability.Fuzzing;
+
+namespace Wetware.Linearizability.Sequential;
+
+/// <summary>Runs calls with one thread, and learns from such runs which parts of their results are unstable.</summary>
+internal sealed class SequentialRuns(ResultReader reader, RunAlone<Invocation, CallResult> runAlone, UnstableParts[] unstable)
+{
+    /// <summary>The number of runs that look for each cause of a difference.</summary>
+    private const int Trials = 16;
+
+    private bool _mayHaveBackground;
+    private bool _isControlled;
+
+    /// <summary>
+    /// Whether some result has depended on when background work runs. From then on, that work ends after each call, so that it cannot race.
+    /// </summary>
+    public bool SettlesEachCall { get; private set; }
+
+    /// <summary>
+    /// Set once results after a pause have differed with one thread. For example, a cache removes expired entries in the background, so
+    /// its count depends on that work only after a pause.
+    /// </summary>
+    public Gap? PauseGap { get; private set; }
+
+    /// <summary>Grows with everything that is learned.</summary>
+    public int Knowledge => unstable.Sum(static one => one.Count) + (SettlesEachCall ? 1 : 0) + (PauseGap is null ? 0 : 1);
+
+    /// <summary>The results that count as right, until a call blocks.</summary>
+    public CallResult[] Run(Invocation[] calls) => Run(calls, _ => SettlesEachCall);
+
+    /// <summary>Notes the parts of a result that have changed since its call returned.</summary>
+    public void Reread(Invocation call, CallResult result)
+    {
+        if (result.Value is not null)
+        {
+            unstable[call.Operation].AddLive(reader.ChangesOf(result));
+        }
+    }
+
+    /// <summary>Looks for other causes than a race, for calls whose results no order has explained.</summary>
+    /// <param name="calls">The closest order.</param>
+    /// <param name="lengthMin">The number of calls up to the one that does not fit.</param>
+    /// <exception cref="InvalidOperationException">A whole result is random.</exception>
+    public void Investigate(Invocation[] calls, int lengthMin)
+    {
+        var usual = Run(calls, _ => _mayHaveBackground);
+        for (var trial = 1; trial <= Trials; trial++)
+        {
+            // The runs end after different calls, so that a returned part also shows a change that a later call undoes.
+            FindRandom(calls, usual, Run(calls[..Math.Min(calls.Length, lengthMin + trial - 1)], _ => _mayHaveBackground, trial));
+        }
+
+        var random = new Prng(1);
+        for (var trial = 0; trial < Trials && _mayHaveBackground; trial++)
+        {
+            var chance = trial % 4 / 4.0;
+            FindProgress(calls, usual, Run(calls, _ => random.Chance(chance)));
+        }
+
+        for (var trial = 1; trial <= Trials && PauseGap is null && HasPause(calls, calls.Length); trial++)
+        {
+            if (
+                FirstDifference(calls, Run(calls), Run(calls, _ => SettlesEachCall, trial, preempts: true)) is { } at
+                && HasPause(calls, at)
+            )
+            {
+                GiveUpPauses();
+            }
+        }
+    }
+
+    private static bool HasPause(Invocation[] calls, int length) => calls.Take(length).Any(static call => call.Pause is not null);
+
+    private void GiveUpPauses() => PauseGap = new(GapKinds.TimeAssumption, "a wrong result");
+
+    private void FindRandom(Invocation[] calls, CallResult[] usual, CallResult[] other)
+    {
+        while (FirstDifference(calls, usual, other) is { } at)
+        {
+            var parts = unstable[calls[at].Operation].Unexplained(usual[at], other[at]);
+            if (parts[0].Path.Length > 0)
+            {
+                parts.ForEach(unstable[calls[at].Operation].AddRandom);
+                continue;
+            }
+
+            if (HasPause(calls, at))
+            {
+                GiveUpPauses();
+                return;
+            }
+
+            throw new InvalidOperationException(
+                $"the class is not deterministic even with one thread, so it cannot be its own model: after [{string.Join("; ", calls.Take(at).TakeLast(Limits.ExplainedOperationsMax))}], "
+                    + $"{calls[at]} gave {ValueText.Of(usual[at])} on one instance, and {ValueText.Of(other[at])} on another. "
+                    + "Return no time or random value as a whole result, share no state between instances, or write a Model"
+                    + (_isControlled ? "" : ". If the class starts tasks or threads, use Explore, which schedules them too")
+            );
+        }
+    }
+
+    private void FindProgress(Invocation[] calls, CallResult[] usual, CallResult[] other)
+    {
+        if (FirstDifference(calls, usual, other) is not { } at)
+        {
+            return;
+        }
+
+        if (HasPause(calls, at))
+        {
+            GiveUpPauses();
+            return;
+        }
+
+        // On real threads, waiting after each call would make the test too slow.
+        SettlesEachCall = _isControlled;
+        var parts = unstable[calls[at].Operation];
+        parts.Unexplained(usual[at], other[at]).ForEach(part => parts.AddProgress(part, other[at]));
+    }
+
+    private int? FirstDifference(Invocation[] calls, CallResult[] usual, CallResult[] other)
+    {
+        for (var at = 0; at < Math.Min(usual.Length, other.Length); at++)
+        {
+            if (usual[at].Text != other[at].Text && unstable[calls[at].Operation].Unexplained(usual[at], other[at]).Count > 0)
+            {
+                return at;
+            }
+        }
+
+        return null;
+    }
+
+    /// <param name="calls">The calls.</param>
+    /// <param name="settles">Whether background work ends before a call.</param>
+    /// <param name="variant">Decides the random numbers and the time.</param>
+    /// <param name="preempts">Whether the threads that the object starts are interleaved at random.</param>
+    private CallResult[] Run(Invocation[] calls, Predicate<Invocation> settles, int variant = 0, bool preempts = false)
+    {
+        var planned = new List<(Invocation Call, bool IsAdded)>(calls.Length);
+        foreach (var call in calls)
+        {
+            planned.AddRange(settles(call) ? [(Invocation.Settle, true), (call, false)] : [(call, false)]);
+        }
+
+        var results = new List<CallResult>(calls.Length);
+        foreach (var ((call, isAdded), result) in planned.Zip(runAlone([.. planned.Select(static one => one.Call)], variant, preempts)))
+        {
+            if (!isAdded)
+            {
+                results.Add(result);
+                Reread(call, result);
+                _isControlled |= result.IsSettled is not null;
+                _mayHaveBackground |= call.IsOperation && result.IsSettled != true;
+            }
+        }
+
+        return [.. results];
+    }
+}

@@ -1,0 +1,90 @@
+using Wetware.Linearizability.Scheduling;
+
+namespace Wetware.Linearizability.Sequential;
+
+/// <summary>The parts of one operation's results that may differ from those of one thread although the class is correct.</summary>
+/// <remarks>
+/// <c>Pay</c> returns <c>Receipt(Number, Time, Customer)</c>. The time differs between runs, so it is random, and is never compared. The next
+/// payment changes the customer's points, so they are live: another thread may change them before the caller has read them. They are
+/// compared only if no other call overlaps. The number is always compared.
+/// </remarks>
+/// <param name="acceptsProgress">Whether a result may depend on when background work has run, even after that work has ended.</param>
+internal sealed class UnstableParts(bool acceptsProgress)
+{
+    private readonly HashSet<string> _live = [];
+    private readonly HashSet<string> _random = [];
+    private readonly HashSet<string> _progress = [];
+
+    public enum Match
+    {
+        Different,
+        Same,
+
+        /// <summary>Background work was at another point than with one thread, so later results may differ too.</summary>
+        Diverged,
+    }
+
+    public int Count => _live.Count + _random.Count + _progress.Count;
+
+    public bool ShowsProgress => _progress.Count > 0;
+
+    public void AddLive(List<Content.Difference> changes) => _live.UnionWith(changes.Select(static one => one.Path));
+
+    public void AddRandom(Content.Difference part) => _random.Add(part.Path);
+
+    /// <summary>Notes a part that depends on when background work runs, unless that work had ended.</summary>
+    public void AddProgress(Content.Difference part, CallResult result)
+    {
+        if (MayShowProgress(result))
+        {
+            _progress.Add(part.Path);
+        }
+    }
+
+    /// <summary>The differences of two results with one thread that nothing known explains.</summary>
+    public List<Content.Difference> Unexplained(CallResult one, CallResult other) =>
+        one.Content.DifferencesFrom(other.Content).FindAll(part => !Has(_random, part) && !IsPrivateState(part));
+
+    /// <param name="expected">The result with one thread.</param>
+    /// <param name="actual">The result that is judged.</param>
+    /// <param name="isAlone">Whether no other call has overlapped it.</param>
+    /// <param name="leftOut">Receives each difference that is excused, with the reason.</param>
+    public Match Compare(CallResult expected, CallResult actual, bool isAlone, List<string> leftOut)
+    {
+        var match = Match.Same;
+        foreach (var part in expected.Content.DifferencesFrom(actual.Content))
+        {
+            if (Has(_random, part))
+            {
+                leftOut.Add($"{part}, which differs between runs");
+            }
+            else if (IsPrivateState(part))
+            {
+                leftOut.Add("the private fields of an object that later calls change");
+            }
+            else if (Has(_live, part) && (!isAlone || actual.IsSettled == false))
+            {
+                leftOut.Add($"{part} while other threads could change it");
+            }
+            else if (Has(_progress, part) && MayShowProgress(actual))
+            {
+                leftOut.Add($"{part} while background work could change it, and the calls after that");
+                match = Match.Diverged;
+            }
+            else
+            {
+                return Match.Different;
+            }
+        }
+
+        return match;
+    }
+
+    private static bool Has(HashSet<string> paths, Content.Difference part) => paths.Count > 0 && paths.Any(part.IsWithin);
+
+    /// <summary>A handle leads to the private state of its owner, such as a count of spins, which no order of calls explains.</summary>
+    private bool IsPrivateState(Content.Difference part) => part.IsPrivate && _live.Count > 0;
+
+    private bool MayShowProgress(CallResult result) =>
+        (acceptsProgress || result.IsSettled != true) && !DiscardedTasks.IndicatesBug(result.Thrown);
+}

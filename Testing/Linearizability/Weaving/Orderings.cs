@@ -1,0 +1,51 @@
+using Mono.Cecil;
+using Mono.Cecil.Cil;
+using Wetware.Linearizability.Scheduling;
+
+namespace Wetware.Linearizability.Weaving;
+
+/// <summary>Says how instructions order memory.</summary>
+internal static class Orderings
+{
+    /// <param name="group">A load or a store, preceded by its IL prefixes.</param>
+    /// <param name="isWrite">Whether it is a store.</param>
+    public static Ordering OfMemory(Instruction[] group, bool isWrite)
+    {
+        if (!Array.Exists(group, static one => one.OpCode == OpCodes.Volatile))
+        {
+            return Ordering.None;
+        }
+
+        return isWrite ? Ordering.Release : Ordering.Acquire;
+    }
+
+    /// <summary>For a call of the base library before which threads can switch.</summary>
+    public static Ordering OfCall(MethodReference callee) =>
+        (HookTable.NamespaceOf(callee.DeclaringType), callee.DeclaringType.Name, callee.Name) switch
+        {
+            ("System.Threading", _, "MemoryBarrier" or "MemoryBarrierProcessWide" or "ReadBarrier" or "WriteBarrier") => Ordering.Fence,
+            (_, "Volatile" or "Thread", "Read" or "VolatileRead") => Ordering.Acquire,
+            (_, "Volatile" or "Thread", "Write" or "VolatileWrite") => Ordering.Release,
+            (_, "Interlocked" or "ImmutableInterlocked", _) => Ordering.Atomic,
+            (_, "Monitor" or "Lock" or "Scope" or "SpinLock" or "ReaderWriterLockSlim", not "Wait" and var name) => OfLock(name),
+            (_, "Thread", "Start" or "UnsafeStart" or "Join" or "get_IsAlive" or "get_ThreadState" or "Interrupt") => Ordering.Library,
+            (_, "Thread" or "SpinWait" or "ThreadLocal`1" or "AsyncLocal`1", _) => Ordering.None,
+            (_, "Lazy`1" or "ArrayPool`1" or "MemoryPool`1" or "ConditionalWeakTable`2", _) => Ordering.Library,
+            ("System.Runtime.CompilerServices", not "Unsafe", _) or ("System.Collections.Concurrent" or "System.Timers", _, _) =>
+                Ordering.Library,
+            var (space, _, _) => space.StartsWith("System.Threading", StringComparison.Ordinal) ? Ordering.Library : Ordering.None,
+        };
+
+    public static bool EndsAwait(MethodReference callee) =>
+        callee.Name == "GetResult" && HookTable.NamespaceOf(callee.DeclaringType) == "System.Runtime.CompilerServices";
+
+    private static Ordering OfLock(string method)
+    {
+        if (method.Contains("Enter", StringComparison.Ordinal))
+        {
+            return Ordering.Lock;
+        }
+
+        return method.StartsWith("Exit", StringComparison.Ordinal) || method == "Dispose" ? Ordering.Release : Ordering.None;
+    }
+}

@@ -1,0 +1,233 @@
+using System.Buffers;
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using static Wetware.Linearizability.Tests.Scenarios;
+
+namespace Wetware.Linearizability.Tests;
+
+/// <summary>Plain fields that nothing orders are listed, and the idioms that the memory model of .NET allows are not.</summary>
+public sealed class BarrierTests
+{
+    private static readonly ExploreOptions s_options = Strict with { Programs = 5 };
+
+    /// <summary>What a writer does, and what a reader does at the same time.</summary>
+    private static readonly Dictionary<string, (Action<Shared> Writer, Action<Shared> Reader)> s_wrong = new(StringComparer.Ordinal)
+    {
+        ["plain flag"] = (one => one.Publish(() => one.Flag = true), one => one.Use(one.Flag)),
+        ["no release"] = (one => one.Publish(() => one.Flag = true), one => one.Use(Volatile.Read(ref one.Flag))),
+        ["no acquire"] = (one => one.Publish(() => Volatile.Write(ref one.Flag, true)), one => one.Use(one.Flag)),
+        ["no acquire before an element"] = (one => one.Enqueue(), one => Assert.True(one.Count == 0 || one.Slots[0].Item == 1)),
+        ["no acquire before a reference"] = (one => one.Install(), one => _ = one.Count > 0 ? one.Node!.Value : 0),
+        ["a reference as the flag of another field"] = (one => one.Publish(() => one.Node = new()), one => one.Use(one.Node is not null)),
+        ["double check of a flag"] = (one => one.InitializeByFlag(), one => one.InitializeByFlag()),
+        ["spin on a plain read"] = (one => Volatile.Write(ref one.Flag, true), one => one.Spin()),
+        ["field of a struct"] = (one => one.Slots[1].Set(), one => one.Use(one.Slots[1].Item == 2)),
+        ["static field"] = (_ => Shared.Mode = 1, one => one.Use(Shared.Mode == 2)),
+        ["seqlock without a barrier"] = (one => one.WriteVersioned(), one => one.ReadVersioned(static () => { })),
+    };
+
+    private static readonly Dictionary<string, (Action<Shared> Writer, Action<Shared> Reader)> s_right = new(StringComparer.Ordinal)
+    {
+        ["volatile flag"] = (one => one.Publish(() => one.VolatileFlag = true), one => one.Use(one.VolatileFlag)),
+        ["Volatile"] = (one => one.Publish(() => Volatile.Write(ref one.Flag, true)), one => one.Use(Volatile.Read(ref one.Flag))),
+        ["fences"] = (one => one.Publish(one.SetAfterFence), one => one.Use(one.GetBeforeFence())),
+        ["lock"] = (one => Locked(one, () => one.Data++), one => Locked(one, () => one.Data++)),
+        ["published object"] = (one => one.Node = new() { Value = 1 }, one => _ = one.Node?.Value),
+        ["published collection"] = (one => one.Nodes = [new() { Value = 1 }], one => _ = one.Nodes.Sum(static node => node.Value)),
+        ["lazy reference"] = (one => _ = (one.Node ??= new() { Value = 1 }).Value, one => _ = (one.Node ??= new() { Value = 1 }).Value),
+        ["double check of a reference"] = (one => one.InitializeByReference(), one => one.InitializeByReference()),
+        ["cached hash code"] = (one => one.Hash(), one => one.Hash()),
+        ["counter with a plain read"] = (one => Interlocked.Increment(ref one.Count), one => one.Use(one.Count == 2)),
+        ["compare and swap"] = (one => one.Double(), one => one.Double()),
+        ["peek before a lock"] = (
+            one => Locked(one, () => one.Data = 1),
+            one => Locked(one.Data < 2 ? one : new object(), () => one.Data = 2)
+        ),
+        ["seqlock"] = (one => one.WriteVersioned(), one => one.ReadVersioned(static () => Interlocked.MemoryBarrier())),
+        ["concurrent queue"] = (one => one.Publish(() => one.Queue.Enqueue(1)), one => one.Use(one.Queue.TryDequeue(out _))),
+        ["task"] = (one => one.Publish(one.Done.SetResult), one => one.Use(one.Done.Task.IsCompleted)),
+        ["await"] = (one => one.AwaitAsync().Wait(), _ => { }),
+        ["lazy value"] = (one => one.Use(one.Lazy.Value), one => one.Use(one.Lazy.Value)),
+        ["pooled array"] = (_ => Shared.Borrow(), _ => Shared.Borrow()),
+        ["neighbouring elements"] = (one => one.Slots[0].Set(), one => one.Slots[1].Set()),
+        ["field of the thread"] = (_ => Shared.Own++, _ => Shared.Own++),
+    };
+
+    public static TheoryData<string> Wrong => [.. s_wrong.Keys];
+
+    public static TheoryData<string> Right => [.. s_right.Keys];
+
+    [Theory]
+    [MemberData(nameof(Wrong))]
+    public void A_missing_barrier_is_listed_also_in_a_strict_test(string name)
+    {
+        var (writer, reader) = s_wrong[name];
+        Assert.Contains(Passes(() => RunAsync(writer, reader), s_options).Unchecked, static gap => gap.Kind == GapKinds.MissingBarrier);
+    }
+
+    [Theory]
+    [MemberData(nameof(Right))]
+    public void A_correct_idiom_is_not(string name)
+    {
+        var (writer, reader) = s_right[name];
+        Assert.NotEqual(0, Passes(() => RunAsync(writer, reader), s_options with { Rejects = GapKinds.MissingBarrier }).Runs);
+    }
+
+    [Fact]
+    public void On_request_it_fails_with_both_places_and_a_trace()
+    {
+        var test = Linearizable.Of(() => new Shared()).Operation(one => one.Flag).Operation(one => one.Flag = true);
+        Assert.Matches(
+            @"(?s)^missing barrier: nothing orders 'write Flag' at BarrierTests\.cs:\d+ and '\w+ Flag' at .*make the field volatile.*interleaving:",
+            Classes.Fails(test, Classes.Brief with { Rejects = GapKinds.MissingBarrier })
+        );
+        Assert.Throws<ArgumentException>(() =>
+            Classes.Passes(test, new() { Rejects = GapKinds.MissingBarrier, Accepts = GapKinds.MissingBarrier })
+        );
+    }
+
+    private static Task RunAsync(Action<Shared> writer, Action<Shared> reader)
+    {
+        var one = new Shared();
+        return InParallelAsync(() => writer(one), () => reader(one));
+    }
+
+    private struct Slot
+    {
+        public int Item;
+
+        public void Set() => Item = 1;
+    }
+
+    private sealed class Node
+    {
+        public int Value { get; set; }
+    }
+
+    private sealed class Shared
+    {
+        public static int Mode;
+
+        [ThreadStatic]
+        public static int Own;
+
+        public int Data;
+        public int Count;
+        public bool Flag;
+        public volatile bool VolatileFlag;
+
+        public Shared() => Lazy = new(() => ++Data > 0);
+
+        public Node? Node { get; set; }
+
+        public ImmutableArray<Node> Nodes { get; set; } = [];
+
+        public Slot[] Slots { get; } = new Slot[2];
+
+        public ConcurrentQueue<int> Queue { get; } = [];
+
+        public TaskCompletionSource Done { get; } = new();
+
+        public Lazy<bool> Lazy { get; }
+
+        public static void Borrow()
+        {
+            var array = ArrayPool<int>.Shared.Rent(1);
+            array[0]++;
+            ArrayPool<int>.Shared.Return(array);
+        }
+
+        public void Publish(Action signal)
+        {
+            Data = 1;
+            signal();
+        }
+
+        public void Use(bool isReady) => Assert.True(!isReady || Data == 1);
+
+        public void Enqueue()
+        {
+            Slots[0].Item = 1;
+            Volatile.Write(ref Count, 1);
+        }
+
+        public void Install()
+        {
+            Node = new();
+            Volatile.Write(ref Count, 1);
+        }
+
+        public void SetAfterFence()
+        {
+            Thread.MemoryBarrier();
+            Flag = true;
+        }
+
+        public bool GetBeforeFence()
+        {
+            var flag = Flag;
+            Thread.MemoryBarrier();
+            return flag;
+        }
+
+        public void InitializeByFlag()
+        {
+            if (!Flag)
+            {
+                Locked(this, () =>
+                {
+                    Node ??= new();
+                    Flag = true;
+                });
+            }
+
+            Assert.NotNull(Node);
+        }
+
+        public void InitializeByReference()
+        {
+            if (Node is null)
+            {
+                Locked(this, () => Node ??= new() { Value = 1 });
+            }
+
+            Assert.Equal(1, Node!.Value);
+        }
+
+        public void Spin()
+        {
+            while (!Flag) { }
+        }
+
+        public int Hash() => Data != 0 ? Data : Data = 31;
+
+        public void Double()
+        {
+            for (var seen = Count; Interlocked.CompareExchange(ref Count, (2 * seen) + 1, seen) != seen; seen = Count) { }
+        }
+
+        public void WriteVersioned()
+        {
+            Interlocked.Increment(ref Count);
+            Slots[0].Item = 1;
+            Slots[1].Item = 1;
+            Interlocked.Increment(ref Count);
+        }
+
+        public void ReadVersioned(Action barrier)
+        {
+            var version = Volatile.Read(ref Count);
+            var difference = Slots[0].Item - Slots[1].Item;
+            barrier();
+            Assert.True(difference == 0 || version == 1 || version != Volatile.Read(ref Count));
+        }
+
+        public async Task AwaitAsync()
+        {
+            var other = Task.Run(() => Count = 1);
+            Data = 1;
+            await other;
+            Use(Count == 1);
+        }
+    }
+}

@@ -1,0 +1,16 @@
+namespace Wetware.Linearizability.Tests;
+
+/// <summary>Explores classes without a model, strictly and with a small budget.</summary>
+internal static class Classes
+{
+    public static ExploreOptions Brief { get; } = Scenarios.Strict with { Programs = 24, Schedules = 10 };
+
+    public static FuzzSummary Passes<T>(Linearizable<T> test, ExploreOptions? options = null) =>
+        test.Explore(options ?? Brief, TestContext.Current.CancellationToken);
+
+    /// <summary>Returns the report.</summary>
+    public static string Fails<T>(Linearizable<T> test, ExploreOptions? options = null) =>
+        Assert
+            .Throws<LinearizabilityException>(() => Passes(test, options ?? Brief with { Programs = 300, ShrinkSchedules = 500 }))
+            .Message;
+}
