@@ -1,0 +1,165 @@
+using Wetware.Core;
+
+namespace Wetware.Linearizability.Tests.Subjects;
+
+/// <summary>
+/// A generated class with two cells, an operation that updates one, and an operation that reads one. It is correct, unless
+/// <see cref="Fault"/> is planted.
+/// </summary>
+internal sealed record Subject(
+    int Number,
+    Storage Storage,
+    Guard Guard,
+    Update Update,
+    Answer Answer,
+    Show Show,
+    Wait Wait,
+    Fault Fault,
+    Entry Entry
+)
+{
+    /// <summary>Where <see cref="Update.Bounded"/> stops.</summary>
+    public int Limit { get; init; }
+
+    /// <summary>Whether its results are the object that holds the cell, which later calls change.</summary>
+    public bool IsLive => Show is Show.LiveEntity or Show.LiveCollection;
+
+    public bool HasLock => Guard < Guard.CompareAndSwap;
+
+    private bool IsValid =>
+        (HasLock || Storage is Storage.Field or Storage.Array or Storage.Entity)
+        && (Guard != Guard.InterlockedAdd || Update is Update.Increment or Update.Add)
+        && (Show != Show.LiveEntity || Storage == Storage.Entity)
+        && (Show != Show.LiveCollection || Storage == Storage.ConcurrentDictionary)
+        && (Fault is not (Fault.DropLock or Fault.ReadBefore) || HasLock)
+        && (Fault != Fault.ReadAfter || (Answer == Answer.New && !IsLive));
+
+    /// <summary>Consecutive numbers go through all ways to show a result, to wait for it, and to run the test, and in time all their combinations.</summary>
+    public static Subject Draw(ulong seed, int number)
+    {
+        var random = new Prng(seed + (ulong)number);
+        var turn = (int)(seed % 1_000) + number;
+        while (true)
+        {
+            var subject = new Subject(
+                number,
+                Any<Storage>(),
+                Any<Guard>(),
+                Any<Update>(),
+                Any<Answer>(),
+                InTurn<Show>(),
+                InTurn<Wait>(),
+                Any<Fault>(),
+                InTurn<Entry>()
+            )
+            {
+                Limit = random.Between(3, 30),
+            };
+            if (subject.IsValid)
+            {
+                return subject;
+            }
+        }
+
+        T Any<T>()
+            where T : struct, Enum => Enum.GetValues<T>()[random.Between(0, Enum.GetValues<T>().Length - 1)];
+
+        // The numbers of values of these three types have no common factor.
+        T InTurn<T>()
+            where T : struct, Enum => Enum.GetValues<T>()[turn % Enum.GetValues<T>().Length];
+    }
+}
+
+internal enum Storage
+{
+    Field,
+    Array,
+    Entity,
+    Dictionary,
+    ConcurrentDictionary,
+}
+
+internal enum Guard
+{
+    Monitor,
+    Lock,
+    Semaphore,
+    ReaderWriterLock,
+    SpinLock,
+    CompareAndSwap,
+    InterlockedAdd,
+}
+
+internal enum Update
+{
+    Increment,
+    Add,
+    Bounded,
+    Wrap,
+    Mix,
+}
+
+/// <summary>Which value of its cell an update returns.</summary>
+internal enum Answer
+{
+    New,
+    Old,
+    None,
+}
+
+internal enum Show
+{
+    Value,
+    Entity,
+    StampedEntity,
+    EntityWithMethod,
+    LiveEntity,
+    Record,
+    RecordWithLivePart,
+    List,
+    Dictionary,
+    LazyQuery,
+    LiveCollection,
+    Exception,
+    Version,
+    HttpResponse,
+    MemoryStream,
+    ClaimsIdentity,
+    JsonNode,
+}
+
+internal enum Wait
+{
+    None,
+    Task,
+    ValueTask,
+    ConfiguredTask,
+    ConfiguredValueTask,
+    NestedTask,
+    OwnAwaitable,
+    ExtensionAwaitable,
+    FSharpAsync,
+    Stream,
+}
+
+internal enum Fault
+{
+    /// <summary>The update takes no lock.</summary>
+    DropLock,
+
+    /// <summary>The update reads in one atomic step, and writes in another.</summary>
+    SplitAtomic,
+
+    /// <summary>The update reads its cell before it takes the lock.</summary>
+    ReadBefore,
+
+    /// <summary>The update reads its answer after its atomic step.</summary>
+    ReadAfter,
+}
+
+internal enum Entry
+{
+    Explore,
+    Property,
+    Fuzz,
+}
