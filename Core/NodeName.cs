@@ -26,6 +26,13 @@ public static class NodeName
     public static bool Matches(in PeerId peer, ReadOnlySpan<char> text) =>
         text.Length >= DigitsMin && Of(peer).AsSpan().StartsWith(text, StringComparison.OrdinalIgnoreCase);
 
+    /// <summary>Writes the name of a peer as UTF-8, and returns its length.</summary>
+    internal static int Write(in PeerId peer, Span<byte> text)
+    {
+        Invariant.Check((peer.Tail & ((1UL << Bits) - 1)).TryFormat(text, out var length, "x10", CultureInfo.InvariantCulture));
+        return length;
+    }
+
     internal static string Format(ulong number)
     {
         Invariant.Check(number >> Bits == 0);

@@ -31,6 +31,9 @@ internal sealed class FailureDetector
     private readonly SendQueue _sendQueue;
     private readonly Probes _probes;
     private readonly Dictionary<ulong, Doubt> _doubts = [];
+
+    /// <summary>Suspicions that have proved wrong, for reuse. Each lost probe starts one.</summary>
+    private readonly Stack<Doubt> _spares = new();
     private readonly List<ulong> _observers = [];
     private readonly List<ulong> _ended = [];
     private readonly List<ulong> _dead = [];
@@ -219,7 +222,8 @@ internal sealed class FailureDetector
             return null;
         }
 
-        var doubt = new Doubt(record.Record.Seq, since) { NextAlertAt = since + Scaled(_options.AlertMs) };
+        var doubt = _spares.TryPop(out var spare) ? spare : new Doubt();
+        doubt.Begin(record.Record.Seq, since, alertAt: since + Scaled(_options.AlertMs));
         _doubts[tail] = doubt;
         return doubt;
     }
@@ -227,7 +231,13 @@ internal sealed class FailureDetector
     /// <summary>Ends a suspicion that proved wrong, and notifies the observers that shared it.</summary>
     private void End(ulong tail, ulong now)
     {
-        if (!_doubts.Remove(tail, out var doubt) || !_view.Contains(tail))
+        if (!_doubts.Remove(tail, out var doubt))
+        {
+            return;
+        }
+
+        _spares.Push(doubt);
+        if (!_view.Contains(tail))
         {
             return;
         }

@@ -8,8 +8,14 @@ namespace Wetware.Membership.Gossip;
 /// </summary>
 public sealed class Frame
 {
+    private ulong _from;
+
     /// <summary>The sender's short name: the last 64 bits of its peer id.</summary>
-    public ulong From { get; init; }
+    public ulong From
+    {
+        get => _from;
+        init => _from = value;
+    }
 
     /// <summary>The number of a probe that asks for an answer.</summary>
     public uint Ping { get; set; }
@@ -84,4 +90,21 @@ public sealed class Frame
     /// <summary>Whether the frame has more content than the probes and samples that an idle cluster exchanges.</summary>
     internal bool HasNews =>
         Records.Count + Words.Count + Have.Count + Want.Count + Sync.Count + Messages.Count + MessagesHave.Count + MessagesWant.Count > 0;
+
+    /// <summary>Empties the frame for another use. Its lists keep their capacity.</summary>
+    internal void Reset(ulong from)
+    {
+        _from = from;
+        (Ping, Ack, Fingerprint, ViewCount, PullAt, PageNext, SizeEstimate) = (0, 0, 0, 0, 0, 0, 0);
+        (Prune, Graft, IsSampleAnswer) = (false, false, false);
+        Records.Clear();
+        Words.Clear();
+        Have.Clear();
+        Want.Clear();
+        Sync.Clear();
+        Messages.Clear();
+        MessagesHave.Clear();
+        MessagesWant.Clear();
+        Samples.Clear();
+    }
 }

@@ -40,7 +40,7 @@ internal sealed class FrameGate : IDisposable
 
     private GossipCounters Counters => _node.Counters;
 
-    /// <summary>Decrypts, decodes and verifies a frame. Returns false and counts the frame if it is rejected.</summary>
+    /// <summary>Decrypts, decodes and verifies a frame. Returns false and counts the frame if it is rejected. The next call reuses it.</summary>
     internal bool TryOpen(ReadOnlyMemory<byte> bytes, ulong now, [NotNullWhen(true)] out Frame? frame)
     {
         frame = null;
@@ -274,12 +274,10 @@ internal sealed class FrameGate : IDisposable
         if (_node.PeerScores.IsIgnored(frame.From))
         {
             Counters.Ignored++;
-            return new Frame
-            {
-                From = frame.From,
-                Ping = frame.Ping,
-                Ack = frame.Ack,
-            };
+            var probes = (frame.Ping, frame.Ack);
+            frame.Reset(frame.From);
+            (frame.Ping, frame.Ack) = probes;
+            return frame;
         }
 
         OpenRecords(frame);

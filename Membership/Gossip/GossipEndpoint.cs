@@ -217,26 +217,12 @@ public sealed class GossipEndpoint : ISelf, IDisposable
     {
         while (Node.TryTakeOutgoing(out var next))
         {
-            _output.ResetWrittenCount();
-            if (next.To is null)
+            var isWritten = TryWrite(next);
+            Node.Recycle(next.Frame);
+            if (!isWritten)
             {
-                SealHeader.WriteOpen(_output, next.Frame.From);
-                _frames.Write(next.Frame, _output);
-            }
-            else
-            {
-                _plain.ResetWrittenCount();
-                _frames.Write(next.Frame, _plain);
-                if (!Node.TryGet(next.To.Tail, out _))
-                {
-                    _seal.Doubt(next.To, _now);
-                }
-
-                if (!_seal.TrySeal(next.To, Introduces(next.Frame), _plain.WrittenSpan, _now, _output))
-                {
-                    // Key agreement with this member failed, so the frame cannot be encrypted and is dropped.
-                    continue;
-                }
+                // Key agreement with this member failed, so the frame cannot be encrypted and is dropped.
+                continue;
             }
 
             Invariant.Check(_output.WrittenCount <= Limits.FrameBytesMax);
@@ -273,6 +259,26 @@ public sealed class GossipEndpoint : ISelf, IDisposable
 
     /// <summary>Encrypts this node's frames. Tests use it to send frames in this node's name.</summary>
     internal FrameSeal Seal => _seal;
+
+    private bool TryWrite(in Outgoing next)
+    {
+        _output.ResetWrittenCount();
+        if (next.To is null)
+        {
+            SealHeader.WriteOpen(_output, next.Frame.From);
+            _frames.Write(next.Frame, _output);
+            return true;
+        }
+
+        _plain.ResetWrittenCount();
+        _frames.Write(next.Frame, _plain);
+        if (!Node.TryGet(next.To.Tail, out _))
+        {
+            _seal.Doubt(next.To, _now);
+        }
+
+        return _seal.TrySeal(next.To, Introduces(next.Frame), _plain.WrittenSpan, _now, _output);
+    }
 
     private bool Introduces(Frame frame)
     {

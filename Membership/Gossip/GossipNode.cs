@@ -281,6 +281,9 @@ public sealed class GossipNode
         return false;
     }
 
+    /// <summary>Takes back a frame of <see cref="TryTakeOutgoing"/> for reuse. The caller must not use it again.</summary>
+    internal void Recycle(Frame frame) => _state.SendQueue.Recycle(frame);
+
     /// <summary>Takes the next change of the view. After every other call, call this until it returns false.</summary>
     public bool TryTakeChange(out MemberChange change) => _state.Changes.TryDequeue(out change);
 

@@ -18,6 +18,10 @@ internal sealed class SendQueue(ulong self, GossipOptions options)
     private const int SampleBytes = 20;
     private const int FrameOverhead = 48;
 
+    /// <summary>The most sent frames that are kept for reuse. One event rarely fills more.</summary>
+    private const int SparesMax = 64;
+
+    private readonly Stack<Frame> _spares = new();
     private readonly Dictionary<ulong, Frame> _open = [];
     private readonly Queue<(ulong To, Frame Frame)> _closed = new();
     private readonly Queue<Outgoing> _strangers = new();
@@ -209,5 +213,20 @@ internal sealed class SendQueue(ulong self, GossipOptions options)
         return any;
     }
 
-    private Frame New() => new() { From = self, SizeEstimate = FrameOverhead };
+    /// <summary>Takes back a frame that was taken for sending, and to which no reference is left.</summary>
+    internal void Recycle(Frame frame)
+    {
+        if (_spares.Count < SparesMax)
+        {
+            frame.Reset(self);
+            _spares.Push(frame);
+        }
+    }
+
+    private Frame New()
+    {
+        var frame = _spares.TryPop(out var spare) ? spare : new Frame { From = self };
+        frame.SizeEstimate = FrameOverhead;
+        return frame;
+    }
 }

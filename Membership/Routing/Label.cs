@@ -28,6 +28,30 @@ public sealed class Label
     /// <summary>Bytes 8 to 15 of the text, most significant first, padded with zeros.</summary>
     internal ulong Neck { get; }
 
+    /// <summary>
+    /// Of a "key=value" label whose value is a number, its <see cref="NumericKey"/>. Of that key, the label. Otherwise null.
+    /// </summary>
+    internal Label? Twin { get; private set; }
+
+    /// <summary>Where the number starts, if there is a <see cref="Twin"/>; otherwise zero.</summary>
+    internal int NumberAt { get; private init; }
+
+    /// <summary>Makes a "key=value" label.</summary>
+    internal static Label OfMeta(ReadOnlySpan<byte> bytes)
+    {
+        // A name can contain '=', but a number cannot.
+        var valueAt = bytes.LastIndexOf((byte)'=') + 1;
+        if (Condition.ParseNumber(bytes[valueAt..]) is not { } number)
+        {
+            return new Label(bytes);
+        }
+
+        Span<byte> key = stackalloc byte[Limits.LabelBytesMax + NumericKey.ExtraBytesMax];
+        var label = new Label(bytes) { NumberAt = valueAt };
+        label.Twin = new Label(key[..NumericKey.Write(bytes, valueAt, number, key)]) { NumberAt = valueAt, Twin = label };
+        return label;
+    }
+
     /// <summary>Orders by bytes; null comes first.</summary>
     internal static int Compare(Label? left, Label? right)
     {

@@ -108,7 +108,7 @@ public sealed class Profile
                 return false;
             }
 
-            labels[i] = new Label(bytes);
+            labels[i] = Label.OfMeta(bytes);
         }
 
         profile = new Profile(peer, host.IsEmpty ? null : new Label(host), Distinct(labels), [.. addresses]);

@@ -7,8 +7,12 @@ namespace Wetware.Membership.Routing;
 /// <summary>
 /// Enumerates the records that match a query, by walking an index of a routing table's snapshot. This is a mutable struct that contains its
 /// own path from the root of the tree, so that enumeration does not allocate: do not copy it. It can be paused for any time, because its
-/// snapshot does not change. Only a result that is sorted by a number allocates.
+/// snapshot does not change.
 /// </summary>
+/// <remarks>
+/// A result that is sorted by a number takes two walks. The index of labels gives the records whose label is no number, which come first
+/// in both directions. Then the index of numbers gives the others.
+/// </remarks>
 public struct QueryEnumerator
 {
     /// <summary>
@@ -19,13 +23,17 @@ public struct QueryEnumerator
 
     private readonly SlotStore _records;
     private readonly IndexKey? _start;
-    private readonly IndexKey? _end;
     private readonly bool _reverse;
     private readonly bool _mayRepeat;
     private readonly Query? _filter;
 
-    /// <summary>The record numbers (slots) of the results, if the query's order differs from that of the index.</summary>
-    private readonly Queue<int>? _sorted;
+    /// <summary>The name of the label by whose number the result is sorted, with its '='; null if it is in the order of its index.</summary>
+    private readonly IndexKey? _numbers;
+    private readonly IndexNode? _byNumber;
+    private bool _isInNumbers;
+
+    /// <summary>The last key of the walk in progress.</summary>
+    private IndexKey? _end;
     private long _left;
     private int _depth;
     private Nodes _nodes;
@@ -45,10 +53,11 @@ public struct QueryEnumerator
         _filter = query.Conditions.IsEmpty ? null : query;
         var exact = ReferenceEquals(_start, _end) && _start is { IsPrefix: false };
         _mayRepeat = query.Kind == IndexKind.Meta && !exact;
+        _numbers = query.Kind == IndexKind.Meta ? query.NumericOrder?.Scope : null;
+        _byNumber = snapshot.ByNumber;
         if (snapshot.Root(query.Kind) is { } root)
         {
-            Seek(root);
-            _sorted = _filter?.NumericOrder is { } order ? Sort(order) : null;
+            Seek(root, _start);
         }
     }
 
@@ -62,44 +71,60 @@ public struct QueryEnumerator
         while (_leaf is not null)
         {
             _at += _reverse ? -1 : 1;
-            if ((uint)_at >= (uint)_leaf.Count && !NextLeaf())
+            var hasRow = (uint)_at < (uint)_leaf.Count || NextLeaf();
+            if (!hasRow || _left == 0 || (_end is not null && IsPastEnd(in _leaf.Entries[_at])))
             {
-                return false;
-            }
-
-            ref readonly var entry = ref _leaf.Entries[_at];
-            if (_left == 0 || (_end is not null && IsPastEnd(in entry)))
-            {
-                _leaf = null;
-                return false;
-            }
-
-            _slot = entry.Slot;
-            if ((_mayRepeat && IsRepeat(in entry)) || (_filter is not null && !_filter.Accepts(Current)))
-            {
+                NextIndex();
                 continue;
             }
 
-            _left--;
-            return true;
+            ref readonly var entry = ref _leaf.Entries[_at];
+            _slot = entry.Slot;
+            if ((!_mayRepeat && _filter is null) || Selects(entry.Key))
+            {
+                _left--;
+                return true;
+            }
         }
 
-        return _sorted is not null && _sorted.TryDequeue(out _slot);
+        return false;
     }
 
-    /// <summary>Enumerates all remaining matches, and returns their slots in sorted order.</summary>
-    private Queue<int> Sort(Condition order)
+    /// <summary>Whether a row belongs to the result, in the index that is being walked.</summary>
+    private readonly bool Selects(Label? key)
     {
-        var (limit, found) = ((int)Math.Min(_left, int.MaxValue), new List<(decimal? Number, int Slot)>());
-        _left = long.MaxValue;
-        while (MoveNext())
+        if (_numbers is not null)
         {
-            var number = order.NumberIn(_leaf!.Entries[_at].Key is { } key ? key.Bytes : default);
-            found.Add((_reverse ? -number : number, _slot));
+            // The first walk is for the labels without a number, and the second for those with one.
+            var isNumber = key!.NumberAt == _numbers.Bytes.Length && key.Bytes.StartsWith(_numbers.Bytes);
+            if (isNumber != _isInNumbers)
+            {
+                return false;
+            }
+
+            key = _isInNumbers ? key.Twin! : key;
+            if (_isInNumbers && !_filter!.Includes(key))
+            {
+                return false;
+            }
         }
 
-        Invariant.Check(_leaf is null);
-        return new Queue<int>(found.OrderBy(static row => row.Number).Take(limit).Select(static row => row.Slot));
+        return !(_mayRepeat && IsRepeat(key!)) && (_filter is null || _filter.Accepts(Current));
+    }
+
+    /// <summary>Ends the walk of an index, and starts that of the numbers if it follows.</summary>
+    private void NextIndex()
+    {
+        _leaf = null;
+        if (_numbers is null || _isInNumbers || _byNumber is null || _left == 0)
+        {
+            return;
+        }
+
+        _isInNumbers = true;
+        _depth = 0;
+        _end = _numbers;
+        Seek(_byNumber, _numbers);
     }
 
     private readonly bool IsPastEnd(in IndexEntry entry)
@@ -109,11 +134,11 @@ public struct QueryEnumerator
     }
 
     /// <summary>Whether this record was already returned for another of its labels.</summary>
-    private readonly bool IsRepeat(in IndexEntry entry)
+    private readonly bool IsRepeat(Label key)
     {
         foreach (var label in _records.Read(_slot).Profile.Meta)
         {
-            var order = Label.Compare(label, entry.Key);
+            var order = Label.Compare(label, key);
             var came = _reverse ? order > 0 : order < 0;
             if (came && (_start is null || (_reverse ? _start.Order(label, label.Head) <= 0 : _start.Order(label, label.Head) >= 0)))
             {
@@ -124,25 +149,25 @@ public struct QueryEnumerator
         return false;
     }
 
-    /// <summary>Moves to the place just before the first row of the query's range, in the direction of the enumeration.</summary>
-    private void Seek(IndexNode node)
+    /// <summary>Moves to the place just before the first row of a range, in the direction of the enumeration.</summary>
+    private void Seek(IndexNode node, IndexKey? start)
     {
         while (!node.IsLeaf)
         {
-            var rows = RowsBefore(node);
+            var rows = RowsBefore(node, start);
             Push(node, Math.Max(rows - 1, 0));
             node = node.Children![Math.Max(rows - 1, 0)];
         }
 
         _leaf = node;
-        _at = RowsBefore(node) - (_reverse ? 0 : 1);
+        _at = RowsBefore(node, start) - (_reverse ? 0 : 1);
     }
 
     /// <summary>
-    /// The number of a node's rows before the query's start key. In reverse order, the rows that match that key count too.
+    /// The number of a node's rows before a start key. In reverse order, the rows that match that key count too.
     /// </summary>
-    private readonly int RowsBefore(IndexNode node) =>
-        _start is null ? (_reverse ? node.Count : 0) : node.Bound(_start, pastEqual: _reverse);
+    private readonly int RowsBefore(IndexNode node, IndexKey? start) =>
+        start is null ? (_reverse ? node.Count : 0) : node.Bound(start, pastEqual: _reverse);
 
     private bool NextLeaf()
     {
@@ -161,7 +186,6 @@ public struct QueryEnumerator
             return true;
         }
 
-        _leaf = null;
         return false;
     }
 

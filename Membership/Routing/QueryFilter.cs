@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using Wetware.Core;
 using Wetware.Protocol.Routing;
 
@@ -12,6 +11,10 @@ internal static class QueryFilter
     /// Whether a record is in the range of a query and passes its conditions. The query's limit on the number of results is ignored.
     /// </summary>
     public static bool Includes(this Query query, in PeerRecord record) => query.Spans(record) && query.Accepts(record);
+
+    /// <summary>Whether a key of the query's index is in its range.</summary>
+    public static bool Includes(this Query query, Label key) =>
+        query.IsWithin(query.Start?.Order(key, key.Head) ?? 0, query.End?.Order(key, key.Head) ?? 0);
 
     /// <summary>Whether a record passes the conditions of a query.</summary>
     public static bool Accepts(this Query query, in PeerRecord record)
@@ -32,7 +35,10 @@ internal static class QueryFilter
         switch (condition.Scope.Kind)
         {
             case IndexKind.Meta when condition.IsNodeName:
-                return condition.Matches(Encoding.UTF8.GetBytes("name=" + NodeName.Of(record.Peer)));
+                Span<byte> name = stackalloc byte[16];
+                var scope = condition.Scope.Bytes;
+                scope.CopyTo(name);
+                return condition.Matches(name[..(scope.Length + NodeName.Write(record.Peer, name[scope.Length..]))]);
             case IndexKind.Peer:
                 return condition.Matches(record.Profile.Name.Bytes);
             case IndexKind.Host:
@@ -77,9 +83,6 @@ internal static class QueryFilter
                 return false;
         }
     }
-
-    private static bool Includes(this Query query, Label key) =>
-        query.IsWithin(query.Start?.Order(key, key.Head) ?? 0, query.End?.Order(key, key.Head) ?? 0);
 
     private static bool IsWithin(this Query query, int toStart, int toEnd) =>
         query.IsReverse ? toStart <= 0 && toEnd >= 0 : toStart >= 0 && toEnd <= 0;

@@ -15,7 +15,15 @@ public readonly struct RoutingSnapshot
     private readonly IndexNode? _byHost;
     private readonly IndexNode? _byMeta;
 
-    internal RoutingSnapshot(SlotStore records, int count, IndexNode? byPeer, IndexNode? byServer, IndexNode? byHost, IndexNode? byMeta)
+    internal RoutingSnapshot(
+        SlotStore records,
+        int count,
+        IndexNode? byPeer,
+        IndexNode? byServer,
+        IndexNode? byHost,
+        IndexNode? byMeta,
+        IndexNode? byNumber
+    )
     {
         Records = records;
         Count = count;
@@ -23,12 +31,16 @@ public readonly struct RoutingSnapshot
         _byServer = byServer;
         _byHost = byHost;
         _byMeta = byMeta;
+        ByNumber = byNumber;
     }
 
     /// <summary>How many records there are.</summary>
     public int Count { get; }
 
     internal SlotStore Records { get; }
+
+    /// <summary>The root of the index of <see cref="NumericKey"/>s; null if no label has a number.</summary>
+    internal IndexNode? ByNumber { get; }
 
     /// <summary>The records that match a query. They are read one by one, during the enumeration.</summary>
     public QueryResults Select(Query query) => new(this, query);

@@ -34,6 +34,9 @@ public sealed class RoutingTable
     private OrderedIndex _byHost;
     private OrderedIndex _byMeta;
 
+    /// <summary>The labels whose values are numbers, by name and number.</summary>
+    private OrderedIndex _byNumber;
+
     // The next four arrays have the same length, which is at least _createdCount. So the two stacks never overflow.
 
     /// <summary>The peer's name for each slot that is not free. It orders the index rows that have the same key.</summary>
@@ -177,7 +180,7 @@ public sealed class RoutingTable
             _isChangedSinceSnapshot = false;
         }
 
-        return new RoutingSnapshot(_records, Count, _byPeer.Root, _byServer.Root, _byHost.Root, _byMeta.Root);
+        return new RoutingSnapshot(_records, Count, _byPeer.Root, _byServer.Root, _byHost.Root, _byMeta.Root, _byNumber.Root);
     }
 
     private UpsertResult Add(in PeerRecord record, ulong now)
@@ -200,7 +203,7 @@ public sealed class RoutingTable
         AddLabel(ref _byHost, profile.Host, slot);
         foreach (var label in profile.Meta)
         {
-            AddLabel(ref _byMeta, label, slot);
+            AddMeta(label, slot);
         }
 
         Write(slot, in record, now);
@@ -264,6 +267,7 @@ public sealed class RoutingTable
             _byServer.RemoveMarked(_marked, _epoch);
             _byHost.RemoveMarked(_marked, _epoch);
             _byMeta.RemoveMarked(_marked, _epoch);
+            _byNumber.RemoveMarked(_marked, _epoch);
             foreach (var slot in slots)
             {
                 _marked[slot] = false;
@@ -284,7 +288,7 @@ public sealed class RoutingTable
         RemoveLabel(ref _byHost, record.Profile.Host, slot);
         foreach (var label in record.Profile.Meta)
         {
-            RemoveLabel(ref _byMeta, label, slot);
+            RemoveMeta(label, slot);
         }
     }
 
@@ -343,16 +347,28 @@ public sealed class RoutingTable
                 : Label.Compare(before[i], after[j]);
             if (order < 0)
             {
-                RemoveLabel(ref _byMeta, before[i], slot);
+                RemoveMeta(before[i], slot);
             }
             else if (order > 0)
             {
-                AddLabel(ref _byMeta, after[j], slot);
+                AddMeta(after[j], slot);
             }
 
             i += order <= 0 ? 1 : 0;
             j += order >= 0 ? 1 : 0;
         }
+    }
+
+    private void AddMeta(Label label, int slot)
+    {
+        AddLabel(ref _byMeta, label, slot);
+        AddLabel(ref _byNumber, label.Twin, slot);
+    }
+
+    private void RemoveMeta(Label label, int slot)
+    {
+        RemoveLabel(ref _byMeta, label, slot);
+        RemoveLabel(ref _byNumber, label.Twin, slot);
     }
 
     private void AddLabel(ref OrderedIndex index, Label? label, int slot)

@@ -9,6 +9,7 @@ namespace Wetware.Membership.Gossip.Pex;
 internal sealed class MemberSampling(NodeState state, OwnRecord own)
 {
     private readonly List<PexEntry> _received = [];
+    private readonly List<Sample> _sent = [];
     private ulong _callAt;
     private int _cursor;
 
@@ -84,14 +85,14 @@ internal sealed class MemberSampling(NodeState state, OwnRecord own)
 
     private void Send(ulong to, List<PexEntry> given, bool isAnswer)
     {
-        var samples = new List<Sample>(given.Count);
+        _sent.Clear();
         foreach (var entry in given)
         {
             var isMember = state.View.Contains(entry.Record.Tail);
-            samples.Add(new Sample(Digest.Of(entry.Record), entry.Hop, isMember ? null : entry.Record));
+            _sent.Add(new Sample(Digest.Of(entry.Record), entry.Hop, isMember ? null : entry.Record));
         }
 
-        state.SendQueue.Exchange(to, samples, isAnswer);
+        state.SendQueue.Exchange(to, _sent, isAnswer);
     }
 
     /// <summary>

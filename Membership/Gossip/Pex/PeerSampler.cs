@@ -21,8 +21,12 @@ internal sealed class PeerSampler
     private readonly GossipCounters _counters;
     private readonly Dictionary<ulong, (ulong At, List<PexEntry> Answer)> _answers = [];
     private readonly List<ulong> _calm = [];
-    private List<PexEntry> _given = [];
-    private List<PexEntry>? _asked;
+    private readonly Stack<List<PexEntry>> _spareAnswers = new();
+    private readonly List<PexEntry> _given = [];
+
+    /// <summary>The request of the open exchange, which is <see cref="_given"/> and this node's record.</summary>
+    private readonly List<PexEntry> _asked = [];
+    private bool _hasAsked;
     private ulong _partner;
     private ulong _repeatAt;
     private ulong _answerBy;
@@ -68,9 +72,11 @@ internal sealed class PeerSampler
     internal List<PexEntry> Give(ulong to, SignedRecord own, ulong now, ref Prng prng)
     {
         Await(to, now);
-        _given = View.Offer(to, ref prng);
+        _given.Clear();
+        _given.AddRange(View.Offer(to, ref prng));
         Invariant.Check(own.Tail == _self);
-        _asked = WithOwn(_given, own);
+        Fill(_asked, _given, own);
+        _hasAsked = true;
         _repeatAt = now + (ulong)_options.RepeatMs;
         return _asked;
     }
@@ -79,7 +85,7 @@ internal sealed class PeerSampler
     internal bool TryRepeat(ulong now, out ulong to, [NotNullWhen(true)] out List<PexEntry>? given)
     {
         (to, given) = (_partner, null);
-        if (_partner != 0 && _asked is not null && now >= _repeatAt && now < _answerBy)
+        if (_partner != 0 && _hasAsked && now >= _repeatAt && now < _answerBy)
         {
             _repeatAt = now + (ulong)_options.RepeatMs;
             given = _asked;
@@ -95,7 +101,7 @@ internal sealed class PeerSampler
     {
         Invariant.Check(to != _self);
         _partner = to;
-        _asked = null;
+        _hasAsked = false;
         _answerBy = now + (ulong)_options.TimeoutMs;
         _counters.ExchangesBegun++;
     }
@@ -129,7 +135,9 @@ internal sealed class PeerSampler
 
         var mine = View.Offer(from, ref prng);
         View.Merge(given, mine, ref prng);
-        var answer = WithOwn(mine, own);
+        var answer = _spareAnswers.TryPop(out var spare) ? spare : [];
+        Fill(answer, mine, own);
+        Forget(from);
         _answers[from] = (now, answer);
         return answer;
     }
@@ -146,7 +154,7 @@ internal sealed class PeerSampler
         _partner = 0;
         _counters.ExchangesDone++;
         View.Merge(given, _given, ref prng);
-        _given = [];
+        _given.Clear();
         _hasMixed = true;
     }
 
@@ -172,8 +180,15 @@ internal sealed class PeerSampler
         return true;
     }
 
-    private static List<PexEntry> WithOwn(List<PexEntry> entries, SignedRecord own) =>
-        own.Envelope.Length <= Limits.PexRecordBytesMax ? [.. entries, new PexEntry(own, 0)] : [.. entries];
+    private static void Fill(List<PexEntry> exchange, List<PexEntry> entries, SignedRecord own)
+    {
+        exchange.Clear();
+        exchange.AddRange(entries);
+        if (own.Envelope.Length <= Limits.PexRecordBytesMax)
+        {
+            exchange.Add(new PexEntry(own, 0));
+        }
+    }
 
     /// <summary>
     /// Removes cached answers once the minimum interval between exchanges has passed, so that their receivers can start new exchanges.
@@ -191,7 +206,16 @@ internal sealed class PeerSampler
 
         foreach (var tail in _calm)
         {
-            _answers.Remove(tail);
+            Forget(tail);
+        }
+    }
+
+    private void Forget(ulong tail)
+    {
+        if (_answers.Remove(tail, out var old))
+        {
+            old.Answer.Clear();
+            _spareAnswers.Push(old.Answer);
         }
     }
 }

@@ -18,6 +18,8 @@ internal sealed class PexView(PexOptions options, ulong self)
 
     private readonly List<PexEntry> _entries = [];
     private readonly HashSet<ulong> _renewed = [];
+    private readonly List<PexEntry> _byAge = [];
+    private readonly List<PexEntry> _offer = [];
 
     internal int Count => _entries.Count;
 
@@ -89,7 +91,7 @@ internal sealed class PexView(PexOptions options, ulong self)
     /// <summary>Removes a partner that did not answer, unless it is protected.</summary>
     internal void Missed(ulong tail, ref Prng prng)
     {
-        var at = ByAge(ref prng).FindIndex(entry => entry.Record.Tail == tail);
+        var at = IndexOf(ByAge(ref prng), tail);
         if (at >= 0 && at < _entries.Count - Kept)
         {
             Remove(tail);
@@ -98,20 +100,22 @@ internal sealed class PexView(PexOptions options, ulong self)
 
     /// <summary>
     /// Chooses the records for an exchange: a random selection without the oldest, which are used only if there are not enough others.
+    /// The next call reuses the list.
     /// </summary>
     internal List<PexEntry> Offer(ulong to, ref Prng prng)
     {
-        var offer = ByAge(ref prng);
-        Shuffle(offer, offer.Count - Kept, ref prng);
-        offer.RemoveAll(entry => entry.Record.Tail == to);
-        if (offer.Count > options.Swap)
+        var byAge = ByAge(ref prng);
+        Shuffle(byAge, byAge.Count - Kept, ref prng);
+        _offer.Clear();
+        foreach (var entry in byAge)
         {
-            offer.RemoveRange(options.Swap, offer.Count - options.Swap);
+            if (entry.Record.Tail != to && _offer.Count < options.Swap)
+            {
+                _offer.Add(entry);
+            }
         }
 
-        Invariant.Check(offer.Count <= options.Swap && offer.Count <= _entries.Count);
-
-        return offer;
+        return _offer;
     }
 
     /// <summary>Adds the records that a peer sent in return for <paramref name="given"/>.</summary>
@@ -207,13 +211,24 @@ internal sealed class PexView(PexOptions options, ulong self)
 
     /// <summary>
     /// The records sorted by age, the youngest first. Records of the same age are in random order, because any other order would prefer
-    /// some peers.
+    /// some peers. The next call reuses the list.
     /// </summary>
     private List<PexEntry> ByAge(ref Prng prng)
     {
-        var entries = new List<PexEntry>(_entries);
-        Shuffle(entries, entries.Count, ref prng);
-        return [.. entries.OrderBy(entry => entry.Hop)];
+        _byAge.Clear();
+        _byAge.AddRange(_entries);
+        Shuffle(_byAge, _byAge.Count, ref prng);
+
+        // An insertion sort, because the base library's sorts are either unstable or allocate, and a sample is small.
+        for (var next = 1; next < _byAge.Count; next++)
+        {
+            for (var at = next; at > 0 && _byAge[at - 1].Hop > _byAge[at].Hop; at--)
+            {
+                (_byAge[at - 1], _byAge[at]) = (_byAge[at], _byAge[at - 1]);
+            }
+        }
+
+        return _byAge;
     }
 
     private static void Shuffle(List<PexEntry> entries, int count, ref Prng prng)
@@ -225,11 +240,13 @@ internal sealed class PexView(PexOptions options, ulong self)
         }
     }
 
-    private int IndexOf(ulong tail)
+    private int IndexOf(ulong tail) => IndexOf(_entries, tail);
+
+    private static int IndexOf(List<PexEntry> entries, ulong tail)
     {
-        for (var i = 0; i < _entries.Count; i++)
+        for (var i = 0; i < entries.Count; i++)
         {
-            if (_entries[i].Record.Tail == tail)
+            if (entries[i].Record.Tail == tail)
             {
                 return i;
             }

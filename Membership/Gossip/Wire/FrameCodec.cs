@@ -19,6 +19,7 @@ internal sealed class FrameCodec : IDisposable
 
     private readonly MessageBuilder _builder = new();
     private readonly MessageReader _reader = new(s_limits);
+    private readonly Frame _opened = new();
 
     /// <summary>Writes a frame, packed.</summary>
     internal void Write(Frame frame, IBufferWriter<byte> output)
@@ -55,25 +56,23 @@ internal sealed class FrameCodec : IDisposable
         _builder.WritePackedTo(output);
     }
 
-    /// <summary>Opens a frame, and reads its header and its probes.</summary>
+    /// <summary>Opens a frame, and reads its header and its probes. The next call reuses the result.</summary>
     /// <exception cref="DecodeException">It is malformed or too large.</exception>
     internal Frame Open(ReadOnlyMemory<byte> packed, ulong from)
     {
         _reader.OpenPacked(packed);
         var wire = _reader.GetRoot<Generated.Frame.Reader>();
-        return new Frame
-        {
-            From = from,
-            Ping = wire.Ping,
-            Ack = wire.Ack,
-            Fingerprint = wire.Fingerprint,
-            ViewCount = wire.ViewCount,
-            Prune = wire.Prune,
-            Graft = wire.Graft,
-            PullAt = wire.PullAt,
-            PageNext = wire.PageNext,
-            IsSampleAnswer = wire.SampleAnswer,
-        };
+        _opened.Reset(from);
+        _opened.Ping = wire.Ping;
+        _opened.Ack = wire.Ack;
+        _opened.Fingerprint = wire.Fingerprint;
+        _opened.ViewCount = wire.ViewCount;
+        _opened.Prune = wire.Prune;
+        _opened.Graft = wire.Graft;
+        _opened.PullAt = wire.PullAt;
+        _opened.PageNext = wire.PageNext;
+        _opened.IsSampleAnswer = wire.SampleAnswer;
+        return _opened;
     }
 
     /// <summary>Reads the rest of the open frame. The sealed parts are valid until the next frame is opened.</summary>

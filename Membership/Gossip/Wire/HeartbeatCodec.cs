@@ -26,6 +26,7 @@ internal sealed class HeartbeatCodec(string ns, IAdmission? admission = null) : 
 
     private readonly string _domain = "ww-heartbeat/" + ns;
     private readonly MessageBuilder _builder = new();
+    private readonly ArrayBufferWriter<byte> _peeked = new();
     private readonly MessageReader _reader = new(s_limits);
 
     private static ReadOnlySpan<byte> PayloadType => [0x1f, 0x02];
@@ -85,7 +86,9 @@ internal sealed class HeartbeatCodec(string ns, IAdmission? admission = null) : 
         try
         {
             peer = PeerId.FromPublicKey(key);
-            _reader.OpenPacked(payload.ToArray());
+            _peeked.ResetWrittenCount();
+            _peeked.Write(payload);
+            _reader.OpenPacked(_peeked.WrittenMemory);
             var heartbeat = _reader.GetRoot<Heartbeat.Reader>();
             (server, seq) = (new ServerId(heartbeat.Server), heartbeat.Seq);
             return true;

@@ -18,6 +18,7 @@ internal sealed class MessageCodec(string ns) : IDisposable
 
     private readonly string _domain = "ww-topic/" + ns;
     private readonly MessageBuilder _builder = new();
+    private readonly ArrayBufferWriter<byte> _payload = new();
     private readonly MessageReader _reader = new(s_limits);
 
     private static ReadOnlySpan<byte> PayloadType => [0x1f, 0x03];
@@ -37,9 +38,9 @@ internal sealed class MessageCodec(string ns) : IDisposable
         wire.SetTopic(topic);
         wire.Number = number;
         wire.SetData(data);
-        var payload = new ArrayBufferWriter<byte>(data.Length + 128);
-        _builder.WritePackedTo(payload);
-        var envelope = Envelope.Seal(key, _domain, PayloadType, payload.WrittenSpan);
+        _payload.ResetWrittenCount();
+        _builder.WritePackedTo(_payload);
+        var envelope = Envelope.Seal(key, _domain, PayloadType, _payload.WrittenSpan);
         return new TopicMessage(new MessageId(key.Peer.Tail, number), topic, data.ToArray(), envelope);
     }
 
@@ -47,12 +48,12 @@ internal sealed class MessageCodec(string ns) : IDisposable
     internal bool TryPeek(ReadOnlySpan<byte> envelope, out MessageId id)
     {
         id = default;
-        if (!Envelope.TrySplit(envelope, out var key, out _, out var payload, out _) || TryDecode(payload.ToArray()) is not { } message)
+        if (!Envelope.TrySplit(envelope, out var key, out _, out var payload, out _) || !TryDecode(payload, out var wire))
         {
             return false;
         }
 
-        id = new MessageId(Core.PeerId.FromPublicKey(key).Tail, message.Number);
+        id = new MessageId(Core.PeerId.FromPublicKey(key).Tail, wire.Number);
         return true;
     }
 
@@ -60,36 +61,37 @@ internal sealed class MessageCodec(string ns) : IDisposable
     internal bool TryOpen(ReadOnlySpan<byte> envelope, [NotNullWhen(true)] out TopicMessage? message, out Core.PeerId publisher)
     {
         (message, publisher) = (null, Core.PeerId.None);
-        if (!Envelope.TryOpen(envelope, _domain, PayloadType, out var opened, out _) || TryDecode(opened.Payload) is not { } decoded)
+        if (!Envelope.TryOpen(envelope, _domain, PayloadType, out var opened, out _) || !TryDecode(opened.Payload.Span, out var wire))
         {
             return false;
         }
 
         publisher = opened.Signer.Peer;
-        var id = new MessageId(publisher.Tail, decoded.Number);
-        message = new TopicMessage(id, decoded.Topic, decoded.Data, envelope.ToArray());
+        message = new TopicMessage(
+            new MessageId(publisher.Tail, wire.Number),
+            wire.Topic.ToString(),
+            wire.Data.ToArray(),
+            envelope.ToArray()
+        );
         return true;
     }
 
-    private (string Topic, ulong Number, byte[] Data)? TryDecode(ReadOnlyMemory<byte> payload)
+    /// <summary>Opens a payload, and checks all its fields. The reader is valid until the next call.</summary>
+    private bool TryDecode(ReadOnlySpan<byte> payload, out Generated.TopicMessage.Reader wire)
     {
+        _payload.ResetWrittenCount();
+        _payload.Write(payload);
         try
         {
-            _reader.OpenPacked(payload);
-            var wire = _reader.GetRoot<Generated.TopicMessage.Reader>();
-            var (topic, data) = (wire.Topic, wire.Data);
-            return topic.Length > Limits.TopicBytesMax || data.Length > Limits.MessageBytesMax
-                ? null
-                : (topic.ToString(), wire.Number, data.ToArray());
+            _reader.OpenPacked(_payload.WrittenMemory);
+            wire = _reader.GetRoot<Generated.TopicMessage.Reader>();
+            return wire.Topic.Length <= Limits.TopicBytesMax && wire.Data.Length <= Limits.MessageBytesMax;
         }
         catch (DecodeException)
         {
             // The envelope does not contain a valid message.
-            return null;
-        }
-        finally
-        {
-            _reader.Close();
+            wire = default;
+            return false;
         }
     }
 }

@@ -74,10 +74,12 @@ public sealed class Condition
 
     internal static string Quote(string text) => $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
 
-    /// <summary>
-    /// Parses the number that follows the <c>Scope</c> prefix in an index key; null if the key lacks the prefix or has no number.
-    /// </summary>
-    internal decimal? NumberIn(ReadOnlySpan<byte> key) => key.StartsWith(Scope.Bytes) ? ParseNumber(key[Scope.Bytes.Length..]) : null;
+    /// <summary>The number that an operand or a label's value stands for; null if it is none.</summary>
+    internal static decimal? ParseNumber(ReadOnlySpan<byte> text) =>
+        text is [.., not (byte)'.']
+        && decimal.TryParse(text, NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var n)
+            ? n
+            : null;
 
     /// <summary>Compares one key of a record. For <see cref="Relation.NotEqual"/>, a record passes if none of its keys matches.</summary>
     internal bool Matches(ReadOnlySpan<byte> key)
@@ -124,10 +126,4 @@ public sealed class Condition
             return null;
         }
     }
-
-    private static decimal? ParseNumber(ReadOnlySpan<byte> text) =>
-        text is [.., not (byte)'.']
-        && decimal.TryParse(text, NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var n)
-            ? n
-            : null;
 }
