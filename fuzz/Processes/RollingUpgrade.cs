@@ -38,7 +38,7 @@ internal sealed class RollingUpgrade(Cluster cluster, Gaps gaps, string[] old, u
                 var (chosen, path) = (seed.Of(parsed), parsed.GetValue(old)!.FullName);
                 var again = $"upgrade --old {path} --seed {chosen} --steps {parsed.GetValue(steps)} --groups {parsed.GetValue(groups)}";
                 Console.WriteLine(again);
-                string[] program = path.EndsWith(".dll", StringComparison.Ordinal) ? ["dotnet", path] : [path];
+                var program = WwCommand.ProgramAt(path);
                 // With frequent snapshots, each build loads snapshots that the other one wrote.
                 using var cluster = new Cluster(["--snapshot-entries", "500"], hasSmallDisks: false, hasLan: false) { Program = program };
                 return await report(cluster, again, () =>

@@ -21,6 +21,9 @@ internal static class WwCommand
 
     public static string[] Program { get; } = ["dotnet", Path.Combine(Folder, "ww.dll")];
 
+    /// <summary>The command that runs another build, given as its ww or ww.dll.</summary>
+    public static string[] ProgramAt(string path) => path.EndsWith(".dll", StringComparison.Ordinal) ? ["dotnet", path] : [path];
+
     /// <summary>Removes the options in the environment, which would apply to all commands and nodes.</summary>
     public static void RemoveOptions(ProcessStartInfo start) => ChildProcess.RemoveVariables(start, "WW_");
 

@@ -61,7 +61,7 @@ public sealed class ProcessClient
                 using var streams = new StandardStreams(request, call.Params.InitStdio());
                 using var answer = call.Send(cancellationToken);
                 var results = await answer.ConfigureAwait(false);
-                return new RemoteProcess(results.Process.AddRef(), results.Pid, Read(results.Cid.Span));
+                return new RemoteProcess(results.Process.AddRef(), results.Pid, Read(results.Cid.Span), streams);
             },
             cancellationToken
         );
@@ -82,7 +82,7 @@ public sealed class ProcessClient
                 using var streams = new StandardStreams(request, call.Params.InitStdio());
                 using var answer = call.Send(cancellationToken);
                 var results = await answer.ConfigureAwait(false);
-                return new RemoteProcess(results.Process.AddRef(), results.Pid, Read(results.Cid.Span));
+                return new RemoteProcess(results.Process.AddRef(), results.Pid, Read(results.Cid.Span), streams);
             },
             cancellationToken
         );

@@ -10,9 +10,11 @@ namespace Wetware.Client;
 public sealed class RemoteProcess : IDisposable
 {
     private readonly Process.Client _process;
+    private readonly StandardStreams? _streams;
 
-    internal RemoteProcess(Process.Client process, uint pid, Cid cid)
+    internal RemoteProcess(Process.Client process, uint pid, Cid cid, StandardStreams? streams = null)
     {
+        _streams = streams;
         _process = process;
         Pid = pid;
         Cid = cid;
@@ -25,13 +27,22 @@ public sealed class RemoteProcess : IDisposable
     public Cid Cid { get; }
 
     /// <summary>Waits until the program has ended, for any reason. Its output has then been written.</summary>
-    /// <exception cref="WetwareException">The node was lost.</exception>
+    /// <exception cref="WetwareException">
+    /// The node was lost; or the program has succeeded, but <see cref="ProcessRequest.Output"/> has failed to take its output.
+    /// </exception>
     public Task<ProcessOutcome> WaitAsync(CancellationToken cancellationToken = default) =>
         RpcFailures.TranslateAsync(
             async () =>
             {
                 using var answer = _process.Wait(cancellationToken);
                 var end = await answer.ConfigureAwait(false);
+
+                // A program learns of a failed write only at a later one, so after its last write it can still end in success.
+                if (end is { ExitCode: 0, Ending: Ending.Exited } && _streams?.OutputFailure is { } lost)
+                {
+                    throw new WetwareException(FailureReason.Storage, $"the program's output could not be written: {lost.Message}", lost);
+                }
+
                 return new ProcessOutcome(end.ExitCode, (ProcessEnding)end.Ending, end.Reason.ToString())
                 {
                     Results = end.Results.ToString(),

@@ -11,6 +11,7 @@ namespace Wetware.Client;
 internal sealed class StandardStreams : IDisposable
 {
     private readonly List<Capability> _served = [];
+    private readonly Sink? _output;
 
     public StandardStreams(ProcessRequest request, Stdio.Builder wire)
     {
@@ -21,7 +22,8 @@ internal sealed class StandardStreams : IDisposable
 
         if (request.Output is { } output)
         {
-            wire.SetOutput(Serve(ByteSink.Client.Serve(new Sink(output))));
+            _output = new Sink(output);
+            wire.SetOutput(Serve(ByteSink.Client.Serve(_output)));
         }
 
         if (request.Error is { } error)
@@ -29,6 +31,9 @@ internal sealed class StandardStreams : IDisposable
             wire.SetError(Serve(ByteSink.Client.Serve(new Sink(error))));
         }
     }
+
+    /// <summary>Why standard output could not be written; null if nothing of it was lost here. Still valid after disposal.</summary>
+    public Exception? OutputFailure => _output?.Failure;
 
     public void Dispose() => _served.ForEach(static capability => capability.Dispose());
 
@@ -63,6 +68,10 @@ internal sealed class StandardStreams : IDisposable
 
     private sealed class Sink(Stream stream) : ByteSink.IServer
     {
+        private volatile Exception? _failure;
+
+        public Exception? Failure => _failure;
+
         public async ValueTask WriteAsync(CallContext<ByteSink.WriteParams.Reader, StreamResult.Builder> call)
         {
             try
@@ -74,8 +83,9 @@ internal sealed class StandardStreams : IDisposable
                 ArrayPool<byte>.Shared.Return(buffer);
                 await stream.FlushAsync(call.Cancellation).ConfigureAwait(false);
             }
-            catch (IOException failure)
+            catch (Exception failure) when (!call.Untyped.IsCanceled)
             {
+                _failure = failure;
                 throw new RpcException(failure.Message);
             }
         }

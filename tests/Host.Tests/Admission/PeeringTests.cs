@@ -52,6 +52,32 @@ public sealed class PeeringTests : IDisposable
         }
     }
 
+    /// <summary>Nodes of all releases go on with these two streams after a failure. `fuzz operator resume` runs real ones.</summary>
+    [Fact]
+    public async Task A_failed_message_of_Raft_or_gossip_stops_no_later_call()
+    {
+        await using var node = await WetwareNode.StartAsync(WetwareOptions.Default with { DataFolder = _folder }, cancellationToken: Limit);
+        using var security = Dialer.NewSecurity(_key, "ww", isInsecure: false);
+        var dialer = new Dialer(_key, "ww", security, TimeSpan.FromSeconds(30)) { IsPeer = true };
+        await using var other = await dialer.DialAsync(node.Addresses[0], PeerId.None, Limit);
+
+        await SpoilAsync(other.Consensus.Capability, Protocol.Wire.Consensus.TypeId);
+        await SayAsync(other.Consensus, MemberInfo.NodeOf(_key.Peer, 1), NodeId.None, NodeId.None);
+        await other.Consensus.Status(all: false, Limit).WhenDoneAsync();
+
+        await SpoilAsync(other.Gossip.Capability, Protocol.Wire.Gossip.TypeId);
+        await other.Gossip.DeliverAsync([], Limit);
+        await other.Gossip.Capability.WhenStreamIdleAsync().WaitAsync(Limit);
+
+        // It is sent as a plain call, so that this side's stream needs no resuming. The node cannot tell the difference.
+        static Task SpoilAsync(Capability target, ulong interfaceId)
+        {
+            var request = target.NewRequest(interfaceId, methodId: 0);
+            request.Params.SetData([0]);
+            return Assert.ThrowsAsync<RpcException>(() => request.Send(Limit).WhenDoneAsync());
+        }
+    }
+
     /// <summary>Sends a message from a member, and waits until it was handled.</summary>
     private static async Task SayAsync(Protocol.Wire.Consensus.Client consensus, NodeId member, NodeId to, NodeId from)
     {

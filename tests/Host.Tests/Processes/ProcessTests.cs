@@ -251,6 +251,14 @@ public abstract class ProcessTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_program_whose_last_write_is_lost_does_not_end_in_success()
+    {
+        using var broken = new BrokenStream();
+        var lost = await Assert.ThrowsAsync<WetwareException>(() => RunAsync(new ProcessRequest("flood", "1") { Output = broken }));
+        Assert.Equal("the program's output could not be written: the reader is gone", lost.Message);
+    }
+
+    [Fact]
     public async Task Bytecode_is_kept_by_content_within_its_budget()
     {
         var cid = await _processes.PutAsync(Roms.Worker, Limit);
