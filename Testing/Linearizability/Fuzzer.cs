@@ -6,8 +6,8 @@ namespace Wetware.Linearizability;
 /// <summary>
 /// Generates concurrent programs, runs them on a real object, and checks each history against a model. A failure is shrunk and thrown, so
 /// it works in any test framework. A seed decides the programs, but not how the system schedules their threads. To replay the schedule too,
-/// use <see cref="Explorer"/>. But only the fuzzer's freely running threads show missing memory barriers and values that the processor
-/// tears, and can call an external service.
+/// use <see cref="Explorer"/>. But only the fuzzer's freely running threads show what the processor reorders or tears, and can
+/// call an external service.
 /// </summary>
 public static class Fuzzer
 {

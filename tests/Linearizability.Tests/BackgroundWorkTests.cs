@@ -30,6 +30,20 @@ public sealed class BackgroundWorkTests
     }
 
     [Fact]
+    public void It_may_change_a_result_before_its_call_returns() =>
+        Passes(
+            Linearizable
+                .Of(() => new int[1])
+                .Operation(jobs =>
+                {
+                    var job = new[] { Interlocked.Increment(ref jobs[0]), 0 };
+                    _ = Task.Run(() => Volatile.Write(ref job[1], 1));
+                    Thread.MemoryBarrier();
+                    return job;
+                })
+        );
+
+    [Fact]
     public void A_test_can_accept_that_its_timing_decides_the_final_state()
     {
         var test = Linearizable.Of(() => new Batches()).Operation(batches => batches.Add()).Operation(batches => batches.Count);

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Threading.Channels;
 using static Wetware.Linearizability.Tests.Classes;
 
@@ -15,6 +16,7 @@ public sealed class CallerTests
     };
 
     [Fact]
+    [SuppressMessage("Usage", "xUnit1051", Justification = "The manual shows this code.")]
     public void A_ring_is_correct_for_one_producer_and_one_consumer()
     {
         var options = Brief with { Rejects = GapKinds.MissingBarrier };
@@ -25,7 +27,7 @@ public sealed class CallerTests
             .Operation(ring => ring.TryTake())
             .SingleCaller()
             .Invariant(ring => ring.Count <= Ring.Capacity)
-            .Explore(options, TestContext.Current.CancellationToken);
+            .Explore(options);
 
         Fails(Linearizable.Of(() => new Ring()).Operation(ring => ring.TryAdd(1)).Operation(ring => ring.TryTake()).SingleCaller());
     }
@@ -103,6 +105,37 @@ public sealed class CallerTests
         var test = Linearizable.Of(() => new Gate()).Operation(gate => gate.TryEnter());
         Assert.Contains("the disposal", Assert.Single(Passes(test).Unchecked).Name, StringComparison.Ordinal);
         Assert.StartsWith("deadlock", Fails(Linearizable.Of(() => new Gate()).Operation(gate => gate.Visit())), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Threads_that_spin_for_a_lock_do_not_starve_its_owner() =>
+        Passes(
+            Linearizable
+                .Of(() => new int[40])
+                .Operation(cells =>
+                {
+                    while (Interlocked.CompareExchange(ref cells[0], 1, 0) == 1)
+                    {
+                        Thread.Yield();
+                    }
+
+                    Work(cells);
+                    Volatile.Write(ref cells[0], 0);
+                }),
+            Brief with
+            {
+                Programs = 60,
+            }
+        );
+
+    /// <summary>Many accesses at places of their own, since a schedule preempts the first visits of a place most.</summary>
+    private static void Work(int[] cells)
+    {
+        var table = new System.Collections.Concurrent.ConcurrentDictionary<int, int>(1, 1);
+        for (var at = 1; at < cells.Length; at++)
+        {
+            table[at] = cells[at]++;
+        }
     }
 
     private static Linearizable<Ring> RingOf(bool publishesEarly) =>

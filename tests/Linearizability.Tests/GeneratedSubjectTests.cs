@@ -6,7 +6,7 @@ namespace Wetware.Linearizability.Tests;
 
 /// <summary>
 /// Generated classes, each with and without a planted race, judged by the checker and by a <see cref="Witness"/>. <c>WW_SUBJECTS</c> sets
-/// their number; 510 give each combination of a result, an awaitable and an entry point once.
+/// their number; 170 for each entry point give each combination of a result and an awaitable once.
 /// </summary>
 public sealed class GeneratedSubjectTests
 {
@@ -24,26 +24,29 @@ public sealed class GeneratedSubjectTests
 
     [Fact]
     [Medium]
-    public void No_wrong_result_passes_in_silence_and_no_correct_class_fails()
+    public void Under_controlled_schedules_no_wrong_result_passes_in_silence_and_no_correct_class_fails()
+    {
+        var outcomes = Check([Entry.Explore, Entry.Property]);
+        Assert.InRange(outcomes.Count(static one => one != Outcome.Found), 0, Math.Max(1, outcomes.Count / 20));
+    }
+
+    /// <summary>The share of races that real threads show depends on the computer and its load.</summary>
+    [Fact]
+    [Long]
+    public void Nor_on_real_threads() => Assert.Contains(Outcome.Found, Check([Entry.Fuzz]));
+
+    private static List<Outcome> Check(Entry[] entries)
     {
         var seed = Wetware.Testing.Property.Seed();
-        var wanted = Environment.GetEnvironmentVariable("WW_SUBJECTS");
-        var count = wanted is null ? 17 : int.Parse(wanted, CultureInfo.InvariantCulture);
-
-        // Real threads overlap reliably only on an idle computer, so the gate leaves them out.
-        var subjects = Enumerable
-            .Range(0, count)
-            .Select(number => Subject.Draw(seed, number))
-            .Select(one => wanted is null && one.Entry == Entry.Fuzz ? one with { Entry = Entry.Explore } : one);
+        var count = int.Parse(Environment.GetEnvironmentVariable("WW_SUBJECTS") ?? "17", CultureInfo.InvariantCulture);
+        var subjects = Enumerable.Range(0, count).Select(number => Subject.Draw(seed, number, entries));
         var outcomes = subjects.Chunk(SubjectsPerAssembly).SelectMany(some => Check(some, seed)).ToList();
-        foreach (var entry in outcomes.GroupBy(static one => one.Subject.Entry).OrderBy(static one => one.Key))
+        foreach (var entry in outcomes.GroupBy(static one => one.Subject.Entry))
         {
             Write($"{entry.Key}: {entry.Count(static one => one.Outcome == Outcome.Found)} of {entry.Count()} races found");
         }
 
-        outcomes.FindAll(static one => one.Outcome != Outcome.Found).ForEach(static one => Write($"{one.Outcome}: {one.Subject}"));
-        var controlled = outcomes.FindAll(static one => one.Subject.Entry != Entry.Fuzz);
-        Assert.InRange(controlled.Count(static one => one.Outcome != Outcome.Found), 0, Math.Max(1, controlled.Count / 20));
+        return outcomes.ConvertAll(static one => one.Outcome);
     }
 
     private static void Write(string line) => TestContext.Current.TestOutputHelper!.WriteLine(line);
@@ -63,8 +66,11 @@ public sealed class GeneratedSubjectTests
             (var racy, wrongRuns, report) = Run(assembly, subject, isPlanted: true, seed);
             Assert.True(wrongRuns == 0 || racy != Outcome.Passed, $"a wrong result of {subject} has passed in silence: {report}");
 
-            // Nothing is shrunk, so only the last run may be wrong. Real threads make many runs before the first is judged.
-            Assert.True(wrongRuns < 2 || subject.IsLive || subject.Entry == Entry.Fuzz, $"a wrong run of {subject} has passed: {report}");
+            // Nothing is shrunk, so only the last run may be wrong. But real threads make many runs before the first is judged, and the
+            // checker lists a run instead if it has a live result, or if time has passed in it.
+            var mayGoOn = subject.IsLive || subject.Entry == Entry.Fuzz || subject.Show == Show.StampedEntity;
+            Assert.True(wrongRuns < 2 || mayGoOn, $"a wrong run of {subject} has passed: {report}");
+            Write($"{racy}: {subject}");
             outcomes.Add((subject, racy));
         }
 

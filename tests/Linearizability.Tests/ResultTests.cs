@@ -88,6 +88,18 @@ public sealed class ResultTests
     }
 
     [Fact]
+    public void An_object_that_is_created_twice_shows_within_a_result()
+    {
+        var holder = Linearizable.Of(static () => new Customer?[1]);
+        Assert.Contains(
+            "the same object as call 1 in Customer",
+            Fails(holder.Operation(static all => new Receipt(0, all[0] ??= new()))),
+            StringComparison.Ordinal
+        );
+        Passes(holder.Operation(static all => new Receipt(0, LazyInitializer.EnsureInitialized(ref all[0], static () => new()))));
+    }
+
+    [Fact]
     public void What_shows_nothing_is_listed()
     {
         var counts = Linearizable.Of(static () => new int[1]);

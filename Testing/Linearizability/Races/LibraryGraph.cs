@@ -83,7 +83,7 @@ internal sealed class LibraryGraph
         var isShared =
             !type.IsValueType
             && (
-                ThreadSafety.Synchronizes(type)
+                Shape.Lineage(type).Any(ThreadSafety.Synchronizes)
                 || ThreadSafety.Of(type) is Safety.Synchronized or Safety.Immutable
                 || (type.Namespace is "System.Globalization" or "System.Reflection" && ThreadSafety.Of(type) != Safety.Unsafe)
             );

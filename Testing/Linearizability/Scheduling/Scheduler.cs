@@ -41,6 +41,12 @@ internal sealed class Scheduler : IDisposable
     /// <summary>The most steps for which a thread waits until the others are at rest. A thread that spins never is.</summary>
     private const int SettleStepsMax = 20_000;
 
+    /// <summary>
+    /// After this many steps without a new activity, a thread to which a spinning one has yielded is not preempted. The turns of spinning
+    /// threads keep growing, so the owner of their lock would otherwise get too few steps to release it.
+    /// </summary>
+    private const int RescueSteps = 50_000;
+
     /// <summary>How many abort exceptions a thread may catch and ignore. After that, it is left blocked for ever.</summary>
     private const int AbortsMax = 100;
 
@@ -70,6 +76,7 @@ internal sealed class Scheduler : IDisposable
     private int _aborts;
     private bool _keepsStacks;
     private bool _couldJump;
+    private bool _isRescuing;
     private VirtualTimer? _firing;
     private Halt _halt;
     private volatile bool _hasEscape;
@@ -174,6 +181,7 @@ internal sealed class Scheduler : IDisposable
         _stoppedAtWork = 0;
         HasOverlap = false;
         _couldJump = false;
+        _isRescuing = false;
         Skipped = default;
         _clock.Steps = 0;
         _carriers.ForEach(static carrier => carrier.Assigned = null);
@@ -269,6 +277,7 @@ internal sealed class Scheduler : IDisposable
         thread.Steps = 0;
         thread.IsBetweenCalls = true;
         _activityBegan = _sliceBegan = Steps;
+        _isRescuing = false;
         _idleRounds = 0;
     }
 
@@ -287,7 +296,7 @@ internal sealed class Scheduler : IDisposable
         _idleRounds = site.IsWrite ? 0 : _idleRounds;
         var atWork = (site.Traits & SiteTraits.Awaits) == 0 ? 1 : 0;
         HasOverlap |= atWork > 0 && _stoppedAtWork > 0;
-        if (Threads.Count + Timers.Count > 1 && _strategy.Preempts(thread))
+        if (Threads.Count + Timers.Count > 1 && !_isRescuing && _strategy.Preempts(thread))
         {
             _stoppedAtWork += atWork;
             HandOver(thread, Reason.Preempted);
@@ -561,6 +570,7 @@ internal sealed class Scheduler : IDisposable
             if (next != _clock)
             {
                 next.IsDue = false;
+                _isRescuing = reason == Reason.Yielded && Stall > RescueSteps;
                 return next;
             }
 

@@ -53,7 +53,7 @@ internal sealed class VirtualTimer(Scheduler scheduler, Action fire, TimerRole r
 
         _period = period;
         Arm(dueTime);
-        if (dueTime >= TimeSpan.Zero && scheduler.Observer is { } observer)
+        if (dueTime >= TimeSpan.Zero && scheduler is { IsAborting: false, Observer: { } observer })
         {
             // A callback timer keeps the site (the place in the code) that first set it, because it starts the same work wherever it is set
             // again.

@@ -1,3 +1,5 @@
+using System.Collections.ObjectModel;
+
 namespace Wetware.Linearizability.Sequential;
 
 /// <summary>What a call has returned or thrown, in a form that can be compared between two instances of the class under test.</summary>
@@ -12,8 +14,8 @@ internal sealed record CallResult(Content Content)
     /// <summary>The returned value, if it can change later.</summary>
     public object? Value { get; init; }
 
-    /// <summary>Whether callers compare that value by reference.</summary>
-    public bool HasIdentity { get; init; }
+    /// <summary>The value and its members that callers compare by reference, each by its path. Items of collections are left out.</summary>
+    public IReadOnlyDictionary<string, object> Instances { get; init; } = ReadOnlyDictionary<string, object>.Empty;
 
     /// <summary>The type of the exception, if the call has thrown one.</summary>
     public Type? Thrown { get; init; }

@@ -43,22 +43,27 @@ internal sealed class ContentReader(ObjectParts parts)
             _ => null,
         };
 
-    public Shape ShapeOf(object value) => _shapes.GetOrAdd(value.GetType(), static type => new(type));
-
     /// <summary>Reads a value without a thread switch, unless one of its getters must wait for a lock.</summary>
-    public (Content Content, IReadOnlyCollection<string> Unread) Read(object value)
+    public CallResult Read(object value)
     {
         Probes.BeginAtomic();
         try
         {
             var reading = new Reading(this);
-            return (reading.Visit(value, isPrivate: false), reading.Unread);
+            return new(reading.Visit(value, isPrivate: false, path: ""))
+            {
+                Value = value,
+                Unread = reading.Unread,
+                Instances = reading.Instances,
+            };
         }
         finally
         {
             Probes.EndAtomic();
         }
     }
+
+    private Shape ShapeOf(object value) => _shapes.GetOrAdd(value.GetType(), static type => new(type));
 
     private ObjectParts.Part[]? PartsOf(object value) =>
         _parts.TryGetValue(value.GetType(), out var known) ? known : _parts[value.GetType()] = parts.Of(value.GetType(), ShapeOf(value));
@@ -72,8 +77,25 @@ internal sealed class ContentReader(ObjectParts parts)
 
         public HashSet<string> Unread { get; } = [];
 
-        public Content Visit(object? value, bool isPrivate)
+        public Dictionary<string, object> Instances { get; } = [];
+
+        /// <param name="value">A part of the value.</param>
+        /// <param name="isPrivate">Whether it is behind a private field.</param>
+        /// <param name="path">The members that lead to it; null within a collection.</param>
+        public Content Visit(object? value, bool isPrivate, string? path = null)
         {
+            // A library may create its helpers twice on purpose, so their identity counts only for the whole result.
+            if (
+                value is not (null or ValueType or string)
+                && path is not null
+                && !isPrivate
+                && reader.ShapeOf(value).Equality == Equality.Identity
+                && (path.Length == 0 || !ObjectParts.IsOfLibrary(value.GetType()))
+            )
+            {
+                Instances[path] = value;
+            }
+
             if (OfPlain(value) is { } plain)
             {
                 return plain;
@@ -95,14 +117,15 @@ internal sealed class ContentReader(ObjectParts parts)
             }
 
             _enclosing.Add(value);
-            var content = shape.Equality == Equality.Items ? VisitCollection(value, shape, isPrivate) : VisitObject(value, name, isPrivate);
+            var content =
+                shape.Equality == Equality.Items ? VisitCollection(value, shape, isPrivate) : VisitObject(value, name, isPrivate, path);
             _enclosing.Remove(value);
             return content;
         }
 
         private static bool IsOfValue(Exception failure) => failure is not (RunAbortedException or ThreadInterruptedException);
 
-        private Content VisitObject(object value, string name, bool isPrivate)
+        private Content VisitObject(object value, string name, bool isPrivate, string? path)
         {
             if (reader.ShapeOf(value).IsInlineArray)
             {
@@ -121,7 +144,11 @@ internal sealed class ContentReader(ObjectParts parts)
                 [
                     .. from part in parts
                     where !(isPrivate && part.IsGetter)
-                    select new Content.Member(part.Name, Visit(ValueOf(part, value), isPrivate || part.IsPrivate), part.IsPrivate),
+                    select new Content.Member(
+                        part.Name,
+                        Visit(ValueOf(part, value), isPrivate || part.IsPrivate, path is null ? null : $"{path}.{part.Name}"),
+                        part.IsPrivate
+                    ),
                 ]
             );
         }

@@ -1,6 +1,5 @@
 using System.Reflection;
 using Wetware.Linearizability.Scheduling;
-using Wetware.Linearizability.Values;
 
 namespace Wetware.Linearizability.Sequential;
 
@@ -23,9 +22,20 @@ internal sealed class ResultReader(Assembly test)
         return thread is null ? result : result with { IsSettled = wasSettled is true && thread.Scheduler.IsSettled(thread) };
     }
 
-    /// <summary>The parts of a returned value that have changed since, as those of a reference into the object under test may.</summary>
-    public List<Content.Difference> ChangesOf(CallResult result) =>
-        result.Value is { } value ? result.Content.DifferencesFrom(_contents.Read(value).Content) : [];
+    /// <summary>The paths within a returned value that have changed since, as those of a reference into the object under test may.</summary>
+    public IEnumerable<string> ChangesOf(CallResult result)
+    {
+        if (result.Value is null)
+        {
+            return [];
+        }
+
+        var later = _contents.Read(result.Value);
+        return result
+            .Content.DifferencesFrom(later.Content)
+            .Select(static part => part.Path)
+            .Concat(result.Instances.Where(one => later.Instances.GetValueOrDefault(one.Key) != one.Value).Select(static one => one.Key));
+    }
 
     private CallResult Outcome(Func<object?> call)
     {
@@ -45,17 +55,6 @@ internal sealed class ResultReader(Assembly test)
             return done;
         }
 
-        if (value is not Exception && ContentReader.OfPlain(value) is { } plain)
-        {
-            return new(plain);
-        }
-
-        var (content, unread) = _contents.Read(value!);
-        return new(content)
-        {
-            Value = value,
-            HasIdentity = _contents.ShapeOf(value!).Equality == Equality.Identity,
-            Unread = unread,
-        };
+        return value is not Exception && ContentReader.OfPlain(value) is { } plain ? new(plain) : _contents.Read(value!);
     }
 }

@@ -28,7 +28,7 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
     private readonly OperationTally[] _tallies;
     private readonly Dictionary<int, int> _investigations = [];
     private readonly bool _hasInvariant;
-    private Node _root = new(null, 0);
+    private Node _root = new(null, []);
     private bool _rootSettles;
     private int _nodes;
     private int _undecided;
@@ -81,9 +81,30 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
 
     public bool ExplainsHang(Call[] history) => Array.Exists(history, static one => !one.IsKnown) && Refute(history) is null;
 
-    /// <summary>The position of the first result that is the same object as the one at a position.</summary>
-    private static int FirstSame(IEnumerable<CallResult> results, CallResult last, int position) =>
-        last.HasIdentity ? results.Take(position).TakeWhile(one => !ReferenceEquals(one.Value, last.Value)).Count() : position;
+    /// <summary>
+    /// For each instance in a result, the position of the first call that has given it at the same path. For a member, that must be a call of
+    /// the same operation, because the same path may be unstable in another.
+    /// </summary>
+    private static (string Path, int First)[] FirstSame(
+        IEnumerable<(Invocation Call, CallResult Result)> earlier,
+        Invocation call,
+        CallResult last
+    ) =>
+        last.Instances.Count == 0
+            ? []
+            :
+            [
+                .. from instance in last.Instances
+                select (
+                    instance.Key,
+                    earlier
+                        .TakeWhile(one =>
+                            (instance.Key.Length > 0 && one.Call.Operation != call.Operation)
+                            || one.Result.Instances.GetValueOrDefault(instance.Key) != instance.Value
+                        )
+                        .Count()
+                ),
+            ];
 
     /// <summary>Returns the search that has found no order; null if the history passes.</summary>
     private OrderSearch? Refute(Call[] history)
@@ -121,7 +142,8 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
         var (results, node) = (_runs.Run(calls), _root);
         for (var at = 0; at < calls.Length && at <= results.Length; at++)
         {
-            var next = at < results.Length ? new Node(results[at], FirstSame(results, results[at], at)) : new(null, at);
+            var next =
+                at < results.Length ? new Node(results[at], FirstSame(calls.Zip(results).Take(at), calls[at], results[at])) : new(null, []);
             _nodes += node.Next.TryAdd(calls[at], next) ? 1 : 0;
             node = node.Next[calls[at]];
         }
@@ -129,8 +151,8 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
 
     /// <summary>What a call gives after the calls that lead to it in the trie.</summary>
     /// <param name="Result">Null if it blocks.</param>
-    /// <param name="First">See <see cref="FirstSame"/>.</param>
-    private sealed record Node(CallResult? Result, int First)
+    /// <param name="Instances">See <see cref="FirstSame"/>.</param>
+    private sealed record Node(CallResult? Result, (string Path, int First)[] Instances)
     {
         public Dictionary<Invocation, Node> Next { get; } = new(ReferenceEqualityComparer.Instance);
     }
@@ -151,7 +173,7 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
         {
             if (judge._nodes > NodesMax || judge._rootSettles != judge._runs.SettlesEachCall)
             {
-                judge._root = new(null, 0);
+                judge._root = new(null, []);
                 judge._rootSettles = judge._runs.SettlesEachCall;
                 judge._nodes = 0;
             }
@@ -175,8 +197,9 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
             var alone = _expected switch
             {
                 { Result: { } result } when Compare(last, result, []) == UnstableParts.Match.Different => Describe(result, last),
-                { Result: not null, First: var first } when first < at => $"the same object as call {first + 1}",
-                { Result: not null } => "an object that no earlier call has given",
+                not null when OtherInstance(Closest[..^1], last, _expected) is var (path, first) => (
+                    first < at ? $"the same object as call {first + 1}" : "an object that no earlier call has given"
+                ) + (path.Length > 0 ? $" in {path[1..]}" : ""),
                 _ => "none, because it blocks",
             };
             var lines = Closest.Select(static (call, place) => $"\n  {place + 1}. {call}").TakeLast(Limits.ExplainedOperationsMax);
@@ -191,6 +214,21 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
                 ? $"{ValueText.Of(expected)}, which differs in {part}"
                 : ValueText.Of(expected);
 
+        /// <summary>An instance of the result with one thread that the call does not share with the same earlier call; null for none.</summary>
+        private (string Path, int First)? OtherInstance(IReadOnlyList<Call> earlier, Call call, Node expected)
+        {
+            if (expected.Instances is [])
+            {
+                return null;
+            }
+
+            var actual = FirstSame(earlier.Select(static one => (one.Input, one.Output!)), call.Input, call.Output!);
+            var other = Array.FindIndex(expected.Instances, one =>
+                !actual.Contains(one) && judge._unstable[call.Input.Operation].HasStableIdentity(one.Path)
+            );
+            return other < 0 ? null : expected.Instances[other];
+        }
+
         private UnstableParts.Match Compare(Call call, CallResult expected, List<string> leftOut)
         {
             if (expected.Text == call.Output!.Text)
@@ -199,7 +237,10 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
             }
 
             var isAlone = history.Count(other => other.Invoked <= call.Returned && call.Invoked <= other.Returned) == 1;
-            return judge._unstable[call.Input.Operation].Compare(expected, call.Output, isAlone, leftOut);
+
+            // If the call leaves work behind with one thread, that work may have run within it here.
+            var actual = judge._rootSettles && expected.IsSettled == false ? call.Output with { IsSettled = false } : call.Output;
+            return judge._unstable[call.Input.Operation].Compare(expected, actual, isAlone, leftOut);
         }
 
         private bool Extend(Node node)
@@ -215,9 +256,7 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
                 _left.RemoveAt(at);
                 var (next, leftOut) = (Step(node, call), new List<string>());
                 var match = next.Result is { } result ? Compare(call, result, leftOut) : UnstableParts.Match.Different;
-                var fits =
-                    match == UnstableParts.Match.Same
-                    && next.First == FirstSame(_order.Select(static one => one.Output!), call.Output!, _order.Count);
+                var fits = match == UnstableParts.Match.Same && OtherInstance(_order, call, next) is null;
                 _order.Add(call);
                 if (match == UnstableParts.Match.Diverged || (fits && Extend(next)))
                 {
@@ -259,7 +298,7 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
                 judge.Learn([.. _order.Append(call).Concat(_left.OrderBy(static one => one.Returned)).Select(static one => one.Input)]);
             }
 
-            return node.Next.GetValueOrDefault(call.Input) ?? new(null, 0);
+            return node.Next.GetValueOrDefault(call.Input) ?? new(null, []);
         }
     }
 }

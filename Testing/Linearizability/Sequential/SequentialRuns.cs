@@ -51,6 +51,12 @@ internal sealed class SequentialRuns(ResultReader reader, RunAlone<Invocation, C
             FindRandom(calls, usual, Run(calls[..Math.Min(calls.Length, lengthMin + trial - 1)], _ => _mayHaveBackground, trial));
         }
 
+        // A call that starts work may return an object which that work changes even before the call returns.
+        SettlesEachCall |=
+            _mayHaveBackground
+            && _isControlled
+            && calls[lengthMin - 1].IsOperation
+            && unstable[calls[lengthMin - 1].Operation].HasLiveParts;
         var random = new Prng(1);
         for (var trial = 0; trial < Trials && _mayHaveBackground; trial++)
         {

@@ -28,7 +28,16 @@ internal sealed class UnstableParts(bool acceptsProgress)
 
     public bool ShowsProgress => _progress.Count > 0;
 
-    public void AddLive(List<Content.Difference> changes) => _live.UnionWith(changes.Select(static one => one.Path));
+    public bool HasLiveParts => _live.Count > 0;
+
+    public void AddLive(IEnumerable<string> paths) => _live.UnionWith(paths);
+
+    /// <summary>Whether all correct runs agree on which calls give the same instance at this path.</summary>
+    public bool HasStableIdentity(string path) =>
+        new Content.Difference(path, IsPrivate: false) is var part
+        && !Has(_live, part)
+        && !Has(_random, part)
+        && (path.Length == 0 || !ShowsProgress);
 
     public void AddRandom(Content.Difference part) => _random.Add(part.Path);
 
@@ -83,7 +92,7 @@ internal sealed class UnstableParts(bool acceptsProgress)
     private static bool Has(HashSet<string> paths, Content.Difference part) => paths.Count > 0 && paths.Any(part.IsWithin);
 
     /// <summary>A handle leads to the private state of its owner, such as a count of spins, which no order of calls explains.</summary>
-    private bool IsPrivateState(Content.Difference part) => part.IsPrivate && _live.Count > 0;
+    private bool IsPrivateState(Content.Difference part) => part.IsPrivate && HasLiveParts;
 
     private bool MayShowProgress(CallResult result) =>
         (acceptsProgress || result.IsSettled != true) && !DiscardedTasks.IndicatesBug(result.Thrown);

@@ -35,10 +35,11 @@ internal sealed record Subject(
         && (Fault != Fault.ReadAfter || (Answer == Answer.New && !IsLive));
 
     /// <summary>Consecutive numbers go through all ways to show a result, to wait for it, and to run the test, and in time all their combinations.</summary>
-    public static Subject Draw(ulong seed, int number)
+    public static Subject Draw(ulong seed, int number, Entry[] entries)
     {
         var random = new Prng(seed + (ulong)number);
         var turn = (int)(seed % 1_000) + number;
+        var entry = entries[turn / Enum.GetValues<Wait>().Length % entries.Length];
         while (true)
         {
             var subject = new Subject(
@@ -50,7 +51,7 @@ internal sealed record Subject(
                 InTurn<Show>(),
                 InTurn<Wait>(),
                 Any<Fault>(),
-                InTurn<Entry>()
+                entry
             )
             {
                 Limit = random.Between(3, 30),
@@ -64,7 +65,7 @@ internal sealed record Subject(
         T Any<T>()
             where T : struct, Enum => Enum.GetValues<T>()[random.Between(0, Enum.GetValues<T>().Length - 1)];
 
-        // The numbers of values of these three types have no common factor.
+        // The numbers of ways to show and to wait have no common factor.
         T InTurn<T>()
             where T : struct, Enum => Enum.GetValues<T>()[turn % Enum.GetValues<T>().Length];
     }
