@@ -122,6 +122,16 @@ public struct Message
         set => Context = value;
     }
 
+    /// <summary>
+    /// In a forwarded MsgProp: what lets the receiver recognize a repetition. It is stored in <see cref="Context"/> and
+    /// <see cref="RejectHint"/>. A run of zero means no stamp.
+    /// </summary>
+    internal (uint Run, uint Sequence, Term Term) Stamp
+    {
+        readonly get => ((uint)(Context >> 32), (uint)Context, new(RejectHint.Value));
+        set => (Context, RejectHint) = (((ulong)value.Run << 32) | value.Sequence, new(value.Term.Value));
+    }
+
     /// <summary><see cref="Context"/> of a MsgAppResp that rejects an append because acknowledged entries were lost.</summary>
     public const ulong LostEntries = 1;
 

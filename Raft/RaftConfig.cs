@@ -43,7 +43,10 @@ public sealed record RaftConfig
     /// </summary>
     public bool ReadsConfirmLeader { get; init; }
 
-    /// <summary>The last index that the state machine has applied; zero if it starts from the storage's snapshot.</summary>
+    /// <summary>
+    /// The last index that the state machine has applied; zero if it starts from the storage's snapshot. For a storage of your own, zero
+    /// means the index before its <see cref="IRaftStorage.FirstIndex"/>.
+    /// </summary>
     public LogIndex Applied { get; init; }
 
     /// <summary>
@@ -111,7 +114,8 @@ public sealed record RaftConfig
     /// <summary>
     /// The highest index that this node may have acknowledged and whose entry its storage has lost, for example by corruption; zero if
     /// none. Until its log reaches that index again, the node does not vote or campaign, because its vote could elect a member that lacks
-    /// those entries. <c>LostTermMax</c> allows some votes. The node asks the leader to send the lost entries again.
+    /// those entries. <c>LostTermMax</c> allows some votes. The node asks the leader to send the lost entries again. With a
+    /// <c>GroupLog</c> as its storage, the node finds this index itself.
     /// </summary>
     public LogIndex LostUpTo { get; init; }
 

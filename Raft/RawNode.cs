@@ -1,5 +1,6 @@
 using Wetware.Core;
 using Wetware.Raft.Consensus;
+using Wetware.Raft.Log;
 
 namespace Wetware.Raft;
 
@@ -13,17 +14,33 @@ public sealed class RawNode
 {
     private readonly Entry[] _proposal = new Entry[1];
     private readonly List<Message> _toAdvance = [];
+    private readonly GroupLog? _log;
     private HardState _shownHardState;
     private SoftState _shownSoftState;
     private bool _isAdvanceDue;
 
-    /// <summary>Creates a node from the stored state.</summary>
+    /// <summary>
+    /// Creates a node from the stored state. If the storage is a <see cref="GroupLog"/>, the node also resolves what a crash or damage has
+    /// left there, and does not vote against entries that it has lost.
+    /// </summary>
     /// <exception cref="RaftConfigException">The configuration contradicts itself.</exception>
-    /// <exception cref="InconsistentStorageException">The stored state contradicts itself.</exception>
+    /// <exception cref="InconsistentStorageException">The stored state contradicts itself, or has lost data that no member has.</exception>
     public RawNode(RaftConfig config)
     {
         ArgumentNullException.ThrowIfNull(config);
-        Core = new(config);
+        config.Validate();
+        if (config.Storage is GroupLog log)
+        {
+            config = GroupStart.Resume(log, config);
+            log.Owner.StartUpkeep();
+            _log = log;
+        }
+        else if (config is { Applied.Value: 0, Storage: MemoryStorage memory } && memory.Snapshot(out var snapshot) == LogRead.Ok)
+        {
+            config = config with { Applied = new(Math.Min(snapshot!.Metadata.Index.Value, memory.HardState.Commit.Value)) };
+        }
+
+        Core = new(config) { HasLostPromises = _log is { Owner.AcceptsLoss: false } && GroupStart.LostPromise(_log) is not null };
         (_shownHardState, _shownSoftState) = (Core.HardState, Core.SoftState);
     }
 
@@ -215,11 +232,21 @@ public sealed class RawNode
     public string? ApplyConfChange(in Entry entry) =>
         ConfChangeV2.TryDecode(entry, out var change) ? ApplyConfChange(change) : "not a configuration change";
 
-    /// <summary>Handles a message from another member. An invalid message gives an error result, never an exception.</summary>
+    /// <summary>
+    /// Handles a message from another member. A repeated message is harmless. An invalid one gives an error result, never an
+    /// exception.
+    /// </summary>
     public StepResult Step(in Message message)
     {
         var verdict = MessageCheck.OfRemote(message, Core);
-        return verdict == StepResult.Ok ? Steps.Step(Core, message) : verdict;
+        if (verdict != StepResult.Ok)
+        {
+            return verdict;
+        }
+
+        // A repeated proposal is not reported as dropped, because its original may be in the log.
+        var isRepeated = message.Type == MessageType.MsgProp && !Core.Forwarded.TryAccept(message);
+        return isRepeated ? StepResult.Ok : Steps.Step(Core, message);
     }
 
     /// <summary>
@@ -307,11 +334,17 @@ public sealed class RawNode
     /// Fills the given object with the work to do now. The object's previous content is overwritten, so the host must have finished with
     /// that content.
     /// </summary>
+    /// <exception cref="LogDamagedException">A <see cref="GroupLog"/> cannot read the next committed entry.</exception>
     public void Ready(Ready ready)
     {
         ArgumentNullException.ThrowIfNull(ready);
         Invariant.Check(!_isAdvanceDue);
         ready.Fill(Core, ref _shownHardState, ref _shownSoftState, MayApplyUnstable);
+        if (_log is not null)
+        {
+            CheckLog(_log, ready);
+        }
+
         if (!Core.Config.AsyncStorageWrites)
         {
             ready.MakeSynchronous(_toAdvance, Id);
@@ -340,5 +373,23 @@ public sealed class RawNode
         var member = Core.Role == Role.Leader ? Core.Tracker.Find(node) : null;
         progress = member is null ? default : MemberProgress.Of(member);
         return member is not null;
+    }
+
+    private void CheckLog(GroupLog log, Ready ready)
+    {
+        if (Core.HasLostPromises && GroupStart.LostPromise(log) is null)
+        {
+            Core.HasLostPromises = false;
+        }
+
+        // A core that has work but returns none cannot read its committed entries. Its host would ask again for ever.
+        var isEmpty =
+            ready is { NeedsAppend: false, NeedsApply: false, SoftState: null } && ready.Messages.IsEmpty && ready.ReadStates.IsEmpty;
+        if (isEmpty && HasReady)
+        {
+            throw new LogDamagedException(
+                $"the log of group {log.Id} cannot read entry {Applied.Next}; restart the node, and its peers will send the entry again"
+            );
+        }
     }
 }

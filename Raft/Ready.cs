@@ -9,7 +9,7 @@ namespace Wetware.Raft;
 /// including the entries of its messages, is valid until the same object is filled again. So a caller that persists or applies in the
 /// background needs one object for each Ready in progress.
 /// <para>
-/// Synchronous use: persist <see cref="HardState"/>, install <see cref="Snapshot"/>, append <see cref="Entries"/> (one
+/// Synchronous use: install <see cref="Snapshot"/>, append <see cref="Entries"/>, persist <see cref="HardState"/> (one
 /// sync if <see cref="MustSync"/>), apply <see cref="CommittedEntries"/>, send <see cref="Messages"/>, then call
 /// <see cref="RawNode.Advance"/>.
 /// </para>

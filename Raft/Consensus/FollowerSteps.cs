@@ -176,6 +176,7 @@ internal static class FollowerSteps
         ref var forwarded = ref core.Send(MessageType.MsgProp, core.Leader);
         forwarded.From = message.From;
         forwarded.Entries = core.OutgoingMessages.Entries.Range(start, message.Entries.Length);
+        core.Forwarded.Stamp(core, ref forwarded);
         return StepResult.Ok;
     }
 

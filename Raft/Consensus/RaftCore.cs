@@ -43,6 +43,7 @@ internal sealed class RaftCore
         }
 
         Apply = new(applied, applyingBytesMax);
+        Forwarded = new(Term);
         BecomeFollower(Term, NodeId.None);
         MayLeadAlone = !config.WaitsAlone;
         if (config.AsksAfterRestart && !state.IsEmpty)
@@ -58,6 +59,8 @@ internal sealed class RaftCore
     public RaftLog Log { get; }
 
     public ApplyQueue Apply { get; }
+
+    public ForwardedProposals Forwarded { get; }
 
     public ProgressTracker Tracker { get; } = new();
 
@@ -144,8 +147,11 @@ internal sealed class RaftCore
     /// <summary>Whether this node can elect itself if it is the only voter.</summary>
     public bool MayLeadAlone { get; set; }
 
+    /// <summary>Whether the storage has lost the record of this node's last vote, or of where its log ended. It then votes for nobody.</summary>
+    public bool HasLostPromises { get; set; }
+
     /// <summary>Whether entries that this node may have acknowledged are missing.</summary>
-    public bool IsRepairing => Config.LostUpTo > Log.LastIndex || Debt.IsOwed;
+    public bool IsRepairing => Config.LostUpTo > Log.LastIndex || Debt.IsOwed || HasLostPromises;
 
     /// <summary>
     /// Whether a candidate with the given last entry may lack entries that this node has acknowledged and lost. Such a candidate gets no
@@ -153,7 +159,8 @@ internal sealed class RaftCore
     /// roll call after a restart.
     /// </summary>
     public bool WouldForget(LogIndex last, Term lastTerm) =>
-        (Config.LostUpTo > Log.LastIndex && !CoversDamage(last, lastTerm))
+        HasLostPromises
+        || (Config.LostUpTo > Log.LastIndex && !CoversDamage(last, lastTerm))
         || !Debt.IsHeldBy(last, lastTerm)
         || !RollCall.Allows(last, lastTerm, Tracker);
 

@@ -108,6 +108,8 @@ public sealed class GroupLog : IRaftStorage
 
     internal EntryTable Table => _entries;
 
+    internal WriteAheadLog Owner => _log;
+
     /// <summary>
     /// The group's hard state and first index without the changes in the open batch. A checkpoint, which saves this state to the state
     /// file, must store only what is durable.
@@ -216,7 +218,8 @@ public sealed class GroupLog : IRaftStorage
     }
 
     /// <summary>
-    /// Removes the entries up to <paramref name="index"/>, which must be readable. <see cref="LogRoom.Reclaim"/> frees the disk space.
+    /// Removes the entries up to <paramref name="index"/>, which must be readable. <see cref="LogRoom.Reclaim"/> or a later
+    /// <see cref="WriteAheadLog.Commit"/> frees the disk space.
     /// </summary>
     public void Compact(LogIndex index)
     {

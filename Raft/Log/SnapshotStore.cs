@@ -58,8 +58,8 @@ public sealed class SnapshotStore
     }
 
     /// <summary>
-    /// Starts to store a snapshot. If an incomplete one with the same group, index, term and configuration exists, it is continued from
-    /// <see cref="SnapshotWriter.Bytes"/>.
+    /// Starts to store a snapshot. If an incomplete one with the same group, index, term and configuration exists, a caller that
+    /// reads <see cref="SnapshotWriter.Bytes"/> continues it from there. Any other caller starts from the beginning.
     /// </summary>
     /// <exception cref="SnapshotBusyException">Another writer uses the file: two leaders may send the same snapshot.</exception>
     public SnapshotWriter Begin(GroupId group, in SnapshotMetadata metadata)
@@ -72,7 +72,10 @@ public sealed class SnapshotStore
         }
 
         var isPartial = at >= 0 && _stored[at].Writer is not { IsComplete: true };
-        var writer = new SnapshotWriter(_files, Parts, group, metadata, isPartial);
+        var writer = new SnapshotWriter(_files, Parts, group, metadata, isPartial)
+        {
+            IsPositionKnown = isPartial && _stored[at].Writer is { IsPositionKnown: true },
+        };
         var stored = new Stored(group, index, term, IsPartial: true, null, writer);
         if (at >= 0)
         {
@@ -186,6 +189,22 @@ public sealed class SnapshotStore
             _stored.Remove(stored);
             Delete(FileNames.PartialSnapshot(stored.Group, stored.Index, stored.Term));
         }
+    }
+
+    /// <summary>
+    /// Starts to store a snapshot from its beginning. An incomplete one with the same index, for example from an interrupted transfer, may
+    /// encode the same state differently.
+    /// </summary>
+    internal SnapshotWriter BeginAnew(GroupId group, in SnapshotMetadata metadata)
+    {
+        var writer = Begin(group, metadata);
+        if (writer.Bytes == 0)
+        {
+            return writer;
+        }
+
+        writer.Discard();
+        return Begin(group, metadata);
     }
 
     /// <summary>Sets or removes the mark with which a group fetches another member's snapshot at the next start.</summary>

@@ -6,8 +6,12 @@ namespace Wetware.Raft.Log;
 
 /// <summary>
 /// Stores a snapshot chunk by chunk, from this node or from another one. Complete chunks survive a crash or an interrupted transfer, and
-/// the next writer of the same snapshot continues after them. Can be used on any thread, but not concurrently.
+/// the next writer of the same snapshot can continue after them. Can be used on any thread, but not concurrently.
 /// </summary>
+/// <remarks>
+/// To continue, read <see cref="Bytes"/>, and write the data from there on. A caller that has not asked for that position cannot know it,
+/// so its data replaces the stored chunks.
+/// </remarks>
 public sealed class SnapshotWriter : IDisposable
 {
     private const int ChunksPerSync = 64;
@@ -15,13 +19,15 @@ public sealed class SnapshotWriter : IDisposable
     private readonly IFileSystem _files;
     private readonly GroupId _group;
     private readonly SnapshotMetadata _metadata;
-    private readonly IFile _file;
     private readonly byte[] _buffer = new byte[SnapshotChunk.Stride];
     private readonly PartStore _store;
     private readonly PartTable _table = new();
+    private IFile _file;
     private long _chunks;
     private long _newPartBytes;
     private int _filled;
+    private bool _hasBegun;
+    private bool _wasAsked;
     private volatile bool _isDone;
 
     internal SnapshotWriter(IFileSystem files, PartStore store, GroupId group, in SnapshotMetadata metadata, bool isPartial)
@@ -59,7 +65,23 @@ public sealed class SnapshotWriter : IDisposable
     }
 
     /// <summary>The number of stored bytes of data. A transfer continues from there.</summary>
-    public long Bytes => (_chunks * LogLimits.SnapshotChunkBytes) + _filled + _table.Bytes;
+    public long Bytes
+    {
+        get
+        {
+            _wasAsked = true;
+            return (_chunks * LogLimits.SnapshotChunkBytes) + _filled + _table.Bytes;
+        }
+    }
+
+    /// <summary>
+    /// Whether the caller knows where the stored data ends, and has added nothing. It may close this writer, and continue with another.
+    /// </summary>
+    internal bool IsPositionKnown
+    {
+        get => _wasAsked && !_hasBegun;
+        init => _wasAsked = value;
+    }
 
     /// <summary>Whether this writer still has the file open: it has not been completed, discarded or disposed.</summary>
     internal bool IsOpen => !_isDone;
@@ -79,7 +101,7 @@ public sealed class SnapshotWriter : IDisposable
     /// <exception cref="DiskFullException">There is no room. The data stored so far remains, and writing can continue later.</exception>
     public void Write(ReadOnlySpan<byte> data)
     {
-        Invariant.Check(!_isDone);
+        Begin();
         while (data.Length > 0)
         {
             if (_filled == LogLimits.SnapshotChunkBytes)
@@ -98,7 +120,7 @@ public sealed class SnapshotWriter : IDisposable
     /// <inheritdoc cref="IPartWriter.TryRefer"/>
     public bool TryRefer(IStoredBytes part)
     {
-        Invariant.Check(!_isDone);
+        Begin();
         if (_store.Find(part) is not { } found)
         {
             return false;
@@ -126,7 +148,7 @@ public sealed class SnapshotWriter : IDisposable
     /// <returns>The snapshot. Its <see cref="Snapshot.Data"/> is a <see cref="SnapshotReference"/>.</returns>
     public Snapshot Complete()
     {
-        Invariant.Check(!_isDone);
+        Begin();
         var header = new SnapshotHeader(_group, _metadata, Bytes, Checksum, IsComplete: true)
         {
             PartCount = _table.Parts.Count,
@@ -181,7 +203,8 @@ public sealed class SnapshotWriter : IDisposable
     /// <summary>Inserts parts between the bytes that were written, as if each had been referred to at its position.</summary>
     internal void Interleave(PartTable table)
     {
-        Invariant.Check(!_isDone && _table.Parts.Count == 0);
+        Begin();
+        Invariant.Check(_table.Parts.Count == 0);
         var (end, checksum) = (Bytes + table.Bytes, 0u);
         var stored = new byte[SnapshotChunk.Stride];
         for (var at = 0L; at < end; )
@@ -209,6 +232,22 @@ public sealed class SnapshotWriter : IDisposable
         }
 
         Checksum = checksum;
+    }
+
+    /// <summary>Called before data is added. At the first call, it drops the chunks of an earlier writer, unless the caller knows of them.</summary>
+    private void Begin()
+    {
+        Invariant.Check(!_isDone);
+        if (!_hasBegun && !_wasAsked && _chunks > 0)
+        {
+            _file.Dispose();
+            _file = _files.Create(FileNames.PartialSnapshot(_group, _metadata.Index, _metadata.Term), 0);
+            new SnapshotHeader(_group, _metadata, 0, 0, IsComplete: false).WriteTo(_file);
+            _chunks = 0;
+            Checksum = Crc32C.Empty;
+        }
+
+        _hasBegun = true;
     }
 
     private void WriteChunk()

@@ -30,6 +30,7 @@ public sealed class WriteAheadLog : IDisposable
     private readonly Dictionary<GroupId, GroupLog> _groups = [];
     private List<GroupLog> _touched = new(16);
     private List<GroupLog> _touchedFlushing = new(16);
+    private LogUpkeep? _upkeep;
 
     internal WriteAheadLog(
         IFileSystem files,
@@ -100,6 +101,9 @@ public sealed class WriteAheadLog : IDisposable
 
     /// <inheritdoc cref="LogLimits.LentEntrySectorsMin"/>
     internal int LentEntryBytesMin => LogLimits.LentEntrySectorsMin * _options.SectorBytes;
+
+    /// <summary>Whether the owner has chosen to go on without the newest segments, which this start has found missing.</summary>
+    internal bool AcceptsLoss => _options.AllowsMissingTail && Recovery.LostBatches > 0;
 
     internal PositionPages PositionPages { get; } = new();
 
@@ -185,14 +189,20 @@ public sealed class WriteAheadLog : IDisposable
         return group;
     }
 
-    /// <summary>Writes and syncs everything appended since the last flush. Returns when it is durable.</summary>
+    /// <summary>
+    /// Writes and syncs everything appended since the last flush. Returns when it is durable. If a <c>RawNode</c> uses the log, this also
+    /// frees the segments that earlier commits have made unneeded, unless the log has <see cref="LogOptions.KeepsBallast"/>.
+    /// </summary>
     /// <exception cref="LogFailedException">The disk failed, and the log has stopped.</exception>
     public void Commit()
     {
-        if (BeginFlush())
+        if (_upkeep is null)
         {
-            RunFlush();
-            EndFlush();
+            Flush();
+        }
+        else
+        {
+            _upkeep.Commit();
         }
     }
 
@@ -295,6 +305,15 @@ public sealed class WriteAheadLog : IDisposable
         );
     }
 
+    /// <summary>Makes <see cref="Commit"/> free disk space, unless the owner plans that space itself.</summary>
+    internal void StartUpkeep()
+    {
+        if (!_options.KeepsBallast)
+        {
+            _upkeep ??= new(Room, _segments, Flush);
+        }
+    }
+
     internal Segment SegmentOf(in EntryPosition position) => _segments[position.Segment];
 
     /// <summary>Reads an entry from its segment.</summary>
@@ -323,6 +342,15 @@ public sealed class WriteAheadLog : IDisposable
 
         Commit();
         Room.Replan();
+    }
+
+    private void Flush()
+    {
+        if (BeginFlush())
+        {
+            RunFlush();
+            EndFlush();
+        }
     }
 
     private void Restate(in RecordHeader header, ReadOnlySpan<byte> payload)

@@ -230,25 +230,25 @@ internal static class Catalogue
         ),
         new(
             "damaged-node-votes",
-            "Node/Runtime/Consensus/ConsensusStore.cs",
-            "LostUpTo = stored.HasUnknown ? stored.StoredLast : LogIndex.Zero,",
-            "LostUpTo = LogIndex.Zero,"
+            "Raft/Log/GroupStart.cs",
+            "config = config with { LostUpTo = group.StoredLast, LostTermMax = group.HardState.Term };",
+            "config = config with { LostTermMax = group.HardState.Term };"
         ),
         new(
             "unknown-vote-ignored",
-            "Node/Runtime/Consensus/ConsensusStore.cs",
-            "if (group.IsHardStateUnknown || group.IsTailUncertain)",
-            "if (folder.Length == 0)"
+            "Raft/Log/GroupStart.cs",
+            "string? LostPromise(GroupLog group)\n    {",
+            "string? LostPromise(GroupLog group)\n    {\n        if (group.Id.Value > 0)\n        {\n            return null;\n        }\n"
         ),
         new(
             "snapshot-before-commit-index",
-            "Node/Runtime/Consensus/ConsensusStore.cs",
-            "&& latest.Index > group.HardState.Commit &&",
+            "Raft/Log/GroupStart.cs",
+            "&& latest.Index > state.Commit &&",
             "&& latest.Index == LogIndex.Zero &&"
         ),
         new(
             "commit-index-before-entries",
-            "Node/Runtime/Consensus/Storage/LogWriter.cs",
+            "Raft/Log/ReadyWriter.cs",
             "Commit = isReplacing || state.Commit > group.StoredLast ? before.Commit : state.Commit,",
             "Commit = state.Commit,",
             World.Rot

@@ -1,7 +1,6 @@
 using System.Buffers;
 using Wetware.Core;
 using Wetware.Core.Threading;
-using Wetware.Host.Consensus.Storage;
 using Wetware.Raft;
 
 namespace Wetware.Host.Consensus;

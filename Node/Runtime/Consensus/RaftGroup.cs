@@ -324,7 +324,6 @@ internal sealed class RaftGroup : IAppendOwner
             var job = _idleJobs.TryPop(out var idle) ? idle : new AppendJob { Group = this };
             var ready = job.Ready;
             _node.Ready(ready);
-            ReadyCheck.RequireProgress(Id, _node, ready);
             foreach (ref readonly var message in ready.Messages)
             {
                 _notices.Send(WithHints(_heartbeats.Fill(message, _applied, _appliedTerm, now)));

@@ -3,7 +3,6 @@ using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Proposals;
 using Wetware.Host.Consensus.Reads;
-using Wetware.Host.Consensus.Snapshots;
 using Wetware.Host.Consensus.Storage;
 using Wetware.Host.Consensus.Transport;
 using Wetware.Host.Control.Placement;

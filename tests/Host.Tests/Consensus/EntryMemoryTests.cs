@@ -1,6 +1,5 @@
 using Wetware.Core;
 using Wetware.Host.Consensus;
-using Wetware.Host.Consensus.Storage;
 using Wetware.Raft;
 
 namespace Wetware.Host.Tests.Consensus;

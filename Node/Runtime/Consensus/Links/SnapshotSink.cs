@@ -1,5 +1,4 @@
 using Wetware.Core;
-using Wetware.Host.Consensus.Snapshots;
 using Wetware.Raft;
 using Wetware.Raft.Log;
 using Wetware.Rpc;

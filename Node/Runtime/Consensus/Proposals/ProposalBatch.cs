@@ -1,4 +1,3 @@
-using Wetware.Host.Consensus.Storage;
 using Wetware.Protocol;
 using Wetware.Protocol.Health;
 using Wetware.Raft;

@@ -19,7 +19,7 @@ namespace Wetware.Host.Consensus.Storage;
 /// 2. A job that must be synced returns only when all records up to its own are durable. Only then does its group send its vote or
 ///    acknowledgement.
 /// 3. The disk thread runs at most one task, a flush or a reclaim.
-/// 4. A crash after any record leaves a hard state that fits the entries before it (see <see cref="StateBeforeEntries"/>).
+/// 4. A crash after any record leaves a hard state that fits the entries before it (see <see cref="ReadyWriter"/>).
 /// </remarks>
 internal sealed class LogWriter : ILogWriter
 {
@@ -112,26 +112,7 @@ internal sealed class LogWriter : ILogWriter
     public void Append(AppendJob job)
     {
         var ready = job.Ready;
-        var state = ready.HardState;
-        var group = _log.Group(job.Group.Id);
-        if (!state.IsEmpty)
-        {
-            Invariant.Check(ready.Entries.IsEmpty || ready.Entries.Span[^1].Term <= state.Term);
-            group.SetHardState(StateBeforeEntries(group, ready));
-        }
-
-        if (ready.Snapshot is { } snapshot)
-        {
-            group.Install(snapshot);
-        }
-
-        group.Append(ready.Entries.Span);
-        if (!state.IsEmpty && group.HardState != state)
-        {
-            Invariant.Check(state.Commit <= group.StoredLast);
-            group.SetHardState(state);
-        }
-
+        ReadyWriter.Write(_log.Group(job.Group.Id), ready);
         _open.Jobs.Add(job);
         _open.MustSync |= ready.MustSync || ready.Snapshot is not null;
         if (IsTight && _log.Room.IsLookDue)
@@ -320,29 +301,6 @@ internal sealed class LogWriter : ILogWriter
         {
             EndFlush();
         }
-    }
-
-    /// <summary>The part of a Ready's hard state that is safe to store before its snapshot and entries. The rest follows them.</summary>
-    /// <remarks>
-    /// The records of one Ready can fall into two segments, and then a crash can keep the first and lose the second. Suppose node 2 has
-    /// entries 1 to 5 of term 1, and 3 is committed. The leader of term 2 replaces 4 and 5 by its own entries, and commits 5.
-    /// - The new term goes first. Otherwise node 2 could restart in term 1 with entries of term 2, a state that Raft's rules exclude. It
-    ///   would obey the deposed leader of term 1 again.
-    /// - The commit index goes last. Otherwise node 2 could restart with commit index 5 and the old entries 4 and 5, and apply them.
-    /// - The record that this node has lost acknowledged entries (<c>LostUpTo</c>) is cleared last. Otherwise a node that is getting them
-    ///   back could restart with neither the entries nor the record, and vote for a candidate that lacks them.
-    /// </remarks>
-    private static HardState StateBeforeEntries(GroupLog group, Ready ready)
-    {
-        var state = ready.HardState;
-        var before = group.HardState;
-        var isReplacing = ready.Snapshot is not null || (ready.Entries.Span is [var first, ..] && first.Index <= state.Commit);
-        return state with
-        {
-            Commit = isReplacing || state.Commit > group.StoredLast ? before.Commit : state.Commit,
-            LostUpTo = state.LostUpTo == LogIndex.Zero ? before.LostUpTo : state.LostUpTo,
-            LostIn = state.LostUpTo == LogIndex.Zero ? before.LostIn : state.LostIn,
-        };
     }
 
     /// <summary>Closes the open batch and starts its flush, if anything in it needs one. A new commit index alone does not.</summary>

@@ -30,15 +30,7 @@ internal sealed class SnapshotSaver(SnapshotStore snapshots, ILogScheduler work,
         try
         {
             // The Raft loop owns the list of snapshots, so the writer is created here. Only the data is written on the other thread.
-            var writer = snapshots.Begin(group, metadata);
-            if (writer.Bytes > 0)
-            {
-                // A partial snapshot with the same index exists, for example from an interrupted transfer. It may encode the same state
-                // differently, so discard it instead of continuing it.
-                writer.Discard();
-                writer = snapshots.Begin(group, metadata);
-            }
-
+            var writer = snapshots.BeginAnew(group, metadata);
             _writers.Add(writer);
             work.Store(group, () => Write(writer, write, End));
 

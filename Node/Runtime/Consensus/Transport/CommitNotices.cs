@@ -1,5 +1,4 @@
 using Wetware.Core;
-using Wetware.Host.Consensus.Storage;
 using Wetware.Raft;
 
 namespace Wetware.Host.Consensus.Transport;

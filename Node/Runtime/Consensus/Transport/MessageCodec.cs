@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Wetware.Capnp;
 using Wetware.Core;
-using Wetware.Host.Consensus.Storage;
 using Wetware.Protocol;
 using Wetware.Raft;
 using Wetware.Rpc;

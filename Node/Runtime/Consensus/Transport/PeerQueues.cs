@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using Wetware.Core;
-using Wetware.Host.Consensus.Storage;
 using Wetware.Raft;
 
 namespace Wetware.Host.Consensus.Transport;

@@ -3,11 +3,11 @@ using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Links;
 using Wetware.Host.Consensus.Membership;
-using Wetware.Host.Consensus.Snapshots;
 using Wetware.Host.Consensus.Transport;
 using Wetware.Host.Replication;
 using Wetware.Protocol.Members;
 using Wetware.Raft;
+using Wetware.Raft.Log;
 using Wetware.Rpc;
 using Wire = Wetware.Protocol.Wire;
 

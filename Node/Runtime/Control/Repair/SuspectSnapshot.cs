@@ -5,7 +5,6 @@ using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Links;
 using Wetware.Host.Consensus.Membership;
-using Wetware.Host.Consensus.Snapshots;
 using Wetware.Host.Consensus.Storage;
 using Wetware.Host.Consensus.Transport;
 using Wetware.Host.Control.State;

@@ -34,8 +34,9 @@ internal sealed record Packet(MessageType Type, ulong Index = 0, ulong LogTerm =
             To = message.To,
             Term = message.Term.Value,
             Commit = message.Commit.Value,
-            Hint = message.RejectHint.Value,
-            Context = message.Context,
+            // The stamp of a forwarded proposal is random. RecipeTests checks its effect.
+            Hint = message.Type == MessageType.MsgProp ? 0 : message.RejectHint.Value,
+            Context = message.Type == MessageType.MsgProp ? 0 : message.Context,
             Reject = message.Reject,
             Entries = message.Entries.ToArray(),
             Snapshot = message.Snapshot,

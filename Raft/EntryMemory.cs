@@ -1,8 +1,7 @@
 using System.Runtime.InteropServices;
 using Wetware.Core;
-using Wetware.Raft;
 
-namespace Wetware.Host.Consensus.Storage;
+namespace Wetware.Raft;
 
 /// <summary>
 /// The memory of a group's recent commands, which the Raft core and the log keep by reference. The commands are stored in pooled chunks. A

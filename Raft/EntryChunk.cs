@@ -1,7 +1,7 @@
 using Wetware.Core;
 using Wetware.Core.Threading;
 
-namespace Wetware.Host.Consensus.Storage;
+namespace Wetware.Raft;
 
 /// <summary>
 /// A pooled array with the payloads of log entries, and a count of its holders: the group's <see cref="EntryMemory"/>, and each message that

@@ -1,7 +1,4 @@
-using Wetware.Raft;
-using Wetware.Raft.Log;
-
-namespace Wetware.Host.Consensus.Snapshots;
+namespace Wetware.Raft.Log;
 
 /// <summary>
 /// Receives a snapshot in parts, and accepts it only if it is complete and equal to the sender's. It never waits, and does not depend on
