@@ -1,35 +1,33 @@
-using Wetware.Core;
-using Wetware.Raft;
-using Wetware.Samples.Counter;
+using System.Buffers;
+using Wetware.Raft.Driver;
 
-if (args is not [var folder, var text] || !long.TryParse(text, out var amount))
-{
-    Console.Error.WriteLine("usage: counter FOLDER AMOUNT");
-    return 2;
-}
-
-NodeId[] ids = [new(1), new(2), new(3)];
-var replicas = ids.Select(id => new Replica(Path.Combine(folder, $"{id}"), id, ConfState.OfVoters(ids))).ToList();
-
-// The Raft core has no clock. A server would tick from a timer.
-Replica? leader;
-while ((leader = replicas.Find(replica => replica.Node.SoftState.Role == Role.Leader)) is null)
-{
-    replicas.ForEach(replica => replica.Node.Tick());
-    Settle();
-}
-
-var result = leader.Node.Propose(BitConverter.GetBytes(amount));
-Settle();
-Console.WriteLine($"the replicas have {string.Join(", ", replicas.Select(replica => replica.Value))}");
-replicas.ForEach(replica => replica.Dispose());
-return result == StepResult.Ok ? 0 : 1;
-
-// The core has no network either. Here, a message is delivered by a method call.
-void Settle()
-{
-    while (replicas.Find(replica => replica.Node.HasReady) is { } busy)
+var app = WebApplication.CreateSlimBuilder(args).Build();
+var counter = new Counter();
+await using var member = await RaftMember.StartAsync(
+    counter,
+    new()
     {
-        busy.Work(message => replicas[Array.IndexOf(ids, message.To)].Receive(message, busy));
+        Folder = app.Configuration["folder"] ?? "data",
+        Address = app.Configuration["address"] ?? "127.0.0.1:7001",
+        Members = app.Configuration["members"]?.Split(',') ?? [],
     }
+);
+
+app.MapPost("/{amount}", async (long amount) => BitConverter.ToInt64(await member.ProposeAsync(BitConverter.GetBytes(amount))));
+app.MapGet("/", () => member.ReadAsync(() => counter.Value));
+await await Task.WhenAny(app.RunAsync(), member.Completion);
+
+internal sealed class Counter : IStateMachine
+{
+    public long Value { get; private set; }
+
+    public void Apply(ReadOnlySpan<byte> command, IBufferWriter<byte> reply)
+    {
+        Value += BitConverter.ToInt64(command);
+        reply.Write(BitConverter.GetBytes(Value));
+    }
+
+    public void Save(Stream output) => output.Write(BitConverter.GetBytes(Value));
+
+    public void Load(Stream input) => Value = new BinaryReader(input).ReadInt64();
 }

@@ -28,7 +28,9 @@ public class PurityTests
             { "Wetware.Rpc.Vat", [] },
             { "Wetware.Rpc.Flow", [] },
             { "Wetware.Membership", [] },
-            { "Wetware.Raft", ["Wetware.Raft.Log.Files"] },
+            { "Wetware.Raft", ["Wetware.Raft.Log.Files", "Wetware.Raft.Driver"] },
+            { "Wetware.Raft.Driver.Replicas", ["Wetware.Raft.Log.Files"] },
+            { "Wetware.Raft.Driver.Wire", [] },
             { "Wetware.Queue", [] },
             { "Wetware.Crawler", ["Wetware.Crawler.Fetch"] },
         };

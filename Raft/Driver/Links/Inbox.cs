@@ -1,0 +1,144 @@
+using System.Buffers;
+using Wetware.Raft.Driver.Replicas;
+
+namespace Wetware.Raft.Driver.Links;
+
+/// <summary>What waits for the loop: frames, requests and a tick. Safe for concurrent use.</summary>
+internal sealed class Inbox
+{
+    private readonly object _gate = new();
+    private Batch _arrived = new();
+    private TaskCompletionSource? _room;
+    private bool _isSignaled;
+    private bool _isAsleep;
+    private bool _isClosed;
+
+    /// <summary>Adds a request. Returns false if the loop takes no more.</summary>
+    public bool TryAdd(IRequest request)
+    {
+        lock (_gate)
+        {
+            if (_isClosed)
+            {
+                return false;
+            }
+
+            _arrived.Requests.Add(request);
+            Signal();
+            return true;
+        }
+    }
+
+    /// <summary>Copies a frame. The loop sees it after <see cref="WakeAsync"/> at the latest.</summary>
+    public void Add(Connection source, in ReadOnlySequence<byte> frame)
+    {
+        lock (_gate)
+        {
+            var length = (int)frame.Length;
+            frame.CopyTo(_arrived.Bytes.GetSpan(length));
+            _arrived.Bytes.Advance(length);
+            _arrived.Frames.Add((source, length));
+        }
+    }
+
+    /// <summary>Wakes the loop, and returns when there is room for further frames.</summary>
+    public Task WakeAsync()
+    {
+        lock (_gate)
+        {
+            Signal();
+            if (_arrived.Bytes.WrittenCount < DriverLimits.QueuedBytesMax)
+            {
+                return Task.CompletedTask;
+            }
+
+            _room ??= new(TaskCreationOptions.RunContinuationsAsynchronously);
+            return _room.Task;
+        }
+    }
+
+    public void Wake()
+    {
+        lock (_gate)
+        {
+            Signal();
+        }
+    }
+
+    /// <summary>Ticks that the loop has no time for are lost, so that a pause of this process starts no election.</summary>
+    public void Tick()
+    {
+        lock (_gate)
+        {
+            _arrived.HasTick = true;
+            Signal();
+        }
+    }
+
+    /// <summary>Refuses further requests.</summary>
+    public void Close()
+    {
+        lock (_gate)
+        {
+            _isClosed = true;
+            Signal();
+        }
+    }
+
+    /// <summary>Returns what has arrived, in exchange for the previous result.</summary>
+    /// <param name="used">The previous result.</param>
+    /// <param name="waits">Whether to sleep until there is something.</param>
+    public Batch Take(Batch used, bool waits)
+    {
+        used.Clear();
+        lock (_gate)
+        {
+            while (waits && !_isSignaled)
+            {
+                _isAsleep = true;
+                Monitor.Wait(_gate);
+            }
+
+            var taken = _arrived;
+            taken.IsLast = _isClosed;
+            _arrived = used;
+            _isSignaled = false;
+            _room?.SetResult();
+            _room = null;
+            return taken;
+        }
+    }
+
+    private void Signal()
+    {
+        _isSignaled = true;
+        if (_isAsleep)
+        {
+            _isAsleep = false;
+            Monitor.Pulse(_gate);
+        }
+    }
+
+    internal sealed class Batch
+    {
+        /// <summary>The frames, one after the other.</summary>
+        public ArrayBufferWriter<byte> Bytes { get; } = new();
+
+        public List<(Connection Source, int Length)> Frames { get; } = [];
+
+        public List<IRequest> Requests { get; } = [];
+
+        public bool HasTick { get; set; }
+
+        /// <summary>Whether no later batch has requests.</summary>
+        public bool IsLast { get; set; }
+
+        public void Clear()
+        {
+            Bytes.ResetWrittenCount();
+            Frames.Clear();
+            Requests.Clear();
+            HasTick = false;
+        }
+    }
+}

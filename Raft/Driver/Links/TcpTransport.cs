@@ -1,0 +1,165 @@
+using System.IO.Pipelines;
+using System.Net;
+using System.Net.Sockets;
+using Wetware.Core;
+using Wetware.Core.Text;
+
+namespace Wetware.Raft.Driver.Links;
+
+/// <summary>The built-in transport: TCP, with the user's security on top.</summary>
+internal sealed class TcpTransport : IDisposable
+{
+    private const int ReadBytes = 64 << 10;
+
+    /// <summary>The pause after a failed accept, for example because the process has no free descriptor.</summary>
+    private static readonly TimeSpan s_acceptPause = TimeSpan.FromMilliseconds(100);
+
+    private readonly Socket _listener;
+    private readonly Func<Stream, string?, CancellationToken, Task<Stream>>? _secure;
+    private volatile bool _isDisposed;
+
+    private TcpTransport(Socket listener, Func<Stream, string?, CancellationToken, Task<Stream>>? secure) =>
+        (_listener, _secure) = (listener, secure);
+
+    /// <exception cref="WetwareException">The port cannot be opened.</exception>
+    public static async Task<TcpTransport> ListenAsync(
+        string address,
+        IPEndPoint? listen,
+        Func<Stream, string?, CancellationToken, Task<Stream>>? secure,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            var (host, port) = Split(address);
+            if (listen is null)
+            {
+                var known = AddressText.IpOf(host);
+                listen = new(known ?? (await Dns.GetHostAddressesAsync(host, cancellationToken).ConfigureAwait(false))[0], port);
+            }
+
+            return new(Bind(listen), secure);
+        }
+        catch (SocketException failure)
+        {
+            throw new WetwareException(
+                FailureReason.Invalid,
+                $"cannot listen at {listen?.ToString() ?? address}: {failure.Message}; correct Address, or set Listen",
+                failure
+            );
+        }
+    }
+
+    public async Task<IDuplexPipe> ConnectAsync(string address, CancellationToken cancellationToken)
+    {
+        var (host, port) = Split(address);
+        var ip = AddressText.IpOf(host);
+        var socket = ip is null
+            ? new Socket(SocketType.Stream, ProtocolType.Tcp)
+            : new(ip.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            EndPoint remote = ip is null ? new DnsEndPoint(host, port) : new IPEndPoint(ip, port);
+            await socket.ConnectAsync(remote, cancellationToken).ConfigureAwait(false);
+
+            // If nobody listens at a local port in the ephemeral range, a socket can connect to itself, and would block that port.
+            if (socket.LocalEndPoint!.Equals(socket.RemoteEndPoint))
+            {
+                socket.LingerState = new(enable: true, seconds: 0);
+                throw new SocketException((int)SocketError.ConnectionRefused);
+            }
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+
+        return await OpenAsync(socket, address, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Passes incoming connections to the network, until this object is disposed.</summary>
+    public async Task AcceptAsync(Network network, Action<Exception> warn)
+    {
+        while (!_isDisposed)
+        {
+            try
+            {
+                var socket = await _listener.AcceptAsync().ConfigureAwait(false);
+                var peer = $"{(socket.RemoteEndPoint as IPEndPoint)?.Address}";
+                _ = network.ServeAsync(peer, closed => OpenAsync(socket, dialed: null, closed), CancellationToken.None);
+            }
+            catch (Exception failure) when (failure is SocketException or ObjectDisposedException)
+            {
+                if (!_isDisposed)
+                {
+                    warn(new WetwareException($"cannot accept a connection: {failure.Message}", failure));
+                    await Task.Delay(s_acceptPause).ConfigureAwait(false);
+                }
+            }
+        }
+    }
+
+    public void Dispose()
+    {
+        _isDisposed = true;
+        _listener.Dispose();
+    }
+
+    private static (string Host, int Port) Split(string address) =>
+        AddressText.TrySplit(address, out var host, out var port) && port is not null
+            ? (host, port.Value)
+            : throw new InvalidDataException("that is no host:port");
+
+    private static Socket Bind(IPEndPoint local)
+    {
+        var socket = new Socket(local.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            if (local.Address.Equals(IPAddress.IPv6Any))
+            {
+                socket.DualMode = true;
+            }
+
+            socket.Bind(local);
+            socket.Listen();
+            return socket;
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    private async Task<IDuplexPipe> OpenAsync(Socket socket, string? dialed, CancellationToken cancellationToken)
+    {
+        try
+        {
+            socket.NoDelay = true;
+            var plain = new NetworkStream(socket, ownsSocket: true);
+            var secured = _secure is null
+                ? plain
+                : await _secure(plain, dialed, cancellationToken).WaitAsync(cancellationToken).ConfigureAwait(false);
+            return new StreamPipe(secured, socket);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    private sealed class StreamPipe(Stream stream, Socket socket) : IDuplexPipe, IDisposable
+    {
+        public PipeReader Input { get; } = PipeReader.Create(stream, new(bufferSize: ReadBytes, leaveOpen: true));
+
+        public PipeWriter Output { get; } = PipeWriter.Create(stream, new(leaveOpen: true));
+
+        public void Dispose()
+        {
+            socket.Dispose();
+            stream.Dispose();
+        }
+    }
+}

@@ -1,0 +1,245 @@
+using System.Collections.Immutable;
+using System.Security.Cryptography;
+using Wetware.Core;
+using Wetware.Core.Threading;
+using Wetware.Raft.Driver.Links;
+using Wetware.Raft.Driver.Replicas;
+using Wetware.Raft.Log;
+using Wetware.Raft.Log.Files;
+
+namespace Wetware.Raft.Driver;
+
+/// <summary>
+/// The thread of a member. It owns the <see cref="Replica"/>, and passes it what arrives in the inbox. Once the inbox is closed, it lets
+/// the requests in progress finish, hands the leadership over, and ends.
+/// </summary>
+internal sealed class MemberLoop(
+    IStateMachine machine,
+    string folder,
+    ReplicaSettings settings,
+    Inbox inbox,
+    Network network,
+    Calls calls,
+    ErrorLog errors
+) : IReplicaHost
+{
+    /// <summary>How long a stop waits for the requests in progress, and then how long for a new leader.</summary>
+    private const int StopTicks = 2 * DriverLimits.ElectionTicks;
+
+    private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Inbox.Batch _batch = new();
+    private Replica? _replica;
+    private Phase _phase;
+    private int _phaseTicks;
+    private long _ticks;
+    private volatile string? _leader;
+    private volatile string? _obstacle;
+    private volatile string _stopReason = "the member has stopped";
+    private ImmutableArray<string> _voters = [];
+
+    private enum Phase : byte
+    {
+        Running,
+        Draining,
+        HandingOver,
+        Stopped,
+    }
+
+    /// <summary>Completes when the folder is open, and the machine is loaded.</summary>
+    public Task Opened => _opened.Task;
+
+    /// <summary>Completes when the folder is closed. It has the exception that has stopped the member, if any.</summary>
+    public Task Ended => _ended.Task;
+
+    /// <summary>The ticks that the loop has handled. Any thread can read it, like the following properties.</summary>
+    public long Ticks => Volatile.Read(ref _ticks);
+
+    public string? Leader => _leader;
+
+    public ImmutableArray<string> Voters => ImmutableInterlocked.InterlockedCompareExchange(ref _voters, default, default);
+
+    /// <inheritdoc cref="Replica.Obstacle"/>
+    public string? Obstacle => _obstacle;
+
+    public string StopReason => _stopReason;
+
+    public void Start() => Guard.Unowned.CreateThread("wetware-raft", Run).Start();
+
+    void IReplicaHost.Send(string address, ReadOnlySpan<byte> frame) => network.Send(address, frame);
+
+    void IReplicaHost.Flush()
+    {
+        // A caller who continues must not see an older status.
+        Publish();
+        network.Flush();
+        calls.Resume();
+    }
+
+    void IReplicaHost.Warn(WetwareException trouble) => errors.Warn(trouble);
+
+    void IReplicaHost.Wake() => inbox.Wake();
+
+    private static DiskFileSystem OpenFolder(string path)
+    {
+        try
+        {
+            return new(path);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw new StorageException($"cannot use the folder {path}: {failure.Message}", failure);
+        }
+    }
+
+    private void Run()
+    {
+        try
+        {
+            try
+            {
+                Open();
+                _opened.SetResult();
+                while (_phase != Phase.Stopped)
+                {
+                    Turn(_replica!);
+                }
+            }
+            catch (Exception failure)
+            {
+                _stopReason = $"the member has stopped, because {failure.Message}";
+                throw;
+            }
+            finally
+            {
+                Close();
+            }
+
+            _ended.SetResult();
+        }
+        catch (Exception failure)
+        {
+            if (!_opened.TrySetException(failure))
+            {
+                errors.Report(new WetwareException(_stopReason, failure));
+            }
+
+            _ended.SetException(failure);
+
+            // The failure has been reported, so it must not count as unobserved.
+            _ = _ended.Task.Exception;
+        }
+    }
+
+    private void Open()
+    {
+        var seed = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
+        _replica = Replica.Open(machine, OpenFolder(folder), settings, this, seed);
+        _obstacle = _replica.Obstacle;
+        _replica.Pump();
+    }
+
+    private void Turn(Replica replica)
+    {
+        _batch = inbox.Take(_batch, waits: !replica.HasWork);
+        try
+        {
+            foreach (var request in _batch.Requests)
+            {
+                replica.Submit(request);
+            }
+
+            Receive(replica);
+            if (_batch.HasTick)
+            {
+                Tick(replica);
+            }
+
+            replica.Pump();
+            if (_batch.IsLast)
+            {
+                ApproachStop(replica);
+            }
+        }
+        catch (LogDamagedException damage)
+        {
+            errors.Warn(new StorageException($"{damage.Message}; the member reads its folder again", damage));
+            _replica = null;
+            replica.FailRequests("the member has found damage in its log");
+            replica.Dispose();
+            Open();
+        }
+    }
+
+    private void Receive(Replica replica)
+    {
+        var bytes = _batch.Bytes.WrittenSpan;
+        foreach (var (source, length) in _batch.Frames)
+        {
+            try
+            {
+                if (source.Reason is not InvalidDataException)
+                {
+                    replica.Receive(bytes[..length]);
+                }
+            }
+            catch (InvalidDataException malformed)
+            {
+                // If the connection has ended already, nobody else reports the reason.
+                if (source.Close(malformed) != malformed)
+                {
+                    errors.Warn(source.Refusal(malformed));
+                }
+            }
+
+            bytes = bytes[length..];
+        }
+    }
+
+    private void Tick(Replica replica)
+    {
+        replica.Tick();
+        network.Tick();
+        _obstacle = replica.Obstacle;
+        _phaseTicks++;
+        Volatile.Write(ref _ticks, _ticks + 1);
+    }
+
+    private void ApproachStop(Replica replica)
+    {
+        if (_phase == Phase.Running)
+        {
+            Enter(Phase.Draining);
+        }
+
+        var isOverdue = _phaseTicks >= StopTicks;
+        if (_phase == Phase.Draining && (replica.IsIdle || isOverdue))
+        {
+            Enter(replica.IsLeader && replica.TryHandOver() ? Phase.HandingOver : Phase.Stopped);
+        }
+        else if (_phase == Phase.HandingOver && (replica is { IsLeader: false, Leader: not null } || isOverdue))
+        {
+            Enter(Phase.Stopped);
+        }
+    }
+
+    private void Enter(Phase phase) => (_phase, _phaseTicks) = (phase, 0);
+
+    private void Publish()
+    {
+        if (_replica is { } replica)
+        {
+            _leader = replica.Leader;
+            ImmutableInterlocked.InterlockedExchange(ref _voters, replica.Voters);
+        }
+    }
+
+    private void Close()
+    {
+        inbox.Close();
+        _leader = null;
+        _replica?.FailRequests(_stopReason);
+        calls.Abandon(_stopReason);
+        _replica?.Dispose();
+    }
+}

@@ -1,0 +1,112 @@
+using System.Text;
+using Wetware.Core;
+
+namespace Wetware.Raft.Driver.Replicas;
+
+/// <summary>
+/// On the leader: brings the Raft configuration to what the <see cref="Roster"/> wants, one change at a time. A new process becomes a
+/// learner, and a voter once it has caught up. A voter leaves only if a majority of the others is up. So no change costs the quorum.
+/// </summary>
+internal sealed class MemberPlanner(RawNode node, Peers peers)
+{
+    // A learner has caught up if it has what was committed a tick ago. Under load, it never has the very last entry.
+    private LogIndex _commitAtLastTick;
+
+    private Roster Roster => peers.Roster;
+
+    public void Tick()
+    {
+        if (node.SoftState.Role == Role.Leader && !node.IsChangingMembers && node.Transferee == NodeId.None)
+        {
+            _ = TrySeat() || TryPromote() || TryRemove();
+        }
+
+        _commitAtLastTick = node.HardState.Commit;
+    }
+
+    /// <summary>Starts to pass the leadership to the voter with the longest log. Returns false if there is none to take it.</summary>
+    public bool TryHandOver()
+    {
+        var best = default(MemberProgress);
+        foreach (var id in node.ConfState.Voters)
+        {
+            if (id != node.Id && peers.IsUp(id) && node.TryProgress(id, out var voter) && Rank(voter).CompareTo(Rank(best)) > 0)
+            {
+                best = voter;
+            }
+        }
+
+        if (best.Node != NodeId.None)
+        {
+            node.TransferLeader(best.Node);
+        }
+
+        return best.Node != NodeId.None;
+    }
+
+    private (bool IsWanted, LogIndex Match) Rank(in MemberProgress voter) => (IsWanted(voter.Node), voter.Match);
+
+    private bool IsWanted(NodeId id) => Roster.AddressOf(id) is { } address && Roster.Wanted.Contains(address);
+
+    /// <summary>Makes a learner of a process at a wanted address. If another id has that seat, its folder is gone, and it is removed.</summary>
+    private bool TrySeat()
+    {
+        foreach (var address in Roster.Wanted)
+        {
+            if (peers.At(address) is not { } peer || peers.IsForeign(peer.Group) || node.ConfState.Contains(peer.Id))
+            {
+                continue;
+            }
+
+            var add = new ConfChangeSingle(ConfChangeType.AddLearnerNode, peer.Id);
+            var former = Roster.IdAt(address);
+            _ = node.ProposeConfChange(
+                new ConfChangeV2(
+                    ConfChangeTransition.Auto,
+                    former == NodeId.None ? [add] : [add, new(ConfChangeType.RemoveNode, former)],
+                    Encoding.ASCII.GetBytes(address)
+                )
+            );
+            return true;
+        }
+
+        return false;
+    }
+
+    private bool TryPromote()
+    {
+        foreach (var id in node.ConfState.Learners)
+        {
+            if (IsWanted(id) && peers.IsUp(id) && node.TryProgress(id, out var learner) && learner.Match >= _commitAtLastTick)
+            {
+                return Propose(ConfChangeType.AddNode, id);
+            }
+        }
+
+        return false;
+    }
+
+    private bool TryRemove()
+    {
+        foreach (var (id, _) in Roster.Seats)
+        {
+            if (id != node.Id && !IsWanted(id) && HasQuorumWithout(id))
+            {
+                return Propose(ConfChangeType.RemoveNode, id);
+            }
+        }
+
+        // The next leader removes this one, so that the group needs no election.
+        return !IsWanted(node.Id) && HasQuorumWithout(node.Id) && HasWantedSuccessor() && TryHandOver();
+    }
+
+    private bool HasWantedSuccessor() => node.ConfState.Voters.Any(id => IsWanted(id) && peers.IsUp(id));
+
+    private bool HasQuorumWithout(NodeId leaving)
+    {
+        var remaining = node.ConfState.Voters.Remove(leaving);
+        return 2 * remaining.Count(peers.IsUp) > remaining.Length && (!node.ConfState.Voters.Contains(leaving) || HasWantedSuccessor());
+    }
+
+    private bool Propose(ConfChangeType type, NodeId id) => node.ProposeConfChange(new ConfChange(type, id, default)) == StepResult.Ok;
+}

@@ -1,0 +1,473 @@
+using System.Buffers;
+using System.Collections.Immutable;
+using Wetware.Core;
+using Wetware.Raft.Driver.Wire;
+using Wetware.Raft.Log;
+
+namespace Wetware.Raft.Driver.Replicas;
+
+/// <summary>
+/// One member of a group, without threads, clocks or sockets. Its host passes it frames, requests and ticks, and then calls
+/// <see cref="Pump"/>, again while it <see cref="HasWork"/>. Not safe for concurrent use.
+/// </summary>
+/// <remarks>
+/// Each <see cref="Pump"/> syncs the log at most once, on the caller's thread. What arrives during one sync shares the next. A leader whose
+/// disk hangs therefore sends no heartbeats, and is replaced.
+/// <para>
+/// After a <see cref="LogDamagedException"/>, the host disposes the replica and opens a new one, which fetches the damaged entries. Any
+/// other exception is final, except where a method says otherwise.
+/// </para>
+/// </remarks>
+internal sealed class Replica : IDisposable
+{
+    private readonly IStateMachine _machine;
+    private readonly IReplicaHost _host;
+    private readonly ReplicaFolder _folder;
+    private readonly RawNode _node;
+    private readonly Ready _ready = new();
+    private readonly ArrayBufferWriter<byte> _reply = new();
+    private readonly EntryMemory _memory;
+    private readonly MessageCodec _codec;
+    private readonly Peers _peers;
+    private readonly Founding _founding;
+    private readonly ProposalIntake _intake;
+    private readonly Proposer _proposer;
+    private readonly Reads _reads;
+    private readonly MemberChanges _changes;
+    private readonly MemberPlanner _planner;
+    private readonly MachineSnapshots _snapshots;
+    private readonly SnapshotUploads _uploads;
+    private readonly SnapshotDownload _download;
+    private Prng _random;
+    private LogIndex _applied;
+    private Term _appliedTerm;
+    private LogIndex _configuredAt;
+    private bool _hasSyncedSinceTick;
+    private bool _campaignsAtOnce;
+
+    private Replica(
+        IStateMachine machine,
+        ReplicaFolder folder,
+        IFileSystem files,
+        ReplicaSettings settings,
+        IReplicaHost host,
+        Prng random
+    )
+    {
+        _machine = machine;
+        _folder = folder;
+        _host = host;
+        _random = random;
+        _node = new(
+            new()
+            {
+                Id = folder.Id,
+                Storage = folder.Log,
+                Seed = _random.Next(),
+                ElectionTicks = DriverLimits.ElectionTicks,
+                MessageBytesMax = (ulong)settings.BatchBytes,
+                InflightBytesMax = DriverLimits.WindowBytesMax,
+                AsyncStorageWrites = true,
+                QuietCommits = true,
+                ReadsConfirmLeader = true,
+                ForwardProposals = false,
+                AsksAfterRestart = true,
+                SkipsTerms = true,
+            }
+        );
+        _memory = new(settings.PoisonsBuffers);
+        _codec = new(_memory);
+        _peers = new(folder.Id, settings, host);
+        _founding = new(folder.Id, settings, _peers);
+        _intake = new(_node, _memory);
+        _proposer = new(_random.Next(), _node, _peers, _intake, settings.BatchBytes);
+        _reads = new(_node, _random.Next());
+        _changes = new(_node, _peers);
+        _planner = new(_node, _peers);
+        _snapshots = new(machine, folder, files, settings, host);
+        _uploads = new(_node, folder, _snapshots, _peers, host, settings.BatchBytes);
+        _download = new(_node, folder, _peers, host);
+        if (folder.Log.LatestSnapshot is { } snapshot)
+        {
+            Load(snapshot);
+            _snapshots.Finish();
+            _campaignsAtOnce = _node.ConfState.Voters.Length == 1;
+        }
+
+        _peers.GreetAll();
+    }
+
+    /// <summary>The address of the leader; null if none is known.</summary>
+    public string? Leader => _peers.AddressOf(_node.SoftState.Leader);
+
+    /// <summary>The addresses of the voters, as far as this member has applied the log.</summary>
+    public ImmutableArray<string> Voters { get; private set; } = [];
+
+    public bool IsLeader => _node.SoftState.Role == Role.Leader;
+
+    /// <summary>Whether no command or read of this member is in progress.</summary>
+    public bool IsIdle => _proposer.IsIdle && _reads.IsIdle;
+
+    public bool HasWork => _node.HasReady || _proposer.HasWork || _reads.HasWork || (_download.IsComplete && !_snapshots.IsBusy);
+
+    /// <summary>Why requests wait, as far as this member knows; null if nothing is in their way.</summary>
+    public string? Obstacle
+    {
+        get
+        {
+            if (_peers.Roster.Group == 0)
+            {
+                return $"this member has no group yet: {_founding.Obstacle()}";
+            }
+
+            if (!_node.ConfState.Contains(_node.Id))
+            {
+                return "this member has been removed from its group";
+            }
+
+            if (_node.SoftState.Leader == NodeId.None)
+            {
+                var up = _node.ConfState.Voters.Count(_peers.IsUp);
+                var damage = _node.IsRepairing ? ", and its log lacks entries that only a leader can send" : "";
+                return $"this member knows no leader; {up} of {_node.ConfState.Voters.Length} voters are up{damage}";
+            }
+
+            return _snapshots.IsBusy ? "the state machine is in Save or Load" : _changes.Obstacle;
+        }
+    }
+
+    /// <summary>Opens the folder, and loads the machine from its snapshot.</summary>
+    /// <param name="machine">The user's state.</param>
+    /// <param name="files">The folder.</param>
+    /// <param name="settings">The settings.</param>
+    /// <param name="host">The way out.</param>
+    /// <param name="seed">A new random number for each life.</param>
+    public static Replica Open(IStateMachine machine, IFileSystem files, ReplicaSettings settings, IReplicaHost host, ulong seed)
+    {
+        var random = new Prng(seed);
+        var folder = ReplicaFolder.Open(files, settings, random.Next(), host);
+        try
+        {
+            return new(machine, folder, files, settings, host, random);
+        }
+        catch
+        {
+            folder.Dispose();
+            throw;
+        }
+    }
+
+    public void Submit(IRequest request)
+    {
+        if (request.Kind == RequestKind.Read)
+        {
+            _reads.Add(request);
+        }
+        else
+        {
+            _proposer.Add(request);
+        }
+    }
+
+    /// <summary>Handles a frame, with its prefix.</summary>
+    /// <exception cref="InvalidDataException">The frame is malformed. The replica goes on.</exception>
+    public void Receive(ReadOnlySpan<byte> bytes)
+    {
+        var frame = Frame.Open(bytes, out var fields);
+        if (frame.Kind != FrameKind.Hello && (frame.To != _node.Id || _peers.IsForeign(frame.Group)))
+        {
+            // It is for the process that had this address before.
+            return;
+        }
+
+        switch (frame.Kind)
+        {
+            case FrameKind.Hello:
+                _peers.Hear(frame, ref fields);
+                break;
+            case FrameKind.Proposals:
+                _intake.Accept(frame.From, ref fields);
+                break;
+            case FrameKind.Fetch:
+                _uploads.Serve(frame.From, ref fields);
+                break;
+            case FrameKind.Chunk:
+                _download.Receive(ref fields);
+                break;
+            default:
+                Receive(_codec.Read(ref fields, frame.To));
+                break;
+        }
+    }
+
+    public void Tick()
+    {
+        _node.Tick();
+        _node.ForgetSilentLeader();
+        _peers.Tick();
+        _founding.Tick();
+        _proposer.Tick();
+        _reads.Tick();
+        _changes.Answer();
+        _planner.Tick();
+        _snapshots.Tick();
+        _uploads.Tick();
+        _download.Tick();
+        if (!_hasSyncedSinceTick)
+        {
+            // A new commit index needs no sync for safety. But after a restart, it lets this member apply its entries without a leader.
+            _folder.Commit();
+        }
+
+        _hasSyncedSinceTick = false;
+    }
+
+    /// <summary>Does one round of work: sends, applies, and writes to the log.</summary>
+    public void Pump()
+    {
+        RequireReadable();
+        _snapshots.Poll();
+        _download.DropIfOutdated();
+        if (!_snapshots.IsBusy)
+        {
+            TakeSnapshot();
+        }
+
+        _proposer.Send();
+        _reads.Ask();
+        _node.HoldsApply = _snapshots.IsBusy;
+        if (_node.HasReady)
+        {
+            HandleReady();
+        }
+
+        if (!_snapshots.IsBusy)
+        {
+            _reads.Run(_applied);
+            SaveIfDue();
+        }
+
+        _node.HoldsApply = _snapshots.IsBusy;
+        _host.Flush();
+        RequireReadable();
+    }
+
+    /// <inheritdoc cref="MemberPlanner.TryHandOver"/>
+    public bool TryHandOver() => _planner.TryHandOver();
+
+    /// <summary>Ends all requests, as dropped or unknown.</summary>
+    public void FailRequests(string reason)
+    {
+        _proposer.Stop(reason);
+        _reads.Stop(reason);
+        _changes.Stop(reason);
+    }
+
+    public void Dispose()
+    {
+        try
+        {
+            _snapshots.Dispose();
+            _uploads.Dispose();
+            _download.Dispose();
+        }
+        finally
+        {
+            _folder.Dispose();
+        }
+    }
+
+    /// <summary>The core assumes that its entries stay readable. So after any step that may have read one, it goes on only if they are.</summary>
+    private void RequireReadable()
+    {
+        if (_folder.Disk.IsDamaged)
+        {
+            throw new LogDamagedException($"the log cannot read its entry {_folder.Log.LastIndex.Next}");
+        }
+    }
+
+    private void Receive(in Message message)
+    {
+        if (message.Type == MessageType.MsgSnap && _download.TryBegin(message))
+        {
+            return;
+        }
+
+        // A member that has no term yet answers with term zero. The core ignores that as malformed, but it is no fault of the peer.
+        var isValid = Step(message) is StepResult.Ok or StepResult.PeerNotFound;
+        FieldReader.Require(isValid || message.Term == Term.Zero, "a message that breaks Raft's rules");
+    }
+
+    private StepResult Step(in Message message)
+    {
+        var result = _node.Step(message);
+        RequireReadable();
+        if (result == StepResult.Forked)
+        {
+            throw new StorageException(
+                "the leader's log contradicts entries that this member has committed, because a member has voted with an old copy of its "
+                    + "folder; this folder may have the only copy of those entries"
+            );
+        }
+
+        return result;
+    }
+
+    /// <summary>Gives the core a snapshot that replaces the machine's state: a leader's, or the first one of a new group.</summary>
+    private void TakeSnapshot()
+    {
+        if (_download.TryTake(out var offer))
+        {
+            _ = Step(offer);
+        }
+        else if (_peers.Roster.Group == 0 && _node.SoftState.Leader == NodeId.None && _founding.Obstacle() is null)
+        {
+            var roster = _founding.Found(group: _random.Next() | 1);
+            var voters = ConfState.OfVoters([.. roster.Seats.Select(static seat => seat.Id)]);
+            _download.Dispose();
+            Invariant.Check(_node.TryFound(_snapshots.SaveFirst(new(new(1), new(1), voters), roster)));
+            _campaignsAtOnce = true;
+        }
+        else if (_campaignsAtOnce)
+        {
+            _campaignsAtOnce = false;
+            _node.Campaign();
+        }
+    }
+
+    private void HandleReady()
+    {
+        _node.Ready(_ready);
+        foreach (ref readonly var message in _ready.Messages)
+        {
+            Send(message);
+        }
+
+        // All messages are encoded, and the core keeps no applied entry. So only the log's cache can still refer to their payloads.
+        _memory.FreeBelow(new(Math.Min(_applied.Value, _folder.Log.FirstCached.Value)));
+        _reads.Confirm(_ready.ReadStates);
+        if (_ready.NeedsApply)
+        {
+            foreach (ref readonly var entry in _ready.CommittedEntries.Span)
+            {
+                Apply(entry);
+            }
+
+            _ = _node.StepLocal(_ready.AfterApply);
+            _reads.Run(_applied);
+        }
+
+        RequireReadable();
+        if (_ready.NeedsAppend)
+        {
+            Persist();
+        }
+
+        _ready.ReleaseEntries();
+    }
+
+    private void Persist()
+    {
+        ReadyWriter.Write(_folder.Log, _ready);
+        if (_ready.MustSync || _ready.Snapshot is not null)
+        {
+            // The followers write while this member does.
+            _host.Flush();
+            _folder.Commit();
+            _hasSyncedSinceTick = true;
+        }
+
+        if (_ready.Snapshot is { } snapshot)
+        {
+            _proposer.Skip(snapshot.Metadata.Term);
+            _folder.Disk.Snapshots.Prune(_folder.Log);
+            _folder.GrownBytes = 0;
+            Load(snapshot);
+        }
+
+        // Votes and acknowledgements are promises, so they leave only after the sync.
+        foreach (ref readonly var message in _ready.AfterAppend)
+        {
+            if (message.To == _node.Id)
+            {
+                _ = _node.StepLocal(message);
+            }
+            else
+            {
+                Send(message);
+            }
+        }
+    }
+
+    private void Send(in Message message)
+    {
+        if (message.Type != MessageType.MsgSnap || _uploads.TryOffer(message))
+        {
+            MessageCodec.Write(_peers.Begin(FrameKind.Message, message.To), message);
+            _peers.Send(message.To);
+        }
+    }
+
+    private void Apply(in Entry entry)
+    {
+        Invariant.Check(entry.Index == _applied.Next);
+        _proposer.Reach(entry.Term);
+        if (entry.IsConfChange)
+        {
+            _changes.Apply(entry);
+            NoteVoters();
+            _configuredAt = entry.Index;
+        }
+        else if (!entry.Data.IsEmpty)
+        {
+            ApplyRequest(entry);
+        }
+
+        _applied = entry.Index;
+        _appliedTerm = entry.Term;
+    }
+
+    private void ApplyRequest(in Entry entry)
+    {
+        var header = EntryHeader.Read(entry.Data.Span);
+        var payload = entry.Data.Span[EntryHeader.Bytes..];
+        if (header.Kind != RequestKind.Command)
+        {
+            _changes.Apply(header.Kind, payload, _proposer.Take(header));
+            return;
+        }
+
+        try
+        {
+            _reply.ResetWrittenCount();
+            _machine.Apply(payload, _reply);
+        }
+        catch (Exception failure)
+        {
+            throw new WetwareException($"the state machine's Apply has failed at entry {entry.Index}: {failure.Message}", failure);
+        }
+
+        _proposer.Take(header)?.Succeed(_reply.WrittenSpan);
+    }
+
+    private void Load(Snapshot snapshot)
+    {
+        _peers.Roster = _snapshots.BeginLoad(snapshot);
+        (_applied, _appliedTerm, _) = snapshot.Metadata;
+        NoteVoters();
+    }
+
+    private void NoteVoters() =>
+        Voters = [.. _node.ConfState.Voters.Select(_peers.Roster.AddressOf).OfType<string>().Order(StringComparer.Ordinal)];
+
+    private void SaveIfDue()
+    {
+        // A member rejects a snapshot from before it was added.
+        _snapshots.IsOutdated |= _node.NeedsNewerSnapshot && _configuredAt > _folder.Log.LatestSnapshot!.Metadata.Index;
+        if (_snapshots.IsDue(_applied))
+        {
+            _download.DropIfOutdated();
+            _snapshots.BeginSave(new(_applied, _appliedTerm, _node.ConfState), _peers.Roster);
+        }
+    }
+}

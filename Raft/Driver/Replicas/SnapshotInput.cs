@@ -1,0 +1,47 @@
+using Wetware.Core.Files;
+using Wetware.Raft.Log;
+
+namespace Wetware.Raft.Driver.Replicas;
+
+/// <summary>The stream from which a machine loads its state. The machine may dispose it.</summary>
+/// <param name="reader">The snapshot.</param>
+/// <param name="start">Where the machine's bytes begin in it.</param>
+internal sealed class SnapshotInput(SnapshotReader reader, long start) : SequentialStream(FileAccess.Read)
+{
+    private long _position;
+
+    /// <summary>The failure of the disk, if any. The state is then incomplete, even if the machine has caught the exception.</summary>
+    public Exception? Failure { get; private set; }
+
+    public override long Length => reader.Reference.Bytes - start;
+
+    public override long Position
+    {
+        get => _position;
+        set => throw new NotSupportedException();
+    }
+
+    public override int ReadByte()
+    {
+        byte value = 0;
+        return Read(new Span<byte>(ref value)) == 0 ? -1 : value;
+    }
+
+    /// <summary>Fills the whole buffer unless the data ends, so that a machine that ignores the result still gets its bytes.</summary>
+    public override int Read(Span<byte> buffer)
+    {
+        var count = (int)Math.Min(buffer.Length, Length - _position);
+        try
+        {
+            reader.Read(start + _position, buffer[..count]);
+        }
+        catch (Exception failure) when (failure is IOException or LogException)
+        {
+            Failure ??= failure;
+            throw;
+        }
+
+        _position += count;
+        return count;
+    }
+}

@@ -1,0 +1,178 @@
+using System.Collections.Immutable;
+using Wetware.Core;
+using Wetware.Raft.Driver.Replicas;
+using Wetware.Raft.Log;
+using Wetware.Testing.Disks;
+
+namespace Wetware.Raft.Tests.Driver;
+
+/// <summary>A host with a simulated disk, on which the driver's real replica runs.</summary>
+internal sealed class SimHost(SimGroup group, string address, ImmutableArray<string> founders) : IReplicaHost
+{
+    public const int SegmentBytes = 32 << 10;
+
+    private readonly List<SimRequest> _requests = [];
+    private readonly List<(string To, byte[] Frame)> _unflushed = [];
+    private ImmutableArray<string> _founders = founders;
+    private bool _willCrash;
+
+    public string Address => address;
+
+    public SimulatedDisk Disk { get; private set; } = new(group.Random.Next());
+
+    public Replica? Replica { get; private set; }
+
+    public Ledger Machine { get; private set; } = null!;
+
+    public bool IsDamaged { get; set; }
+
+    public List<string> Warnings { get; } = [];
+
+    /// <summary>Whether the replica still holds a request, even one whose caller has given up.</summary>
+    public bool HoldsRequests => _requests.Exists(request => !request.IsReleased);
+
+    private bool HasCrashed => _willCrash && Disk.CrashAtStep < 0;
+
+    private ReplicaSettings Settings =>
+        new(address, _founders)
+        {
+            SnapshotEntries = group.Setup.SnapshotEntries,
+            SegmentBytes = SegmentBytes,
+            SectorBytes = 512,
+            CacheBytes = 1 << 10,
+            BatchBytes = group.Setup.BatchBytes,
+            PoisonsBuffers = true,
+        };
+
+    public void Start()
+    {
+        if (Replica is null)
+        {
+            Machine = new(group.Record, group.Setup.PaddingBytes, group.Random.Next());
+            Guarded(Open);
+        }
+    }
+
+    /// <summary>The power fails during one of the next operations of the disk.</summary>
+    public void FailPowerIn(int steps)
+    {
+        Disk.CrashAtStep = Disk.Steps + steps;
+        _willCrash = true;
+    }
+
+    public void Disarm() => (Disk.CrashAtStep, _willCrash) = (-1, false);
+
+    public void Kill(bool losesPower)
+    {
+        Replica = null;
+        _willCrash = false;
+        _unflushed.Clear();
+        _requests.ForEach(request => request.GiveUp());
+        _requests.Clear();
+        if (losesPower)
+        {
+            Disk.Crash();
+        }
+        else
+        {
+            Disk.Restart();
+        }
+    }
+
+    public void Wipe()
+    {
+        Kill(losesPower: true);
+        Disk = new(group.Random.Next());
+        IsDamaged = false;
+        if (group.HasOutdatedFounders)
+        {
+            _founders = [];
+        }
+    }
+
+    public void Submit(SimRequest request)
+    {
+        _requests.Add(request);
+        Replica!.Submit(request);
+    }
+
+    public void Tick()
+    {
+        _requests.RemoveAll(request => request.IsReleased);
+        foreach (var request in _requests.Where(request => request.Deadline <= group.Ticks))
+        {
+            request.GiveUp();
+        }
+
+        Use(replica => replica.Tick());
+    }
+
+    public void Use(Action<Replica> action)
+    {
+        if (Replica is { } replica)
+        {
+            Guarded(() => action(replica));
+        }
+    }
+
+    public void Send(string to, ReadOnlySpan<byte> frame) => _unflushed.Add((to, frame.ToArray()));
+
+    public void Flush()
+    {
+        if (!HasCrashed)
+        {
+            _unflushed.ForEach(one => group.Network.Send(address, one.To, one.Frame));
+        }
+
+        _unflushed.Clear();
+    }
+
+    public void Warn(WetwareException trouble) => Warnings.Add(trouble.Message);
+
+    public void Wake() { }
+
+    private void Open()
+    {
+        try
+        {
+            Replica = Replica.Open(Machine, Disk, Settings, this, group.Random.Next());
+        }
+        catch (StorageException refusal) when (IsDamaged && !HasCrashed)
+        {
+            // The operator follows the advice.
+            Assert.Contains("move the folder away", refusal.Message, StringComparison.Ordinal);
+            group.Marks.Add("a damaged folder is replaced");
+            Wipe();
+            Start();
+        }
+    }
+
+    private void Guarded(Action action)
+    {
+        try
+        {
+            try
+            {
+                action();
+            }
+            catch (LogDamagedException) when (IsDamaged && !HasCrashed)
+            {
+                group.Marks.Add("damage is found while running");
+                Replica!.FailRequests("damage");
+                Replica.Dispose();
+                Replica = null;
+                Open();
+            }
+        }
+        catch (Exception) when (HasCrashed)
+        {
+            // Whatever a dying process throws, nobody sees it.
+        }
+
+        if (HasCrashed)
+        {
+            group.Marks.Add("the power fails inside an operation");
+            Kill(losesPower: true);
+        }
+    }
+}
