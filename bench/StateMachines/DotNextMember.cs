@@ -1,6 +1,5 @@
 using System.Net;
 using System.Security.Authentication;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.Membership;
@@ -16,19 +15,6 @@ namespace Wetware.Bench.StateMachines;
 /// </summary>
 internal sealed class DotNextMember(RaftCluster member, WriteAheadLog log) : IMember
 {
-    private const string CertificateFile = "member.pfx";
-
-    /// <summary>Writes the certificate that all members use.</summary>
-    public static void Prepare(string folder)
-    {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using var certificate = new CertificateRequest("CN=localhost", key, HashAlgorithmName.SHA256).CreateSelfSigned(
-            DateTimeOffset.UtcNow.AddDays(-1),
-            DateTimeOffset.UtcNow.AddDays(1)
-        );
-        File.WriteAllBytes(Path.Combine(folder, CertificateFile), certificate.Export(X509ContentType.Pkcs12));
-    }
-
     public static async Task<IMember> StartAsync(string folder, int[] ports, int index)
     {
         var addresses = Array.ConvertAll(ports, static port => new IPEndPoint(IPAddress.Loopback, port));
@@ -41,7 +27,7 @@ internal sealed class DotNextMember(RaftCluster member, WriteAheadLog log) : IMe
             UpperElectionTimeout = 2_000,
             RequestTimeout = TimeSpan.FromSeconds(5),
             TransmissionBlockSize = 64 << 10,
-            SslOptions = Secure(X509CertificateLoader.LoadPkcs12FromFile(Path.Combine(folder, CertificateFile), password: null)),
+            SslOptions = Secure(SharedCertificate.Read(folder)),
         };
         var members = ((InMemoryClusterConfigurationStorage<EndPoint>)options.ConfigurationStorage!).CreateInitialConfigurationBuilder();
         Array.ForEach(addresses, one => members.Add(one));

@@ -15,6 +15,7 @@ namespace Wetware.Bench.StateMachines;
 internal static class MachineBench
 {
     private const string Ours = "Wetware";
+    private const string Driver = "Raft driver";
     private const string Rival = "DotNext";
 
     private static readonly int[] s_inFlight = [1, 64, 1_024];
@@ -28,7 +29,7 @@ internal static class MachineBench
         var allocations = new Option<bool>("--allocations") { Description = "Only checks that a command does not allocate." };
         var command = new Command(
             "machine",
-            "A replicated state machine in three processes, through the public API, beside DotNext.Net.Cluster."
+            "A replicated state machine in three processes, on nodes and on the Raft driver, beside DotNext.Net.Cluster."
         )
         {
             member,
@@ -43,7 +44,7 @@ internal static class MachineBench
     private static async Task RunAsync(Schedule schedule, bool isSmoke, bool compares, CancellationToken stop)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        limit.CancelAfter(TimeSpan.FromMinutes(6) + (2 * s_inFlight.Length * (schedule.WarmUp + (schedule.Rounds * schedule.Time))));
+        limit.CancelAfter(TimeSpan.FromMinutes(6) + (3 * s_inFlight.Length * (schedule.WarmUp + (schedule.Rounds * schedule.Time))));
         using var folder = new TemporaryFolder();
         using var ours = new MemberGroup(Ours, folder.Take(), limit.Token);
         await ours.AddAsync();
@@ -51,6 +52,12 @@ internal static class MachineBench
         await ours.CompleteAsync();
         isRight &= await GateAsync(ours, ours.Leader, "the leader", isSmoke);
         isRight &= await GateAsync(ours, (ours.Leader + 1) % MemberGroup.Size, "a follower", isSmoke);
+        using (var driver = await StartAsync(Driver, folder, limit.Token))
+        {
+            isRight &= await GateAsync(driver, driver.Leader, "the driver's leader", isSmoke);
+            isRight &= await GateAsync(driver, (driver.Leader + 1) % MemberGroup.Size, "the driver's follower", isSmoke);
+        }
+
         if (compares)
         {
             await CompareAsync(ours, folder, schedule, isSmoke, limit.Token);
@@ -78,21 +85,37 @@ internal static class MachineBench
             await fresh.CompleteAsync();
         }
 
-        var rivalFolder = Directory.CreateDirectory(folder.Take()).FullName;
-        DotNextMember.Prepare(rivalFolder);
-        using var theirs = new MemberGroup(Rival, rivalFolder, stop);
-        await theirs.CompleteAsync();
+        using var driver = await StartAsync(Driver, folder, stop);
+        using var theirs = await StartAsync(Rival, folder, stop);
         var comparison = new Comparison(schedule);
         foreach (var callers in s_inFlight)
         {
-            await comparison.MeasureAsync((fresh ?? ours).Load(callers), theirs.Load(callers));
+            await comparison.MeasureAsync((fresh ?? ours).Load(callers), driver.Load(callers), theirs.Load(callers));
         }
 
         Console.WriteLine(
-            "Wetware answers after a majority has synced. DotNext's syncs are unchecked in this run: "
+            "Wetware and the Raft driver answer after a majority has synced. DotNext's syncs are unchecked in this run: "
                 + "by its code, it waits only for the leader's."
         );
         comparison.Print();
+    }
+
+    /// <summary>Starts all members of a system whose members share one certificate.</summary>
+    private static async Task<MemberGroup> StartAsync(string system, TemporaryFolder folder, CancellationToken stop)
+    {
+        var own = Directory.CreateDirectory(folder.Take()).FullName;
+        SharedCertificate.Write(own);
+        var group = new MemberGroup(system, own, stop);
+        try
+        {
+            await group.CompleteAsync();
+            return group;
+        }
+        catch
+        {
+            group.Dispose();
+            throw;
+        }
     }
 
     private static async Task<bool> GateAsync(MemberGroup group, int member, string role, bool isSmoke)
@@ -109,7 +132,12 @@ internal static class MachineBench
         var (folder, index) = (arguments[1], int.Parse(arguments[2], CultureInfo.InvariantCulture));
         var ports = Array.ConvertAll(arguments[3..], static port => int.Parse(port, CultureInfo.InvariantCulture));
         await using var member = await (
-            arguments[0] == Ours ? WetwareMember.StartAsync(folder, ports, index) : DotNextMember.StartAsync(folder, ports, index)
+            arguments[0] switch
+            {
+                Ours => WetwareMember.StartAsync(folder, ports, index),
+                Driver => DriverMember.StartAsync(folder, ports, index),
+                _ => DotNextMember.StartAsync(folder, ports, index),
+            }
         );
         await MemberProcess.ServeAsync(member);
     }
