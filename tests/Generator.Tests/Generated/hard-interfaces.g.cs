@@ -12,6 +12,7 @@
 [assembly: global::Wetware.Rpc.RpcInterface(0x826cd4ef02a39490UL, "Left", "left", "same")]
 [assembly: global::Wetware.Rpc.RpcInterface(0xe4feb284d0c1f2c0UL, "Right", "right", "same")]
 [assembly: global::Wetware.Rpc.RpcInterface(0xd9927b996343dc72UL, "Top", "top")]
+[assembly: global::Wetware.Rpc.RpcInterface(0x8e6d0665f63e9aaaUL, "CrowdedSink", "push", "readPush", "readPull", "pull", Streaming = new ushort[] { 0, 2, 3 })]
 
 namespace Wetware.Generator.Tests.Generated.HardInterfaces;
 
@@ -5981,6 +5982,642 @@ internal static class Holder
             public global::Wetware.Generator.Tests.Generated.HardInterfaces.Right.Client Right => new(_answer.GetCapability(_path.Field(3)));
 
             static Pipeline global::Wetware.Rpc.IPipeline<Pipeline>.Of(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path) => new(answer, path);
+        }
+    }
+}
+
+/// <summary>Its own methods and type parameters have the names that the generated sink would take.</summary>
+internal static class CrowdedSink
+{
+    /// <summary>The id of the interface.</summary>
+    public const ulong TypeId = 0x8e6d0665f63e9aaaUL;
+
+    /// <summary>Calls CrowdedSink. Owns its reference, unless that is borrowed. Dispose it when done.</summary>
+    public readonly struct Client<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> : global::Wetware.Rpc.ICapabilityClient<Client<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>, global::Wetware.Capnp.IPointerReader<Client<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>, global::Wetware.Capnp.IPointerBuilder<Client<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>
+        where TItemReader : global::Wetware.Capnp.IPointerReader<TItemReader>
+        where TItemBuilder : global::Wetware.Capnp.IPointerBuilder<TItemBuilder>
+        where TResultsReader : global::Wetware.Capnp.IPointerReader<TResultsReader>
+        where TResultsBuilder : global::Wetware.Capnp.IPointerBuilder<TResultsBuilder>
+        where TPipelineReader : global::Wetware.Capnp.IPointerReader<TPipelineReader>
+        where TPipelineBuilder : global::Wetware.Capnp.IPointerBuilder<TPipelineBuilder>
+    {
+        /// <summary>Views a reference as this interface.</summary>
+        public Client(global::Wetware.Rpc.Capability capability) => Capability = capability;
+
+        /// <summary>The id of the interface.</summary>
+        public static ulong InterfaceId => TypeId;
+
+        /// <summary>The reference that the calls use.</summary>
+        public global::Wetware.Rpc.Capability Capability { get; }
+
+        /// <summary>Views a reference as this interface.</summary>
+        public static Client<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> From(global::Wetware.Rpc.Capability capability) => new(capability);
+
+        /// <summary>Creates a client of a local object. The object is disposed with its last reference.</summary>
+        public static Client<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> Serve(IServer<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> server) => new(global::Wetware.Rpc.Capability.Serve(server));
+
+        /// <summary>Starts a request of push. Fill it in and send it.</summary>
+        public global::Wetware.Rpc.StreamRequest<global::Wetware.Generator.Tests.Generated.HardInterfaces.CrowdedSink.PushParams.Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>> PushRequest() => new(Capability.NewRequest(TypeId, 0));
+
+        /// <summary>Starts a request of readPush. Fill it in and send it.</summary>
+        public global::Wetware.Rpc.Request<global::Wetware.Generator.Tests.Generated.HardInterfaces.CrowdedSink.ReadPushParams.Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>, global::Wetware.Generator.Tests.Generated.HardInterfaces.CrowdedSink.ReadPushResults.Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>, global::Wetware.Rpc.NoPipeline> ReadPushRequest() => new(Capability.NewRequest(TypeId, 1));
+
+        /// <summary>Calls readPush.</summary>
+        public global::Wetware.Rpc.Answer<global::Wetware.Generator.Tests.Generated.HardInterfaces.CrowdedSink.ReadPushResults.Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>, global::Wetware.Rpc.NoPipeline> ReadPush(global::System.Threading.CancellationToken cancellationToken = default) => ReadPushRequest().Send(cancellationToken);
+
+        /// <summary>Starts a request of readPull. Fill it in and send it.</summary>
+        public global::Wetware.Rpc.StreamRequest<global::Wetware.Generator.Tests.Generated.HardInterfaces.CrowdedSink.ReadPullParams.Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>> ReadPullRequest() => new(Capability.NewRequest(TypeId, 2));
+
+        /// <summary>Calls readPull.</summary>
+        public global::System.Threading.Tasks.ValueTask ReadPullAsync(global::System.Threading.CancellationToken cancellationToken = default) => ReadPullRequest().SendAsync(cancellationToken);
+
+        /// <summary>Starts a request of pull. Fill it in and send it.</summary>
+        public global::Wetware.Rpc.StreamRequest<global::Wetware.Generator.Tests.Generated.HardInterfaces.CrowdedSink.PullParams.Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder, TOwnReader, TOwnBuilder>> PullRequest<TOwnReader, TOwnBuilder>()
+            where TOwnReader : global::Wetware.Capnp.IPointerReader<TOwnReader>
+            where TOwnBuilder : global::Wetware.Capnp.IPointerBuilder<TOwnBuilder> => new(Capability.NewRequest(TypeId, 3));
+
+        /// <summary>
+        /// The calls of push to a new sink, as a sequence. start makes the call that passes the sink to the sender, and select copies an item out of the parameters.
+        /// The sequence ends when that call has returned, and the sender has released the sink.
+        /// </summary>
+        public static global::System.Collections.Generic.IAsyncEnumerable<TItem_> ReadPushAsync_<TItem_, TResults_, TPipeline_>(global::System.Func<Client<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>, global::Wetware.Rpc.Answer<TResults_, TPipeline_>> start, global::System.Func<global::Wetware.Generator.Tests.Generated.HardInterfaces.CrowdedSink.PushParams.Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>, TItem_> select, global::System.Threading.CancellationToken cancellationToken = default)
+            where TResults_ : struct, global::Wetware.Capnp.IStructReader<TResults_>
+            where TPipeline_ : struct, global::Wetware.Rpc.IPipeline<TPipeline_>
+        {
+            var signals = new (ulong, ushort)[] { (global::Wetware.Generator.Tests.Generated.HardInterfaces.CrowdedSink.TypeId, 1), };
+            return global::Wetware.Rpc.StreamSink.ReadAsync((global::Wetware.Generator.Tests.Generated.HardInterfaces.CrowdedSink.TypeId, 0), signals, sink => start(new(sink)).Untyped, select, cancellationToken);
+        }
+
+        /// <summary>
+        /// The calls of readPull to a new sink, as a sequence. start makes the call that passes the sink to the sender, and select copies an item out of the parameters.
+        /// The sequence ends when that call has returned, and the sender has released the sink.
+        /// </summary>
+        public static global::System.Collections.Generic.IAsyncEnumerable<TItem_> ReadReadPullAsync<TItem_, TResults_, TPipeline_>(global::System.Func<Client<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>, global::Wetware.Rpc.Answer<TResults_, TPipeline_>> start, global::System.Func<global::Wetware.Generator.Tests.Generated.HardInterfaces.CrowdedSink.ReadPullParams.Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>, TItem_> select, global::System.Threading.CancellationToken cancellationToken = default)
+            where TResults_ : struct, global::Wetware.Capnp.IStructReader<TResults_>
+            where TPipeline_ : struct, global::Wetware.Rpc.IPipeline<TPipeline_>
+        {
+            var signals = new (ulong, ushort)[] { (global::Wetware.Generator.Tests.Generated.HardInterfaces.CrowdedSink.TypeId, 1), };
+            return global::Wetware.Rpc.StreamSink.ReadAsync((global::Wetware.Generator.Tests.Generated.HardInterfaces.CrowdedSink.TypeId, 2), signals, sink => start(new(sink)).Untyped, select, cancellationToken);
+        }
+
+        /// <summary>
+        /// The calls of pull to a new sink, as a sequence. start makes the call that passes the sink to the sender, and select copies an item out of the parameters.
+        /// The sequence ends when that call has returned, and the sender has released the sink.
+        /// </summary>
+        public static global::System.Collections.Generic.IAsyncEnumerable<TItem_> ReadPullAsync_<TItem_, TResults_, TPipeline_>(global::System.Func<Client<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>, global::Wetware.Rpc.Answer<TResults_, TPipeline_>> start, global::System.Func<global::Wetware.Generator.Tests.Generated.HardInterfaces.CrowdedSink.PullParams.Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder, global::Wetware.Capnp.PointerReader, global::Wetware.Capnp.PointerBuilder>, TItem_> select, global::System.Threading.CancellationToken cancellationToken = default)
+            where TResults_ : struct, global::Wetware.Capnp.IStructReader<TResults_>
+            where TPipeline_ : struct, global::Wetware.Rpc.IPipeline<TPipeline_>
+        {
+            var signals = new (ulong, ushort)[] { (global::Wetware.Generator.Tests.Generated.HardInterfaces.CrowdedSink.TypeId, 1), };
+            return global::Wetware.Rpc.StreamSink.ReadAsync((global::Wetware.Generator.Tests.Generated.HardInterfaces.CrowdedSink.TypeId, 3), signals, sink => start(new(sink)).Untyped, select, cancellationToken);
+        }
+
+        /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>
+        public Client<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> AddRef() => new(Capability.AddRef());
+
+        /// <summary>Releases the reference.</summary>
+        public void Dispose() => Capability.Dispose();
+
+        static Client<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> global::Wetware.Capnp.IPointerReader<Client<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>.Read(global::Wetware.Capnp.PointerReader pointer) => new(global::Wetware.Rpc.Capability.Read(pointer));
+
+        static Client<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> global::Wetware.Capnp.IPointerBuilder<Client<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(global::Wetware.Rpc.Capability.Read(pointer.AsReader()));
+    }
+
+    /// <summary>Implement this to serve CrowdedSink. Calls of methods that are not implemented fail as unimplemented.</summary>
+    public interface IServer<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> : global::Wetware.Rpc.ICapabilityServer
+        where TItemReader : global::Wetware.Capnp.IPointerReader<TItemReader>
+        where TItemBuilder : global::Wetware.Capnp.IPointerBuilder<TItemBuilder>
+        where TResultsReader : global::Wetware.Capnp.IPointerReader<TResultsReader>
+        where TResultsBuilder : global::Wetware.Capnp.IPointerBuilder<TResultsBuilder>
+        where TPipelineReader : global::Wetware.Capnp.IPointerReader<TPipelineReader>
+        where TPipelineBuilder : global::Wetware.Capnp.IPointerBuilder<TPipelineBuilder>
+    {
+        /// <summary>Answers push.</summary>
+        global::System.Threading.Tasks.ValueTask PushAsync(global::Wetware.Rpc.CallContext<global::Wetware.Generator.Tests.Generated.HardInterfaces.CrowdedSink.PushParams.Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>, global::Wetware.Rpc.StreamResult.Builder> call) => call.UnimplementedAsync();
+
+        /// <summary>Answers readPush.</summary>
+        global::System.Threading.Tasks.ValueTask ReadPushAsync(global::Wetware.Rpc.CallContext<global::Wetware.Generator.Tests.Generated.HardInterfaces.CrowdedSink.ReadPushParams.Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>, global::Wetware.Generator.Tests.Generated.HardInterfaces.CrowdedSink.ReadPushResults.Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>> call) => call.UnimplementedAsync();
+
+        /// <summary>Answers readPull.</summary>
+        global::System.Threading.Tasks.ValueTask ReadPullAsync(global::Wetware.Rpc.CallContext<global::Wetware.Generator.Tests.Generated.HardInterfaces.CrowdedSink.ReadPullParams.Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>, global::Wetware.Rpc.StreamResult.Builder> call) => call.UnimplementedAsync();
+
+        /// <summary>Answers pull.</summary>
+        global::System.Threading.Tasks.ValueTask PullAsync(global::Wetware.Rpc.CallContext<global::Wetware.Generator.Tests.Generated.HardInterfaces.CrowdedSink.PullParams.Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder, global::Wetware.Capnp.PointerReader, global::Wetware.Capnp.PointerBuilder>, global::Wetware.Rpc.StreamResult.Builder> call) => call.UnimplementedAsync();
+
+        global::System.Threading.Tasks.ValueTask global::Wetware.Rpc.ICapabilityServer.DispatchAsync(ulong interfaceId, ushort methodId, global::Wetware.Rpc.CallContext call) => interfaceId switch
+        {
+            TypeId => DispatchAsync(this, methodId, call),
+            _ => call.UnimplementedAsync(),
+        };
+
+        /// <summary>Passes a call of one of this interface's own methods to the server.</summary>
+        static global::System.Threading.Tasks.ValueTask DispatchAsync(IServer<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> server, ushort methodId, global::Wetware.Rpc.CallContext call) => methodId switch
+        {
+            0 => server.PushAsync(new(call)),
+            1 => server.ReadPushAsync(new(call)),
+            2 => server.ReadPullAsync(new(call)),
+            3 => server.PullAsync(new(call)),
+            _ => call.UnimplementedAsync(),
+        };
+    }
+
+    /// <summary>The struct push$Params.</summary>
+    public static class PushParams
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xdbf0cc8ca4193b7eUL;
+
+        /// <summary>Reads PushParams. Valid while its message is open.</summary>
+        public readonly struct Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> : global::Wetware.Capnp.IStructReader<Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>, global::Wetware.Capnp.IPrintable
+            where TItemReader : global::Wetware.Capnp.IPointerReader<TItemReader>
+            where TItemBuilder : global::Wetware.Capnp.IPointerBuilder<TItemBuilder>
+            where TResultsReader : global::Wetware.Capnp.IPointerReader<TResultsReader>
+            where TResultsBuilder : global::Wetware.Capnp.IPointerBuilder<TResultsBuilder>
+            where TPipelineReader : global::Wetware.Capnp.IPointerReader<TPipelineReader>
+            where TPipelineBuilder : global::Wetware.Capnp.IPointerBuilder<TPipelineBuilder>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>Whether item is set.</summary>
+            public bool HasItem => _raw.HasPointer(0);
+
+            /// <summary>The field item.</summary>
+            public TItemReader Item => _raw.GetPointer(0).Get<TItemReader>();
+
+            /// <summary>Whether sink is set.</summary>
+            public bool HasSink => _raw.HasPointer(1);
+
+            /// <summary>The field sink.</summary>
+            public TResultsReader Sink => _raw.GetPointer(1).Get<TResultsReader>();
+
+            /// <summary>Whether signals is set.</summary>
+            public bool HasSignals => _raw.HasPointer(2);
+
+            /// <summary>The field signals.</summary>
+            public TPipelineReader Signals => _raw.GetPointer(2).Get<TPipelineReader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasItem) print("item", this.Item);
+                if (HasSink) print("sink", this.Sink);
+                if (HasSignals) print("signals", this.Signals);
+            }
+
+            static Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> global::Wetware.Capnp.IStructReader<Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> global::Wetware.Capnp.IPointerReader<Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes PushParams. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> : global::Wetware.Capnp.IStructBuilder<Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>
+            where TItemReader : global::Wetware.Capnp.IPointerReader<TItemReader>
+            where TItemBuilder : global::Wetware.Capnp.IPointerBuilder<TItemBuilder>
+            where TResultsReader : global::Wetware.Capnp.IPointerReader<TResultsReader>
+            where TResultsBuilder : global::Wetware.Capnp.IPointerBuilder<TResultsBuilder>
+            where TPipelineReader : global::Wetware.Capnp.IPointerReader<TPipelineReader>
+            where TPipelineBuilder : global::Wetware.Capnp.IPointerBuilder<TPipelineBuilder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>Whether item is set.</summary>
+            public bool HasItem => _raw.HasPointer(0);
+
+            /// <summary>The field item.</summary>
+            public TItemBuilder Item => _raw.GetPointer(0).Get<TItemBuilder>();
+
+            /// <summary>Clears the pointer and returns it, so that it can be set to an object of any type.</summary>
+            public global::Wetware.Capnp.PointerBuilder InitItem()
+            {
+                var pointer = _raw.GetPointer(0);
+                pointer.Clear();
+                return pointer;
+            }
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptItem(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownItem() => _raw.GetPointer(0).Disown();
+
+            /// <summary>Whether sink is set.</summary>
+            public bool HasSink => _raw.HasPointer(1);
+
+            /// <summary>The field sink.</summary>
+            public TResultsBuilder Sink => _raw.GetPointer(1).Get<TResultsBuilder>();
+
+            /// <summary>Clears the pointer and returns it, so that it can be set to an object of any type.</summary>
+            public global::Wetware.Capnp.PointerBuilder InitSink()
+            {
+                var pointer = _raw.GetPointer(1);
+                pointer.Clear();
+                return pointer;
+            }
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptSink(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownSink() => _raw.GetPointer(1).Disown();
+
+            /// <summary>Whether signals is set.</summary>
+            public bool HasSignals => _raw.HasPointer(2);
+
+            /// <summary>The field signals.</summary>
+            public TPipelineBuilder Signals => _raw.GetPointer(2).Get<TPipelineBuilder>();
+
+            /// <summary>Clears the pointer and returns it, so that it can be set to an object of any type.</summary>
+            public global::Wetware.Capnp.PointerBuilder InitSignals()
+            {
+                var pointer = _raw.GetPointer(2);
+                pointer.Clear();
+                return pointer;
+            }
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptSignals(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(2).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownSignals() => _raw.GetPointer(2).Disown();
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Generator.Tests.Generated.HardInterfaces.CrowdedSink.PushParams.Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>.Size => new(0, 3);
+
+            static Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> global::Wetware.Capnp.IStructBuilder<Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> global::Wetware.Capnp.IPointerBuilder<Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 3)));
+        }
+
+        /// <summary>The capabilities in a PushParams that has not arrived yet.</summary>
+        public readonly struct Pipeline<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> : global::Wetware.Rpc.IPipeline<Pipeline<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>
+            where TItemReader : global::Wetware.Capnp.IPointerReader<TItemReader>
+            where TItemBuilder : global::Wetware.Capnp.IPointerBuilder<TItemBuilder>
+            where TResultsReader : global::Wetware.Capnp.IPointerReader<TResultsReader>
+            where TResultsBuilder : global::Wetware.Capnp.IPointerBuilder<TResultsBuilder>
+            where TPipelineReader : global::Wetware.Capnp.IPointerReader<TPipelineReader>
+            where TPipelineBuilder : global::Wetware.Capnp.IPointerBuilder<TPipelineBuilder>
+        {
+            private readonly global::Wetware.Rpc.Answer _answer;
+            private readonly global::Wetware.Rpc.PipelinePath _path;
+
+            /// <summary>The struct at a path of an answer's results.</summary>
+            public Pipeline(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path)
+            {
+                _answer = answer;
+                _path = path;
+            }
+
+            /// <summary>The field item.</summary>
+            public global::Wetware.Rpc.Capability Item => _answer.GetCapability(_path.Field(0));
+
+            /// <summary>The field sink.</summary>
+            public global::Wetware.Rpc.Capability Sink => _answer.GetCapability(_path.Field(1));
+
+            /// <summary>The field signals.</summary>
+            public global::Wetware.Rpc.Capability Signals => _answer.GetCapability(_path.Field(2));
+
+            static Pipeline<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> global::Wetware.Rpc.IPipeline<Pipeline<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>.Of(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path) => new(answer, path);
+        }
+    }
+
+    /// <summary>The struct readPush$Params.</summary>
+    public static class ReadPushParams
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xe8269c6822ce6764UL;
+
+        /// <summary>Reads ReadPushParams. Valid while its message is open.</summary>
+        public readonly struct Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> : global::Wetware.Capnp.IStructReader<Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>, global::Wetware.Capnp.IPrintable
+            where TItemReader : global::Wetware.Capnp.IPointerReader<TItemReader>
+            where TItemBuilder : global::Wetware.Capnp.IPointerBuilder<TItemBuilder>
+            where TResultsReader : global::Wetware.Capnp.IPointerReader<TResultsReader>
+            where TResultsBuilder : global::Wetware.Capnp.IPointerBuilder<TResultsBuilder>
+            where TPipelineReader : global::Wetware.Capnp.IPointerReader<TPipelineReader>
+            where TPipelineBuilder : global::Wetware.Capnp.IPointerBuilder<TPipelineBuilder>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
+
+            static Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> global::Wetware.Capnp.IStructReader<Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> global::Wetware.Capnp.IPointerReader<Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes ReadPushParams. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> : global::Wetware.Capnp.IStructBuilder<Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>
+            where TItemReader : global::Wetware.Capnp.IPointerReader<TItemReader>
+            where TItemBuilder : global::Wetware.Capnp.IPointerBuilder<TItemBuilder>
+            where TResultsReader : global::Wetware.Capnp.IPointerReader<TResultsReader>
+            where TResultsBuilder : global::Wetware.Capnp.IPointerBuilder<TResultsBuilder>
+            where TPipelineReader : global::Wetware.Capnp.IPointerReader<TPipelineReader>
+            where TPipelineBuilder : global::Wetware.Capnp.IPointerBuilder<TPipelineBuilder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Generator.Tests.Generated.HardInterfaces.CrowdedSink.ReadPushParams.Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>.Size => new(0, 0);
+
+            static Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> global::Wetware.Capnp.IStructBuilder<Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> global::Wetware.Capnp.IPointerBuilder<Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 0)));
+        }
+    }
+
+    /// <summary>The struct readPush$Results.</summary>
+    public static class ReadPushResults
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xe45db31410cfe72aUL;
+
+        /// <summary>Reads ReadPushResults. Valid while its message is open.</summary>
+        public readonly struct Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> : global::Wetware.Capnp.IStructReader<Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>, global::Wetware.Capnp.IPrintable
+            where TItemReader : global::Wetware.Capnp.IPointerReader<TItemReader>
+            where TItemBuilder : global::Wetware.Capnp.IPointerBuilder<TItemBuilder>
+            where TResultsReader : global::Wetware.Capnp.IPointerReader<TResultsReader>
+            where TResultsBuilder : global::Wetware.Capnp.IPointerBuilder<TResultsBuilder>
+            where TPipelineReader : global::Wetware.Capnp.IPointerReader<TPipelineReader>
+            where TPipelineBuilder : global::Wetware.Capnp.IPointerBuilder<TPipelineBuilder>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
+
+            static Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> global::Wetware.Capnp.IStructReader<Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> global::Wetware.Capnp.IPointerReader<Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes ReadPushResults. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> : global::Wetware.Capnp.IStructBuilder<Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>
+            where TItemReader : global::Wetware.Capnp.IPointerReader<TItemReader>
+            where TItemBuilder : global::Wetware.Capnp.IPointerBuilder<TItemBuilder>
+            where TResultsReader : global::Wetware.Capnp.IPointerReader<TResultsReader>
+            where TResultsBuilder : global::Wetware.Capnp.IPointerBuilder<TResultsBuilder>
+            where TPipelineReader : global::Wetware.Capnp.IPointerReader<TPipelineReader>
+            where TPipelineBuilder : global::Wetware.Capnp.IPointerBuilder<TPipelineBuilder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Generator.Tests.Generated.HardInterfaces.CrowdedSink.ReadPushResults.Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>.Size => new(0, 0);
+
+            static Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> global::Wetware.Capnp.IStructBuilder<Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> global::Wetware.Capnp.IPointerBuilder<Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 0)));
+        }
+    }
+
+    /// <summary>The struct readPull$Params.</summary>
+    public static class ReadPullParams
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xc2a2161163899ce2UL;
+
+        /// <summary>Reads ReadPullParams. Valid while its message is open.</summary>
+        public readonly struct Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> : global::Wetware.Capnp.IStructReader<Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>, global::Wetware.Capnp.IPrintable
+            where TItemReader : global::Wetware.Capnp.IPointerReader<TItemReader>
+            where TItemBuilder : global::Wetware.Capnp.IPointerBuilder<TItemBuilder>
+            where TResultsReader : global::Wetware.Capnp.IPointerReader<TResultsReader>
+            where TResultsBuilder : global::Wetware.Capnp.IPointerBuilder<TResultsBuilder>
+            where TPipelineReader : global::Wetware.Capnp.IPointerReader<TPipelineReader>
+            where TPipelineBuilder : global::Wetware.Capnp.IPointerBuilder<TPipelineBuilder>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
+
+            static Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> global::Wetware.Capnp.IStructReader<Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> global::Wetware.Capnp.IPointerReader<Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes ReadPullParams. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> : global::Wetware.Capnp.IStructBuilder<Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>
+            where TItemReader : global::Wetware.Capnp.IPointerReader<TItemReader>
+            where TItemBuilder : global::Wetware.Capnp.IPointerBuilder<TItemBuilder>
+            where TResultsReader : global::Wetware.Capnp.IPointerReader<TResultsReader>
+            where TResultsBuilder : global::Wetware.Capnp.IPointerBuilder<TResultsBuilder>
+            where TPipelineReader : global::Wetware.Capnp.IPointerReader<TPipelineReader>
+            where TPipelineBuilder : global::Wetware.Capnp.IPointerBuilder<TPipelineBuilder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Generator.Tests.Generated.HardInterfaces.CrowdedSink.ReadPullParams.Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>.Size => new(0, 0);
+
+            static Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> global::Wetware.Capnp.IStructBuilder<Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder> global::Wetware.Capnp.IPointerBuilder<Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder>>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 0)));
+        }
+    }
+
+    /// <summary>The struct pull$Params.</summary>
+    public static class PullParams
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xc7e0caf75ce7d0efUL;
+
+        /// <summary>Reads PullParams. Valid while its message is open.</summary>
+        public readonly struct Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder, TOwnReader, TOwnBuilder> : global::Wetware.Capnp.IStructReader<Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder, TOwnReader, TOwnBuilder>>, global::Wetware.Capnp.IPrintable
+            where TItemReader : global::Wetware.Capnp.IPointerReader<TItemReader>
+            where TItemBuilder : global::Wetware.Capnp.IPointerBuilder<TItemBuilder>
+            where TResultsReader : global::Wetware.Capnp.IPointerReader<TResultsReader>
+            where TResultsBuilder : global::Wetware.Capnp.IPointerBuilder<TResultsBuilder>
+            where TPipelineReader : global::Wetware.Capnp.IPointerReader<TPipelineReader>
+            where TPipelineBuilder : global::Wetware.Capnp.IPointerBuilder<TPipelineBuilder>
+            where TOwnReader : global::Wetware.Capnp.IPointerReader<TOwnReader>
+            where TOwnBuilder : global::Wetware.Capnp.IPointerBuilder<TOwnBuilder>
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>Whether own is set.</summary>
+            public bool HasOwn => _raw.HasPointer(0);
+
+            /// <summary>The field own.</summary>
+            public TOwnReader Own => _raw.GetPointer(0).Get<TOwnReader>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasOwn) print("own", this.Own);
+            }
+
+            static Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder, TOwnReader, TOwnBuilder> global::Wetware.Capnp.IStructReader<Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder, TOwnReader, TOwnBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder, TOwnReader, TOwnBuilder> global::Wetware.Capnp.IPointerReader<Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder, TOwnReader, TOwnBuilder>>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes PullParams. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder, TOwnReader, TOwnBuilder> : global::Wetware.Capnp.IStructBuilder<Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder, TOwnReader, TOwnBuilder>>
+            where TItemReader : global::Wetware.Capnp.IPointerReader<TItemReader>
+            where TItemBuilder : global::Wetware.Capnp.IPointerBuilder<TItemBuilder>
+            where TResultsReader : global::Wetware.Capnp.IPointerReader<TResultsReader>
+            where TResultsBuilder : global::Wetware.Capnp.IPointerBuilder<TResultsBuilder>
+            where TPipelineReader : global::Wetware.Capnp.IPointerReader<TPipelineReader>
+            where TPipelineBuilder : global::Wetware.Capnp.IPointerBuilder<TPipelineBuilder>
+            where TOwnReader : global::Wetware.Capnp.IPointerReader<TOwnReader>
+            where TOwnBuilder : global::Wetware.Capnp.IPointerBuilder<TOwnBuilder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>Whether own is set.</summary>
+            public bool HasOwn => _raw.HasPointer(0);
+
+            /// <summary>The field own.</summary>
+            public TOwnBuilder Own => _raw.GetPointer(0).Get<TOwnBuilder>();
+
+            /// <summary>Clears the pointer and returns it, so that it can be set to an object of any type.</summary>
+            public global::Wetware.Capnp.PointerBuilder InitOwn()
+            {
+                var pointer = _raw.GetPointer(0);
+                pointer.Clear();
+                return pointer;
+            }
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptOwn(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownOwn() => _raw.GetPointer(0).Disown();
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Generator.Tests.Generated.HardInterfaces.CrowdedSink.PullParams.Reader<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder, TOwnReader, TOwnBuilder> AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder, TOwnReader, TOwnBuilder>>.Size => new(0, 1);
+
+            static Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder, TOwnReader, TOwnBuilder> global::Wetware.Capnp.IStructBuilder<Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder, TOwnReader, TOwnBuilder>>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder, TOwnReader, TOwnBuilder> global::Wetware.Capnp.IPointerBuilder<Builder<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder, TOwnReader, TOwnBuilder>>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 1)));
+        }
+
+        /// <summary>The capabilities in a PullParams that has not arrived yet.</summary>
+        public readonly struct Pipeline<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder, TOwnReader, TOwnBuilder> : global::Wetware.Rpc.IPipeline<Pipeline<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder, TOwnReader, TOwnBuilder>>
+            where TItemReader : global::Wetware.Capnp.IPointerReader<TItemReader>
+            where TItemBuilder : global::Wetware.Capnp.IPointerBuilder<TItemBuilder>
+            where TResultsReader : global::Wetware.Capnp.IPointerReader<TResultsReader>
+            where TResultsBuilder : global::Wetware.Capnp.IPointerBuilder<TResultsBuilder>
+            where TPipelineReader : global::Wetware.Capnp.IPointerReader<TPipelineReader>
+            where TPipelineBuilder : global::Wetware.Capnp.IPointerBuilder<TPipelineBuilder>
+            where TOwnReader : global::Wetware.Capnp.IPointerReader<TOwnReader>
+            where TOwnBuilder : global::Wetware.Capnp.IPointerBuilder<TOwnBuilder>
+        {
+            private readonly global::Wetware.Rpc.Answer _answer;
+            private readonly global::Wetware.Rpc.PipelinePath _path;
+
+            /// <summary>The struct at a path of an answer's results.</summary>
+            public Pipeline(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path)
+            {
+                _answer = answer;
+                _path = path;
+            }
+
+            /// <summary>The field own.</summary>
+            public global::Wetware.Rpc.Capability Own => _answer.GetCapability(_path.Field(0));
+
+            static Pipeline<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder, TOwnReader, TOwnBuilder> global::Wetware.Rpc.IPipeline<Pipeline<TItemReader, TItemBuilder, TResultsReader, TResultsBuilder, TPipelineReader, TPipelineBuilder, TOwnReader, TOwnBuilder>>.Of(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path) => new(answer, path);
         }
     }
 }

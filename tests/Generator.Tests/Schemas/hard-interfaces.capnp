@@ -78,3 +78,12 @@ struct Holder {
     right @5 :Right;
   }
 }
+
+interface CrowdedSink(Item, Results, Pipeline) {
+  # Its own methods and type parameters have the names that the generated sink would take.
+
+  push @0 (item :Item, sink :Results, signals :Pipeline) -> stream;
+  readPush @1 () -> ();
+  readPull @2 () -> stream;
+  pull @3 [Own] (own :Own) -> stream;
+}
