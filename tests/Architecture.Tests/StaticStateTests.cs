@@ -28,8 +28,9 @@ public class StaticStateTests
             "OperationList",
             "RpcMessage",
             "SmallArrays",
-            "StreamGate",
+            "StreamWaiter",
         ],
+        ["a counter of which only the order of two values matters"] = ["CallSource"],
         ["caches and tables that are the same for all users"] =
         [
             "DelegateShape",

@@ -157,6 +157,12 @@ internal sealed class LinkCore : IVatLink
         return found;
     }
 
+    CallExtension IVatLink.ExtensionOf(OutgoingCall call) => new(call.Trace, call.Source.AliasAt(this), call.Source.HasSeenFailure);
+
+    void IVatLink.PeerHasSeen(StreamFailure failure) => FailedStreams.See(failure);
+
+    void IVatLink.PeerHasReleased(ClientHook target) => FailedStreams.Released(target);
+
     void IVatLink.ExportSettled(ExportListener listener, ClientHook promise) => References.ExportSettled(listener, promise);
 
     void IVatLink.Disembargoed(uint embargoId, RemoteHook? pointsBack) => References.Disembargoed(embargoId, pointsBack);

@@ -155,9 +155,9 @@ internal sealed class Descriptors(Tables tables)
             }
 
             var target = export.Hook.Innermost();
-            if (target.HasWeakSelf && !tables.ExportIds.ContainsKey(target))
+            if (!tables.ExportIds.ContainsKey(target))
             {
-                tables.Link.FailedStreams.Released(target);
+                tables.Link.PeerHasReleased(target);
             }
 
             effects.Add(new Effect(EffectKind.Release, export.Hook));

@@ -30,6 +30,15 @@ internal interface IVatLink : ILink
     /// <returns>The caller owns one reference.</returns>
     ClientHook FindPipelined(IncomingCall answer, PipelinePath path);
 
+    /// <summary>What to add to a call that is being sent to the peer. Runs under the connection's lock.</summary>
+    CallExtension ExtensionOf(OutgoingCall call);
+
+    /// <summary>Called when the peer has received the error of a call that reported a failed stream. Runs under the connection's lock.</summary>
+    void PeerHasSeen(StreamFailure failure);
+
+    /// <summary>Called when the peer has released its last reference to an object. Runs under the connection's lock.</summary>
+    void PeerHasReleased(ClientHook target);
+
     /// <summary>Called when an exported promise has been resolved. Must not be called under a lock.</summary>
     void ExportSettled(ExportListener listener, ClientHook promise);
 

@@ -137,7 +137,7 @@ internal sealed class Inbound(Tables tables, Descriptors descriptors, Outbound o
         else if (call is { Reported: { } failure, IsOnlyPipelined: false })
         {
             // The peer has received the error of this plain call, so it makes its next calls knowing that its stream has failed.
-            tables.Link.FailedStreams.See(failure);
+            tables.Link.PeerHasSeen(failure);
         }
 
         if (!body.GetBool(Wire.FinishKeepResultCaps))

@@ -30,7 +30,7 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
         Invariant.Check(target.Resolution is null && call.Params is not null);
         var message = call.Params;
         call.Params = null;
-        var extension = new CallExtension(call.Trace, call.Source.AliasAt(tables.Link), call.Source.HasSeenFailure);
+        var extension = tables.Link.ExtensionOf(call);
         if (extension != default)
         {
             message.WriteExtension(in extension);
