@@ -40,7 +40,7 @@ public sealed class RawNode
             config = config with { Applied = new(Math.Min(snapshot!.Metadata.Index.Value, memory.HardState.Commit.Value)) };
         }
 
-        Core = new(config) { HasLostPromises = _log is { Owner.AcceptsLoss: false } && GroupStart.LostPromise(_log) is not null };
+        Core = new(config, hasLostPromises: _log is { Owner.AcceptsLoss: false } && GroupStart.LostPromise(_log) is not null);
         (_shownHardState, _shownSoftState) = (Core.HardState, Core.SoftState);
     }
 

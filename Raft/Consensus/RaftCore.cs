@@ -13,10 +13,11 @@ internal sealed class RaftCore
     private int _stalledTicks;
     private LogIndex _durableAtLastTick;
 
-    public RaftCore(RaftConfig config)
+    public RaftCore(RaftConfig config, bool hasLostPromises = false)
     {
         config.Validate();
         Config = config;
+        HasLostPromises = hasLostPromises;
         RollCall = new(config.Id, config.ElectionTicks);
         _random = new(config.Seed);
         Log = new(config.Storage);

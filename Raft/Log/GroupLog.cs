@@ -347,6 +347,15 @@ public sealed class GroupLog : IRaftStorage
         ArgumentNullException.ThrowIfNull(snapshot);
         var (index, term, _) = snapshot.Metadata;
         Invariant.Check(index > _entries.Offset);
+        if (index > LastIndex && LatestSnapshot?.Metadata is { } latest && (latest.Index, latest.Term) == (index, term))
+        {
+            // Damage has destroyed the record that installed this very snapshot, so the log looks empty. The entries after it are still
+            // this member's, and may be acknowledged.
+            CompactUnder(snapshot);
+            Offer(snapshot);
+            return;
+        }
+
         EndRepair();
         _log.Add(RecordType.Reset, default, default, this, term, index, 0, default, out _);
         _entries.Reset(index, term);

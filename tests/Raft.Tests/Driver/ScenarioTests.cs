@@ -1,4 +1,5 @@
 using Wetware.Linearizability;
+using Wetware.Raft.Driver.Wire;
 
 namespace Wetware.Raft.Tests.Driver;
 
@@ -31,6 +32,37 @@ public class ScenarioTests
         var applied = _group.Record[before..];
         Assert.Equal(applied.Order(), applied);
         Assert.Contains(calls[^1].Value, applied);
+        _group.Judge();
+    }
+
+    [Fact]
+    public void A_late_copy_of_a_command_is_ignored_when_its_recipient_leads_again()
+    {
+        _group.Settle();
+        var (first, follower) = (_group.Leader!, Follower);
+        _group.Network.IsCut = (from, _) => from == first.Address;
+        byte[]? copy = null;
+        _group.Network.Watch = (_, frame) => copy ??= Frame.Open(frame, out var _).Kind == FrameKind.Proposals ? frame : null;
+        Assert.Equal(CallOutcome.Known, _group.Await(_group.Propose(follower)));
+
+        // The restart makes it forget which commands it has taken.
+        first.Kill(losesPower: false);
+        _group.Settle();
+        _group.RunUntil(
+            () =>
+            {
+                if (_group.Leader is { } other && other != first)
+                {
+                    other.Use(replica => replica.TryHandOver());
+                    _group.Network.IsCut = (from, to) => from != first.Address && to != first.Address;
+                }
+
+                return _group.Leader == first;
+            },
+            "the first leader's return"
+        );
+        first.Use(replica => replica.Receive(copy));
+        _group.Settle();
         _group.Judge();
     }
 

@@ -127,9 +127,10 @@ public class RecipeTests
     }
 
     /// <summary>Two members acknowledge commands that the third lacks. One of the two is damaged, and the other is down.</summary>
-    [Fact]
-    [Medium]
-    public void Damage_in_any_sector_of_a_log_loses_no_acknowledged_command()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Damage_anywhere_in_a_log_loses_no_acknowledged_command(int damagedSectors)
     {
         var (found, sectors) = (0, RecipeGroup.SegmentBytes / 512);
         for (var sector = 1; sector < 3 * sectors; sector++)
@@ -148,7 +149,19 @@ public class RecipeTests
             group.Isolated = -1;
             var disk = group.Disks[damaged];
             var name = disk.List().Where(name => FileNames.TrySegment(name, out _)).Order(StringComparer.Ordinal).First();
-            disk.CorruptSector(name, sector % sectors * 512);
+            var bytes = disk.Contents(name);
+            var from = Math.Clamp(sector % sectors, 2, sectors - damagedSectors) * 512;
+            if (damagedSectors == 1)
+            {
+                disk.CorruptSector(name, from);
+            }
+            else
+            {
+                // That can destroy a whole batch, so that the log no longer knows what it had.
+                bytes.AsSpan(from, damagedSectors * 512).Fill(0xA5);
+                disk.Replace(name, bytes);
+            }
+
             found += WriteAheadLog.Open(disk.Copy(1), RecipeGroup.Options(damaged)).Group(new(1)).HasUnknown ? 1 : 0;
             group.Start(damaged);
             group.Add(damaged);
@@ -183,6 +196,23 @@ public class RecipeTests
 
         group.Converge();
         Assert.Equal(0b01_01_01_01, group.Members[0]!.Value);
+    }
+
+    [Fact]
+    public void A_member_that_has_stored_entries_but_not_their_term_starts_in_that_term()
+    {
+        var group = Released(3, new());
+        group.Start(0);
+        group.Kill(0);
+        using (var disk = WriteAheadLog.Open(group.Disks[0], RecipeGroup.Options(0)))
+        {
+            disk.Group(new(1)).SetHardState(new(new(2), RecipeGroup.Id(1), new(1)));
+            disk.Group(new(1)).Append([new(new(5), new(2), EntryType.Normal, default)]);
+            disk.Commit();
+        }
+
+        group.Start(0);
+        Assert.Equal(new(new(5), default, new(1)), group.Members[0]!.Node.HardState);
     }
 
     [Fact]
