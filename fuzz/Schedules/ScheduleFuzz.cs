@@ -109,6 +109,9 @@ internal static class ScheduleFuzz
             Seed = seed,
             Programs = 1,
             Schedules = schedules,
+
+            // The connections of RPC read a gauge of their memory without a barrier, so their gaps are printed instead.
+            Rejects = RpcScenarios.All.ContainsKey(scenario) ? GapKinds.None : GapKinds.MissingBarrier,
         };
         try
         {
@@ -116,7 +119,13 @@ internal static class ScheduleFuzz
                 s_scenarios[scenario],
                 shrinks ? options : options with { ShrinkSchedules = 0, ReportFolder = null }
             );
-            return (false, $"{summary.Runs} schedules");
+            return (
+                false,
+                $"{summary.Runs} schedules"
+                    + string.Concat(
+                        summary.Unchecked.Where(static gap => gap.Kind == GapKinds.MissingBarrier).Select(static gap => $"\n  {gap}")
+                    )
+            );
         }
         catch (LinearizabilityException failure)
         {

@@ -22,6 +22,7 @@ public sealed class BarrierTests
         ["double check of a flag"] = (one => one.InitializeByFlag(), one => one.InitializeByFlag()),
         ["spin on a plain read"] = (one => Volatile.Write(ref one.Flag, true), one => one.Spin()),
         ["field of a struct"] = (one => one.Slots[1].Set(), one => one.Use(one.Slots[1].Item == 2)),
+        ["worker that locks after a wait"] = (one => one.Publish(() => one.Done.SetResult()), one => one.Work()),
         ["static field"] = (_ => Shared.Mode = 1, one => one.Use(Shared.Mode == 2)),
         ["seqlock without a barrier"] = (one => one.WriteVersioned(), one => one.ReadVersioned(static () => { })),
     };
@@ -197,6 +198,13 @@ public sealed class BarrierTests
         public void Spin()
         {
             while (!Flag) { }
+        }
+
+        public void Work()
+        {
+            Use(Data == 1);
+            Done.Task.Wait();
+            Locked(this, () => { });
         }
 
         public int Hash() => Data != 0 ? Data : Data = 31;

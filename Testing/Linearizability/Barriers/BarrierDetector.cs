@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using Wetware.Linearizability.Scheduling;
-using Wetware.Linearizability.Weaving;
 
 namespace Wetware.Linearizability.Barriers;
 
@@ -21,7 +20,7 @@ namespace Wetware.Linearizability.Barriers;
 /// call checks again under a lock or after a barrier; and a cached number that each thread computes alike.
 /// </para>
 /// </remarks>
-internal sealed class BarrierDetector(Func<SiteId, Site?> findSite) : IMemoryObserver
+internal sealed class BarrierDetector(Func<SiteId, IAccessSite?> findSite) : IMemoryObserver
 {
     /// <summary>Stands for the size of a value that is or contains a reference.</summary>
     public const int OfReference = 0;
@@ -35,7 +34,7 @@ internal sealed class BarrierDetector(Func<SiteId, Site?> findSite) : IMemoryObs
     /// <summary>The most reads of one call that wait for their check. Further ones are ignored.</summary>
     private const int SpeculationsMax = 16;
 
-    private readonly Dictionary<SiteId, Site> _sites = [];
+    private readonly Dictionary<SiteId, IAccessSite> _sites = [];
     private readonly Dictionary<ControlledThread, ThreadView> _views = [];
     private readonly Dictionary<Location, Write> _writes = [];
 
@@ -109,12 +108,22 @@ internal sealed class BarrierDetector(Func<SiteId, Site?> findSite) : IMemoryObs
         view.BeginCall(_time);
     }
 
-    public void OnSynchronized(ControlledThread thread) => Order(ViewOf(thread), Ordering.Library);
+    public void OnSynchronized(ControlledThread thread)
+    {
+        // A worker makes no calls of the test, so its reads count once it has waited for anything but a lock.
+        var view = ViewOf(thread);
+        if (view.Speculations.Count > 0 && OrderingOf(thread.Site) != Ordering.Lock)
+        {
+            Commit(view);
+        }
+
+        Order(view, Ordering.Library);
+    }
 
     public void OnStep(ControlledThread thread, SiteId site)
     {
         var view = ViewOf(thread);
-        var ordering = (site.Traits & SiteTraits.Orders) == 0 ? Ordering.None : SiteOf(site).Ordering;
+        var ordering = OrderingOf(site);
         var writes = site.IsWrite || ordering is Ordering.Release or Ordering.Atomic;
         if (view.Next is null || ordering != Ordering.None)
         {
@@ -244,6 +253,8 @@ internal sealed class BarrierDetector(Func<SiteId, Site?> findSite) : IMemoryObs
         }
     }
 
+    private Ordering OrderingOf(SiteId site) => (site.Traits & SiteTraits.Orders) == 0 ? Ordering.None : SiteOf(site).Ordering;
+
     private bool IsOfCache(Write write, SiteId other) => write.FillsCache && SiteOf(write.Site).Method == SiteOf(other).Method;
 
     private void Commit(ThreadView view)
@@ -271,7 +282,7 @@ internal sealed class BarrierDetector(Func<SiteId, Site?> findSite) : IMemoryObs
         }
     }
 
-    private Site SiteOf(SiteId id) => _sites.GetValueOrDefault(id) ?? (_sites[id] = findSite(id)!);
+    private IAccessSite SiteOf(SiteId id) => _sites.GetValueOrDefault(id) ?? (_sites[id] = findSite(id)!);
 
     private ThreadView ViewOf(ControlledThread thread)
     {

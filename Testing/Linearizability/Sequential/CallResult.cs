@@ -1,4 +1,5 @@
 using System.Collections.ObjectModel;
+using System.Diagnostics.CodeAnalysis;
 
 namespace Wetware.Linearizability.Sequential;
 
@@ -15,13 +16,23 @@ internal sealed record CallResult(Content Content)
     public object? Value { get; init; }
 
     /// <summary>The value and its members that callers compare by reference, each by its path. Items of collections are left out.</summary>
-    public IReadOnlyDictionary<string, object> Instances { get; init; } = ReadOnlyDictionary<string, object>.Empty;
+    [AllowNull]
+    public IReadOnlyDictionary<string, object> Instances
+    {
+        get => field ?? ReadOnlyDictionary<string, object>.Empty;
+        init;
+    }
 
     /// <summary>The type of the exception, if the call has thrown one.</summary>
     public Type? Thrown { get; init; }
 
     /// <summary>The parts that could not be read.</summary>
-    public IReadOnlyCollection<string> Unread { get; init; } = [];
+    [AllowNull]
+    public IReadOnlyCollection<string> Unread
+    {
+        get => field ?? [];
+        init;
+    }
 
     /// <summary>Whether all other threads were at rest before and after the call; null on real threads, where that is unknown.</summary>
     public bool? IsSettled { get; init; }

@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Wetware.Linearizability.Sequential;
 
 /// <summary>What a value showed at one moment, as a tree. It holds no object of the code under test.</summary>
@@ -9,7 +11,9 @@ internal sealed class Content(string label, Content.Member[]? members = null, Co
     /// <summary>The step of a path that stands for all items of a collection, as in <c>.Lines[].Price</c>.</summary>
     public const string AnyItem = "[]";
 
-    public string Text => field ??= Show();
+    public string Text => field ??= IsPlain ? label : WriteTo(new()).ToString();
+
+    private bool IsPlain => members is null && items is null;
 
     private string Label => label;
 
@@ -56,15 +60,28 @@ internal sealed class Content(string label, Content.Member[]? members = null, Co
         }
     }
 
-    private string Show()
+    private StringBuilder WriteTo(StringBuilder text)
     {
-        if (members is null && items is null)
+        if (IsPlain)
         {
-            return label;
+            return text.Append(label);
         }
 
-        var parts = string.Join(", ", (items ?? []).Concat(Members.Select(static one => one.Value)).Select(static one => one.Text));
-        return items is null ? $"{label}({parts})" : $"[{parts}]";
+        var separator = "";
+        text.Append(label).Append(items is null ? '(' : '[');
+        foreach (var item in items ?? [])
+        {
+            item.WriteTo(text.Append(separator));
+            separator = ", ";
+        }
+
+        foreach (var member in Members)
+        {
+            member.Value.WriteTo(text.Append(separator));
+            separator = ", ";
+        }
+
+        return text.Append(items is null ? ')' : ']');
     }
 
     /// <param name="Name">The field or property.</param>

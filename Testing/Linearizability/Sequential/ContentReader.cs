@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Runtime.CompilerServices;
+using System.Text;
 using Wetware.Linearizability.Hooks;
 using Wetware.Linearizability.Scheduling;
 using Wetware.Linearizability.Values;
@@ -22,8 +23,7 @@ internal sealed class ContentReader(ObjectParts parts)
     private const int DepthMax = 300;
     private const int ItemsMax = 1 << 20;
 
-    private readonly ConcurrentDictionary<Type, Shape> _shapes = [];
-    private readonly ConcurrentDictionary<Type, ObjectParts.Part[]?> _parts = [];
+    private readonly ConcurrentDictionary<Type, Layout> _layouts = [];
 
     /// <summary>All cancellations are one result, because the moment of a cancellation decides which subclass it throws.</summary>
     public static string NameOf(Exception thrown) =>
@@ -34,6 +34,7 @@ internal sealed class ContentReader(ObjectParts parts)
         value switch
         {
             null or bool => new(ValueText.Of(value)),
+            int number => new(number.ToString(CultureInfo.InvariantCulture)),
             string or char => new($"\"{value}\""),
             Exception thrown => new(NameOf(thrown)),
             DateTime or DateTimeOffset or TimeOnly => new(((IFormattable)value).ToString("O", CultureInfo.InvariantCulture)),
@@ -63,10 +64,33 @@ internal sealed class ContentReader(ObjectParts parts)
         }
     }
 
-    private Shape ShapeOf(object value) => _shapes.GetOrAdd(value.GetType(), static type => new(type));
+    private Layout LayoutOf(object value) => _layouts.GetOrAdd(value.GetType(), static (type, finder) => new(type, finder), parts);
 
-    private ObjectParts.Part[]? PartsOf(object value) =>
-        _parts.TryGetValue(value.GetType(), out var known) ? known : _parts[value.GetType()] = parts.Of(value.GetType(), ShapeOf(value));
+    /// <summary>What is the same for all values of a type.</summary>
+    private sealed class Layout
+    {
+        public Layout(Type type, ObjectParts finder)
+        {
+            Shape = new(type);
+            Name = type.IsAssignableTo(typeof(ITuple)) ? "" : Site.Plain(type.Name);
+            IsOfLibrary = ObjectParts.IsOfLibrary(type);
+            Parts = Shape.Equality == Equality.Items ? [] : finder.Of(type, Shape);
+            MemberNames = [.. Shape.MemberNames];
+        }
+
+        public Shape Shape { get; }
+
+        public string Name { get; }
+
+        public bool IsOfLibrary { get; }
+
+        /// <inheritdoc cref="ObjectParts.Of"/>
+        public ObjectParts.Part[]? Parts { get; }
+
+        public string[] MemberNames { get; }
+
+        public bool HasIdentity => Shape.Equality == Equality.Identity;
+    }
 
     private sealed class Reading(ContentReader reader)
     {
@@ -75,83 +99,54 @@ internal sealed class ContentReader(ObjectParts parts)
         private int _objects;
         private int _privateObjects;
 
-        public HashSet<string> Unread { get; } = [];
+        public HashSet<string>? Unread { get; private set; }
 
-        public Dictionary<string, object> Instances { get; } = [];
+        public Dictionary<string, object>? Instances { get; private set; }
 
         /// <param name="value">A part of the value.</param>
         /// <param name="isPrivate">Whether it is behind a private field.</param>
         /// <param name="path">The members that lead to it; null within a collection.</param>
         public Content Visit(object? value, bool isPrivate, string? path = null)
         {
-            // A library may create its helpers twice on purpose, so their identity counts only for the whole result.
-            if (
-                value is not (null or ValueType or string)
-                && path is not null
-                && !isPrivate
-                && reader.ShapeOf(value).Equality == Equality.Identity
-                && (path.Length == 0 || !ObjectParts.IsOfLibrary(value.GetType()))
-            )
-            {
-                Instances[path] = value;
-            }
-
-            if (OfPlain(value) is { } plain)
+            if (value is not Exception && OfPlain(value) is { } plain)
             {
                 return plain;
             }
 
-            var name = value is ITuple ? "" : Site.Plain(value!.GetType().Name);
-            var shape = reader.ShapeOf(value);
-            var isMachinery =
-                isPrivate && shape.Equality == Equality.Identity && ObjectParts.IsOfLibrary(value.GetType()) && name != "StringBuilder";
-            if (isMachinery || _enclosing.Contains(value))
+            // A library may create its helpers twice on purpose, so their identity counts only for the whole result.
+            var layout = reader.LayoutOf(value!);
+            if (path is not null && !isPrivate && layout.HasIdentity && (path.Length == 0 || !layout.IsOfLibrary))
             {
-                return new(name);
+                (Instances ??= [])[path] = value!;
+            }
+
+            if (value is Exception thrown)
+            {
+                return new(NameOf(thrown));
+            }
+
+            var isMachinery = isPrivate && layout is { HasIdentity: true, IsOfLibrary: true } && value is not StringBuilder;
+            if (isMachinery || _enclosing.Contains(value!))
+            {
+                return new(layout.Name);
             }
 
             if (_enclosing.Count >= DepthMax || (isPrivate ? ++_privateObjects > PrivateObjectsMax : ++_objects > ObjectsMax))
             {
-                Unread.Add($"the rest of a result with too many {(isPrivate ? "private " : "")}objects");
-                return new(name);
+                (Unread ??= []).Add($"the rest of a result with too many {(isPrivate ? "private " : "")}objects");
+                return new(layout.Name);
             }
 
-            _enclosing.Add(value);
+            _enclosing.Add(value!);
             var content =
-                shape.Equality == Equality.Items ? VisitCollection(value, shape, isPrivate) : VisitObject(value, name, isPrivate, path);
-            _enclosing.Remove(value);
+                layout.Shape.Equality == Equality.Items
+                    ? VisitCollection(value!, layout, isPrivate)
+                    : VisitObject(value!, layout, isPrivate, path);
+            _enclosing.Remove(value!);
             return content;
         }
 
         private static bool IsOfValue(Exception failure) => failure is not (RunAbortedException or ThreadInterruptedException);
-
-        private Content VisitObject(object value, string name, bool isPrivate, string? path)
-        {
-            if (reader.ShapeOf(value).IsInlineArray)
-            {
-                return new("", items: [.. reader.ShapeOf(value).ValuesOf(value).Select(item => Visit(item, isPrivate))]);
-            }
-
-            if (reader.PartsOf(value) is not { } parts)
-            {
-                Unread.UnionWith(isPrivate ? [] : [$"the content of a {Site.Plain(TypeNames.Of(value.GetType()))}, which cannot be read"]);
-                return new(name);
-            }
-
-            // Behind a private field, the test's code could call no getter, so none is called here.
-            return new(
-                name,
-                [
-                    .. from part in parts
-                    where !(isPrivate && part.IsGetter)
-                    select new Content.Member(
-                        part.Name,
-                        Visit(ValueOf(part, value), isPrivate || part.IsPrivate, path is null ? null : $"{path}.{part.Name}"),
-                        part.IsPrivate
-                    ),
-                ]
-            );
-        }
 
         /// <summary>If a getter throws, its exception stands for the value.</summary>
         private static object? ValueOf(ObjectParts.Part part, object owner)
@@ -166,17 +161,74 @@ internal sealed class ContentReader(ObjectParts parts)
             }
         }
 
-        private Content VisitCollection(object value, Shape shape, bool isPrivate)
+        private Content VisitObject(object value, Layout layout, bool isPrivate, string? path)
         {
+            if (layout.Shape.IsInlineArray)
+            {
+                return new("", items: [.. VisitAll(layout.Shape.ValuesOf(value), isPrivate)]);
+            }
+
+            if (layout.Parts is null)
+            {
+                if (!isPrivate)
+                {
+                    (Unread ??= []).Add($"the content of a {Site.Plain(TypeNames.Of(value.GetType()))}, which cannot be read");
+                }
+
+                return new(layout.Name);
+            }
+
+            // Behind a private field, the test's code could call no getter, so none is called here.
+            var parts = isPrivate ? Array.FindAll(layout.Parts, static part => !part.IsGetter) : layout.Parts;
+            var members = new Content.Member[parts.Length];
+            for (var at = 0; at < parts.Length; at++)
+            {
+                var (part, inner) = (parts[at], ValueOf(parts[at], value));
+                var content = OfPlain(inner) ?? Visit(inner, isPrivate || part.IsPrivate, path is null ? null : $"{path}.{part.Name}");
+                members[at] = new(part.Name, content, part.IsPrivate);
+            }
+
+            return new(layout.Name, members);
+        }
+
+        private Content VisitCollection(object value, Layout layout, bool isPrivate)
+        {
+            var shape = layout.Shape;
             if (shape.IsDefault(value))
             {
                 return new("default");
             }
 
+            var items = VisitAll(shape.ItemsOf(value), isPrivate);
+            if (shape.IsUnordered || (shape.Wrapped?.GetValue(value) is { } inner && reader.LayoutOf(inner).Shape.IsUnordered))
+            {
+                items.Sort(static (one, other) => string.CompareOrdinal(one.Text, other.Text));
+            }
+
+            var values = shape.MembersOf(value);
+            var members = new Content.Member[values.Length];
+            for (var at = 0; at < members.Length; at++)
+            {
+                members[at] = new(layout.MemberNames[at], Visit(values[at], isPrivate), IsPrivate: false);
+            }
+
+            return new("", members, [.. items]);
+        }
+
+        private List<Content> VisitAll(IEnumerable<object?> sequence, bool isPrivate)
+        {
             var items = new List<Content>();
             try
             {
-                items.AddRange(shape.ItemsOf(value).Take(ItemsMax).Select(item => Visit(item, isPrivate)));
+                foreach (var item in sequence)
+                {
+                    items.Add(Visit(item, isPrivate));
+                    if (items.Count == ItemsMax)
+                    {
+                        (Unread ??= []).Add("the rest of a sequence with too many items");
+                        break;
+                    }
+                }
             }
             catch (Exception failure) when (IsOfValue(failure))
             {
@@ -184,21 +236,7 @@ internal sealed class ContentReader(ObjectParts parts)
                 items.Add(new($"throws {NameOf(failure)}"));
             }
 
-            Unread.UnionWith(items.Count >= ItemsMax ? ["the rest of a sequence with too many items"] : []);
-            return new(
-                "",
-                [
-                    .. shape.MemberNames.Zip(shape.MembersOf(value), (name, one) =>
-                        new Content.Member(name, Visit(one, isPrivate), IsPrivate: false)
-                    ),
-                ],
-                shape.IsUnordered || HasUnorderedSource(value, shape)
-                    ? [.. items.OrderBy(static one => one.Text, StringComparer.Ordinal)]
-                    : [.. items]
-            );
+            return items;
         }
-
-        private bool HasUnorderedSource(object view, Shape shape) =>
-            shape.Wrapped?.GetValue(view) is { } inner && reader.ShapeOf(inner).IsUnordered;
     }
 }

@@ -1,3 +1,4 @@
+using Wetware.Linearizability.Barriers;
 using Wetware.Linearizability.Scheduling;
 
 namespace Wetware.Linearizability.Weaving;
@@ -7,7 +8,7 @@ namespace Wetware.Linearizability.Weaving;
 /// <param name="Method">The method that contains it, by its name in the source and not a name that the compiler has generated.</param>
 /// <param name="File">The source file; null without symbols.</param>
 /// <param name="Line">The line there.</param>
-internal sealed record Site(string Action, string Method, string? File, int Line)
+internal sealed record Site(string Action, string Method, string? File, int Line) : IAccessSite
 {
     /// <summary>
     /// The name that traces show for the compiler-generated field that leads from a lambda's variables to those of the enclosing scope.
@@ -34,7 +35,6 @@ internal sealed record Site(string Action, string Method, string? File, int Line
 
     public Ordering Ordering { get; init; }
 
-    /// <summary>The field that is read or written here, with its class; null for any other site.</summary>
     public string? Field => Action.Split(' ') is ["read" or "write", not "element" and var name] ? $"{Class}.{name}" : null;
 
     /// <summary>Whether the value that is read or written here is a boolean.</summary>
