@@ -8,6 +8,9 @@ namespace Wetware.Raft.Driver.Replicas;
 /// <param name="start">Where the machine's bytes begin in it.</param>
 internal sealed class SnapshotInput(SnapshotReader reader, long start) : SequentialStream(FileAccess.Read)
 {
+    // The reader verifies a whole chunk for each read, and a machine may read a few bytes at a time.
+    private readonly byte[] _chunk = new byte[LogLimits.SnapshotChunkBytes];
+    private ReadOnlyMemory<byte> _unread;
     private long _position;
 
     /// <summary>The failure of the disk, if any. The state is then incomplete, even if the machine has caught the exception.</summary>
@@ -31,17 +34,35 @@ internal sealed class SnapshotInput(SnapshotReader reader, long start) : Sequent
     public override int Read(Span<byte> buffer)
     {
         var count = (int)Math.Min(buffer.Length, Length - _position);
+        for (var rest = buffer[..count]; !rest.IsEmpty; )
+        {
+            if (_unread.IsEmpty)
+            {
+                ReadChunk();
+            }
+
+            var piece = Math.Min(rest.Length, _unread.Length);
+            _unread.Span[..piece].CopyTo(rest);
+            _unread = _unread[piece..];
+            rest = rest[piece..];
+            _position += piece;
+        }
+
+        return count;
+    }
+
+    private void ReadChunk()
+    {
         try
         {
-            reader.Read(start + _position, buffer[..count]);
+            var chunk = reader.ReadChunk(start + _position);
+            chunk.CopyTo(_chunk);
+            _unread = _chunk.AsMemory(0, chunk.Length);
         }
         catch (Exception failure) when (failure is IOException or LogException)
         {
             Failure ??= failure;
             throw;
         }
-
-        _position += count;
-        return count;
     }
 }
