@@ -161,4 +161,7 @@ internal static class FeatureLevel
 
     /// <summary>All members transfer snapshots as parts, so a new replica needs no room for a second copy of its messages.</summary>
     public const int PartTransfers = ClusterLevel.Ninth;
+
+    /// <summary>A JSON machine judges its replies by their fields, and refuses no message for what it loses.</summary>
+    public const int JudgedFields = ClusterLevel.Tenth;
 }

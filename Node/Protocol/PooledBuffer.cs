@@ -46,6 +46,9 @@ internal sealed class PooledBuffer : IBufferWriter<byte>
 
     public void Clear() => _count = 0;
 
+    /// <summary>Drops what was written after some bytes.</summary>
+    public void Truncate(int count) => _count = Math.Min(_count, count);
+
     public void Return()
     {
         ByteArrays.Return(_bytes);

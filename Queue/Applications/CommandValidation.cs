@@ -41,7 +41,7 @@ internal static class CommandValidation
     {
         var header = MachineRequest.Read(request);
         var items = request[MachineRequest.Bytes..];
-        (header with { Kind = MachineRequestKind.Admitted }).Write(entry.GetSpan(request.Length));
+        MachineRequests.Admitted(header, level).Write(entry.GetSpan(request.Length));
         entry.Advance(MachineRequest.Bytes);
         if (!CommandTag.IsWellFormed(header.Kind, items))
         {
@@ -51,7 +51,7 @@ internal static class CommandValidation
 
         var codec = (validator as IObjectMachine)?.Codec;
         var whole = level >= FeatureLevel.WholeValues && codec is not { HasOwnOptions: true, IsWhole: false } ? codec : null;
-        validator = whole?.WholeValidator ?? validator;
+        validator = whole?.ValidatorAt(level) ?? validator;
         room = whole is null ? MachineLimits.BatchCommandsMax : room;
         if (room == 0)
         {
@@ -62,11 +62,23 @@ internal static class CommandValidation
         var keySeconds = (uint)Math.Ceiling(build.IdempotencyKeyLifetime.TotalSeconds);
         for (var i = 0; i < room && CommandTag.TryRead(header.Kind, ref items, out var tag, out var command); i++)
         {
-            command = codec is not null && whole is null ? codec.ToEarlierFormat(command) : command;
+            if (whole is not null)
+            {
+                command = whole.ToWholeFormat(command, mayBeForeign: level >= FeatureLevel.JudgedFields && !tag.IsTyped);
+            }
+            else if (codec is not null)
+            {
+                command = codec.ToEarlierFormat(command);
+            }
+
             var needed = FindNeeded(validator, build, command, tag.Version, out var failure);
             var hasFingerprint = tag.Key != UInt128.Zero && failure is null && tag.Version <= build.Version;
-            tag = tag with { ReadsWhole = whole is not null, Fingerprint = hasFingerprint ? whole?.FingerprintOf(command) ?? 0 : 0 };
-            command = whole is null ? command : whole.ToWholeFormat(command);
+            tag = tag with
+            {
+                IsTyped = false,
+                ReadsWhole = whole is not null,
+                Fingerprint = hasFingerprint ? whole?.FingerprintOf(command) ?? 0 : 0,
+            };
             if (failure is not null)
             {
                 command = MachineText.Encode($"its serializer cannot read it: {MachineText.Describe(failure)}", ReasonCharsMax);
@@ -83,11 +95,11 @@ internal static class CommandValidation
     }
 
     /// <summary>Returns a byte for each command of a request: 1 if this build understands it, and otherwise 0.</summary>
-    public static byte[] Judge(ICommandValidator? validator, MachineRegistration build, ReadOnlySpan<byte> request)
+    public static byte[] Judge(ICommandValidator? validator, MachineRegistration build, ReadOnlySpan<byte> request, int level)
     {
         var kind = MachineRequest.Read(request).Kind;
         var items = request[MachineRequest.Bytes..];
-        validator = validator is IObjectMachine { Codec: { IsWhole: true } codec } ? codec.WholeValidator : validator;
+        validator = validator is IObjectMachine { Codec: { IsWhole: true } codec } ? codec.ValidatorAt(level) : validator;
         var verdicts = new List<byte>();
         while (verdicts.Count < MachineLimits.BatchCommandsMax && CommandTag.TryRead(kind, ref items, out var tag, out var command))
         {

@@ -47,6 +47,9 @@ public sealed class MachineCore
     /// <summary>A self-contained snapshot with <see cref="Records"/> starts with this byte and their <see cref="RecordStream"/>.</summary>
     private const byte RecordsPrefix = 5;
 
+    /// <summary>From cluster level 10 on, this byte precedes <see cref="SkipPrefix"/>. It stands for <see cref="IObjectCodec.JudgesFields"/>.</summary>
+    private const byte FieldsPrefix = 6;
+
     /// <summary>
     /// Once a reply has this many bytes, the remaining commands of its request are not applied. So the reply stays small enough for its
     /// command session to store it for retries.
@@ -230,6 +233,11 @@ public sealed class MachineCore
             EnableRejectedEffects();
         }
 
+        if (Codec is { JudgesFields: false } && LevelShownBy(entry) >= FeatureLevel.JudgedFields)
+        {
+            Codec.JudgesFields = true;
+        }
+
         if (Codec is { IsWhole: false } && MakesWhole(entry, Codec))
         {
             Codec.IsWhole = true;
@@ -318,6 +326,11 @@ public sealed class MachineCore
         var digest = _machine.Digest();
         using (var output = new BinaryWriter(own, Encoding.UTF8, leaveOpen: true))
         {
+            if (Codec is { JudgesFields: true })
+            {
+                output.Write(FieldsPrefix);
+            }
+
             if (_onRefusal == RefusalPolicy.EndCall)
             {
                 output.Write(SkipPrefix);
@@ -429,7 +442,7 @@ public sealed class MachineCore
         {
             MachineRequestKind.Tick or MachineRequestKind.Switch or MachineRequestKind.Checkpoint => request.Level(),
             MachineRequestKind.Admitted when CommandTag.TryRead(request.Kind, ref body, out var tag, out _) && tag.RejectsBadEffects =>
-                (uint)(tag.ReadsWhole ? FeatureLevel.WholeValues : FeatureLevel.RejectedEffects),
+                tag.ReadsWhole ? Math.Max(request.ValidatedLevel(), FeatureLevel.WholeValues) : FeatureLevel.RejectedEffects,
             _ => 0,
         };
     }
@@ -468,6 +481,12 @@ public sealed class MachineCore
         if (format == RecordsPrefix)
         {
             Records.Load(RecordStream.Read(input));
+            format = input.ReadByte();
+        }
+
+        if (format == FieldsPrefix)
+        {
+            Codec?.JudgesFields = true;
             format = input.ReadByte();
         }
 
@@ -626,6 +645,7 @@ public sealed class MachineCore
         var sizesCanDiffer = Codec is { IsWhole: true };
         var bytesEnough = sizesCanDiffer ? UnexpectedResultsBytesMax : ResultsBytesEnough;
         var count = 0;
+        _effects.EntryLevel = request.ValidatedLevel();
         while (
             status == MachineStatus.Ok
             && _reply.WrittenCount < bytesEnough

@@ -41,6 +41,7 @@ internal sealed class MachineEffects : MachineContext
     private int _commandVersion = 1;
     private bool _isValidated;
     private bool _rejectsBadReplies;
+    private bool _isReplyRejected;
     private (Exception Thrown, string Rule)? _refusal;
 
     public override LogIndex Index => _index;
@@ -127,6 +128,7 @@ internal sealed class MachineEffects : MachineContext
     public void BeginCommand(in CommandTag tag)
     {
         Rejection = null;
+        _isReplyRejected = false;
         _refusal = null;
         Commands++;
         _commandVersion = tag.Version;
@@ -139,6 +141,13 @@ internal sealed class MachineEffects : MachineContext
     {
         // A reply whose bytes can differ between builds may be too large in only one of them. Its command has taken effect in both.
         status = !HashesBytes && status == MachineStatus.TooLarge ? MachineStatus.Ok : status;
+
+        // So may a reply be refused in only one of them, or on only one replica.
+        if (_isReplyRejected && !HashesBytes && EntryLevel >= FeatureLevel.JudgedFields)
+        {
+            status = MachineStatus.Ok;
+        }
+
         Checksum += StateHash.Mix(Commands, StateHash.Of(HashesBytes ? reply : default) + (ulong)status);
         HashesBytes = true;
         _commandVersion = 1;
@@ -290,7 +299,11 @@ internal sealed class MachineEffects : MachineContext
         return thrown;
     }
 
-    internal override void RejectReply(string reason) => Rejection ??= reason;
+    internal override void RejectReply(string reason)
+    {
+        _isReplyRejected = Rejection is null;
+        Rejection ??= reason;
+    }
 
     internal override void RejectUnreadable()
     {

@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Wetware.Client.Hosting;
+using Wetware.Client.Serialization;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
 
@@ -35,6 +36,46 @@ public sealed class WetwareBuilder(IServiceCollection services)
         ArgumentNullException.ThrowIfNull(options);
         Services.AddSingleton(new PayloadJson(options));
         return this;
+    }
+
+    /// <summary>
+    /// Adds a converter to the JSON of all declared queues and state machines, for a type that cannot have <c>[JsonConverter]</c>. All
+    /// checks stay on. Each application that reads the values needs it, and it must read the JSON that is stored already.
+    /// </summary>
+    /// <param name="converter">A converter or a factory. For the keys of a dictionary, it also converts property names.</param>
+    public WetwareBuilder AddJsonConverter(JsonConverter converter)
+    {
+        ArgumentNullException.ThrowIfNull(converter);
+        return Register(new([converter], []));
+    }
+
+    /// <summary>
+    /// Lets the members of type <typeparamref name="TBase"/> in all declared queues and state machines hold a subclass, which can be in
+    /// another assembly. Each application that reads the values needs the same call.
+    /// </summary>
+    /// <param name="name">The value of <c>$type</c> in its JSON. It stays if the class is renamed or moved.</param>
+    /// <exception cref="ArgumentException">The class is abstract, or the class or the name is registered otherwise.</exception>
+    public WetwareBuilder AddJsonSubclass<TBase, TSubclass>(string name)
+        where TBase : class
+        where TSubclass : TBase
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        if (typeof(TSubclass).IsAbstract || typeof(TSubclass) == typeof(TBase) || typeof(TBase) == typeof(object))
+        {
+            throw new ArgumentException(
+                $"{typeof(TSubclass).Name} must be a concrete subclass of a class or interface of the application",
+                nameof(name)
+            );
+        }
+
+        var added = new JsonRegistrations.Subclass(typeof(TBase), typeof(TSubclass), name);
+        var known = Services
+            .Where(static one => one.ServiceType == typeof(JsonRegistrations))
+            .SelectMany(static one => ((JsonRegistrations)one.ImplementationInstance!).Subclasses)
+            .FirstOrDefault(one => one != added && one.Base == added.Base && (one.Type == added.Type || one.Name == name));
+        return known is null
+            ? Register(new([], [added]))
+            : throw new ArgumentException($"{known.Type.FullName} is registered as '{known.Name}' already", nameof(name));
     }
 
     /// <summary>
@@ -79,7 +120,7 @@ public sealed class WetwareBuilder(IServiceCollection services)
         return new(Services, name, SerializerOf);
 
         IPayloadSerializer<T> SerializerOf(IServiceProvider provider) =>
-            serializer ?? JsonOf(provider).SerializerOf<T>(onRename: new RenameReport(name, provider).Add);
+            serializer ?? DeclaredJson.Of(provider).SerializerOf<T>(log: DeclaredJson.LogOf(provider, $"queue '{name}'"));
     }
 
     /// <summary>
@@ -111,26 +152,23 @@ public sealed class WetwareBuilder(IServiceCollection services)
     public WetwareBuilder AddMachineClient<TCommand, TQuery, TReply>(string name)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
-        Services.AddClientsOf(name, provider => JsonOf(provider).ContractOf<TCommand, TQuery, TReply>(name));
+        Services.AddClientsOf(name, provider =>
+            DeclaredJson.Of(provider).ContractOf<TCommand, TQuery, TReply>(name, DeclaredJson.LogOf(provider, $"machine '{name}'"))
+        );
         StartCheck.Add(Services, provider => provider.GetRequiredKeyedService<RemoteMachine<TCommand, TQuery, TReply>>(name));
         ReviewTypes($"machine '{name}'", typeof(TCommand), typeof(TQuery), typeof(TReply));
         return this;
     }
 
-    internal static PayloadJson JsonOf(IServiceProvider provider) => provider.GetService<PayloadJson>() ?? PayloadJson.Default;
-
-    /// <summary>Warns about the members that may lose data, or fails the start of a strict host.</summary>
-    internal static void ReportRisks(IServiceProvider provider, string part, IEnumerable<string> risks)
+    private WetwareBuilder Register(JsonRegistrations registration)
     {
-        StartCheck.ReportUncheckedFields(provider, part);
-        foreach (var risk in risks.Distinct(StringComparer.Ordinal))
-        {
-            StartCheck.Suspect(provider, $"{part} may lose data: {risk}");
-        }
+        DeclaredJson.AddTo(Services);
+        Services.AddSingleton(registration);
+        return this;
     }
 
     private void ReviewTypes(string part, params Type[] types) =>
-        StartCheck.Add(Services, provider => ReportRisks(provider, part, types.SelectMany(type => JsonOf(provider).FindRisks(type))));
+        StartCheck.Add(Services, provider => DeclaredJson.Report(provider, part, DeclaredJson.Of(provider).Review(types)));
 
     private string? FindProblem(string name, QueueOptions options) =>
         Services.Any(one =>

@@ -1,3 +1,4 @@
+using Wetware.Client.Serialization;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.Client;
@@ -7,8 +8,7 @@ internal interface IJsonMachine : IObjectMachine
 {
     /// <summary>Called before any other method.</summary>
     /// <exception cref="InvalidOperationException">The JSON settings have no metadata for one of the machine's types.</exception>
-    void Use(PayloadJson json);
+    void Use(PayloadJson json, LossLog? log = null);
 
-    /// <summary>Describes the members of its types that may lose data.</summary>
-    IEnumerable<string> FindRisks();
+    TypeReport Review();
 }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
+using Wetware.Client.Serialization;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.Client;
@@ -76,12 +77,9 @@ public abstract class JsonMachine<TState, TCommand, TQuery, TReply>
 
     int ICommandValidator.Validate(ReadOnlySpan<byte> command, int version) => Json.EarlierValidator.Validate(command, version);
 
-    void IJsonMachine.Use(PayloadJson json) => _codec = new(this, json);
+    void IJsonMachine.Use(PayloadJson json, LossLog? log) => _codec = new(this, json, log);
 
-    IEnumerable<string> IJsonMachine.FindRisks() =>
-        new[] { typeof(TCommand), typeof(TQuery), typeof(TReply) }
-            .SelectMany(type => Json.Types.FindRisks(type))
-            .Concat(Json.Types.FindRisks(typeof(TState), isState: true));
+    TypeReport IJsonMachine.Review() => Json.Types.Review([typeof(TCommand), typeof(TQuery), typeof(TReply)], typeof(TState));
 
     RemoteMachine<TCommand, TQuery, TReply> ITypedMachine<
         RemoteMachine<TCommand, TQuery, TReply>,

@@ -1,5 +1,9 @@
 using System.Buffers;
+using System.Text.Json;
 using Wetware.Client.Serialization;
+using Wetware.Client.Serialization.Code;
+using Wetware.Client.Serialization.Messages;
+using Wetware.Protocol;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.Client;
@@ -17,28 +21,23 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
     private readonly JsonMachine<TState, TCommand, TQuery, TReply> _machine;
     private readonly JsonMachineState<TState> _state;
     private readonly MemberHasher _results = new(isResult: true);
-    private readonly Calls _earlier;
+    private readonly LossLog _log;
 
     // False after a load: other replicas have also hashed the results between the last checkpoint and the snapshot.
     private bool _hasAllResults = true;
 
     /// <exception cref="InvalidOperationException">A type has no metadata, or a snapshot would certainly lose a field.</exception>
-    public JsonMachineCodec(JsonMachine<TState, TCommand, TQuery, TReply> machine, PayloadJson types)
+    public JsonMachineCodec(JsonMachine<TState, TCommand, TQuery, TReply> machine, PayloadJson types, LossLog? host = null)
     {
         _machine = machine;
+        _log = new(problem => (Warn ?? (host is null ? null : host.Warn))?.Invoke(problem), () => host is { IsStrict: true });
         Types = types;
-        Contract = types.ContractOf<TCommand, TQuery, TReply>(name: "");
+        Contract = types.ContractOf<TCommand, TQuery, TReply>(name: "", _log);
         TypeReview.RefuseOutsideState(machine.GetType(), typeof(TState));
-        _state = new(types);
-        _earlier = new(
-            this,
-            Contract with
-            {
-                Commands = new JsonPayloadSerializer<TCommand>(types.TypeOf<TCommand>()),
-                Replies = new JsonPayloadSerializer<TReply>(types.TypeOf<TReply>()),
-            }
-        );
+        _state = new(types, _log);
     }
+
+    public Action<string>? Warn { get; set; }
 
     public PayloadJson Types { get; }
 
@@ -50,22 +49,56 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
         set => _state.IsWhole = value;
     }
 
+    public bool JudgesFields
+    {
+        get => _state.JudgesFields;
+        set => _state.JudgesFields = value;
+    }
+
     public bool HasOwnDigest => _machine.HasOwnDigest;
 
-    public ICommandValidator EarlierValidator => _earlier;
-
-    public ICommandValidator WholeValidator => Whole;
+    public ICommandValidator EarlierValidator => Earlier;
 
     public bool HasOwnOptions => Types.Whole is null;
 
-    private Calls Whole => field ??= new(this, Contract with { Commands = Types.Lossless.SerializerOf<TCommand>(isCall: true) });
+    private Calls Earlier =>
+        field ??= new(
+            this,
+            Contract with
+            {
+                Commands = new JsonPayloadSerializer<TCommand>(Types.TypeOf<TCommand>()),
+                Replies = new JsonPayloadSerializer<TReply>(Types.TypeOf<TReply>()),
+            }
+        );
 
-    private MessageJson Commands => field ??= Types.Lossless.MessagesOf(typeof(TCommand))!;
+    private Calls Level9 =>
+        field ??= new(
+            this,
+            Contract with
+            {
+                Commands = new Level9Serializer<TCommand>(Types.Lossless, isCall: true),
+                Replies = HasOwnOptions ? Contract.Replies : new Level9Serializer<TReply>(Types, isCall: true),
+            }
+        );
 
-    public void Apply(MachineContext context, ReadOnlySpan<byte> command, IBufferWriter<byte> reply) =>
-        (context.ReadsWhole ? Whole : _earlier).Apply(context, command, reply);
+    private Calls Current => field ??= new(this, Contract with { Commands = Commands });
 
-    public void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) => (HasOwnOptions ? _earlier : Whole).Query(query, answer);
+    private LoggedCommands<TCommand> Commands => field ??= new(Types.Lossless.SerializerOf<TCommand>(JsonUse.Request, _log));
+
+    public ICommandValidator ValidatorAt(int level) => level >= FeatureLevel.JudgedFields ? Current : Level9;
+
+    public void Apply(MachineContext context, ReadOnlySpan<byte> command, IBufferWriter<byte> reply)
+    {
+        var calls = context switch
+        {
+            { ReadsWhole: false } => Earlier,
+            { EntryLevel: < FeatureLevel.JudgedFields } => Level9,
+            _ => Current,
+        };
+        calls.Apply(context, command, reply);
+    }
+
+    public void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) => (HasOwnOptions ? Earlier : Current).Query(query, answer);
 
     public void Publish<T>(MachineContext context, string queue, T value, PublishOptions options)
     {
@@ -76,11 +109,18 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
         }
 
         // A type without metadata is a fault of this build, and not of the value, so it is not turned into a replicated result.
-        var serializer = Types.SerializerOf<T>();
+        var serializer = Types.SerializerOf<T>(JsonUse.Effect, _log);
         var payload = new ArrayBufferWriter<byte>();
         try
         {
-            serializer.Serialize(value, payload);
+            if (HasOwnOptions || JudgesFields)
+            {
+                SerializeEffect(serializer, value, payload);
+            }
+            else
+            {
+                new Level9Serializer<T>(Types, isCall: false).Serialize(value, payload);
+            }
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
@@ -112,10 +152,9 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
 
     public ReadOnlySpan<byte> ToEarlierFormat(ReadOnlySpan<byte> command) => MessageEnums.WithoutEnding(command);
 
-    public ReadOnlySpan<byte> ToWholeFormat(ReadOnlySpan<byte> command) => Commands.Enums.ToLogged(command);
+    public ReadOnlySpan<byte> ToWholeFormat(ReadOnlySpan<byte> command, bool mayBeForeign) => Commands.ToLogged(command, mayBeForeign);
 
-    public ulong FingerprintOf(ReadOnlySpan<byte> command) =>
-        CommandFingerprint.Of(JsonDigest.Mix(Commands.Digest.Schema), JsonDigest.OfCommand(Commands.Enums.TranslateCall(command)));
+    public ulong FingerprintOf(ReadOnlySpan<byte> command) => Commands.FingerprintOf(command);
 
     public MemberDigest[] TakeDigests()
     {
@@ -151,6 +190,26 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
         if (Declarations.Try<object>(() => _state.Load(input, digest: null)) is TState state)
         {
             _machine.Restore(state);
+        }
+    }
+
+    /// <summary>Writes a message as its declared type alone if that is the only way, as for a subclass with a cycle.</summary>
+    private void SerializeEffect<T>(JsonPayloadSerializer<T> serializer, T value, ArrayBufferWriter<byte> payload)
+    {
+        try
+        {
+            serializer.Serialize(value, payload);
+        }
+        catch (Exception failure) when (!HasOwnOptions && failure is not OutOfMemoryException)
+        {
+            if (Declarations.Try(() => JsonSerializer.SerializeToUtf8Bytes(value, Types.TypeOf<T>())) is not { } plain)
+            {
+                throw;
+            }
+
+            payload.ResetWrittenCount();
+            payload.Write(plain);
+            _log.Warn($"a message is published with only the members of its declared types, because {MessageJson.Explain(failure)}");
         }
     }
 

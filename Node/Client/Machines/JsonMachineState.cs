@@ -1,6 +1,9 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Wetware.Client.Serialization;
+using Wetware.Client.Serialization.Code;
+using Wetware.Client.Serialization.Released;
+using Wetware.Client.Serialization.Snapshots;
 using Wetware.Core.Files;
 using Wetware.Protocol;
 using Wetware.Protocol.Machines;
@@ -14,40 +17,49 @@ namespace Wetware.Client;
 internal sealed class JsonMachineState<TState>
     where TState : new()
 {
-    private readonly JsonTypeInfo<TState> _earlier;
     private readonly PayloadJson _types;
     private readonly MemberHasher _hasher = new(isResult: false);
+    private readonly LossLog _log;
 
     // Why release 0.7 refuses this type; null if it accepts it.
-    private readonly string? _earlierRefusal;
+    private readonly Lazy<string?> _earlierRefusal;
 
     // The digests of a new state. They are subtracted, so that a new machine has the digest 0 in both formats.
-    private readonly ulong? _earlierInitial;
+    private readonly Lazy<ulong?> _earlierInitial;
     private ulong? _wholeInitial;
 
     /// <exception cref="InvalidOperationException">With the application's own options, JSON does not restore a field.</exception>
-    public JsonMachineState(PayloadJson types)
+    public JsonMachineState(PayloadJson types, LossLog log)
     {
-        _earlier = types.TypeOf<TState>();
+        types.Require(typeof(TState));
         _types = types;
-        _earlierRefusal = EarlierStateFormat.FindLost(_earlier);
-        if (_earlierRefusal is not null && types.Whole is null)
+        _log = log;
+        _earlierRefusal = new(() => Level8States.FindLost(Earlier));
+        _earlierInitial = new(() => EarlierHashOf(new()));
+        if (types.Whole is null && _earlierRefusal.Value is { } refusal)
         {
-            throw new InvalidOperationException(_earlierRefusal);
+            throw new InvalidOperationException(refusal);
         }
-
-        _earlierInitial = EarlierHashOf(new());
     }
 
     /// <inheritdoc cref="IObjectCodec.IsWhole"/>
     public bool IsWhole { get; set; }
 
-    private StateJson Whole => field ??= new(_types.Lossless.Whole!, typeof(TState));
+    /// <inheritdoc cref="IObjectCodec.JudgesFields"/>
+    public bool JudgesFields { get; set; }
+
+    private JsonTypeInfo<TState> Earlier => field ??= _types.TypeOf<TState>();
+
+    private StateJson Whole => field ??= new(_types.Lossless.Whole!.Snapshots, typeof(TState));
+
+    private StateJson Level9 => field ??= new(_types.Lossless.Whole!.Level9Snapshots, typeof(TState));
+
+    private StateJson Writer => IsWhole && !JudgesFields ? Level9 : Whole;
 
     public ulong? DigestOf(TState state) =>
-        IsWhole ? WholeHashOf(state) - (_wholeInitial ??= WholeHashOf(new()) ?? 0) : EarlierHashOf(state) - _earlierInitial;
+        IsWhole ? WholeHashOf(state) - (_wholeInitial ??= WholeHashOf(new()) ?? 0) : EarlierHashOf(state) - _earlierInitial.Value;
 
-    /// <summary>Returns null if a getter or a converter throws. The verification of the state reports that.</summary>
+    /// <summary>Returns null if a converter throws. The verification of the state reports that.</summary>
     public MemberDigest[]? HashMembers(TState state)
     {
         var isComplete = _hasher.TryAdd("State", Whole.Shape, state, place: 0);
@@ -58,13 +70,13 @@ internal sealed class JsonMachineState<TState>
     public void Save(Stream output, TState state)
     {
         // A node saves no state with a refusal below the level. A test that calls Save gets the only format that has it whole.
-        if (IsWhole || _earlierRefusal is not null)
+        if (IsWhole || _earlierRefusal.Value is not null)
         {
-            Whole.Save(output, state);
+            Writer.Save(output, state);
         }
         else
         {
-            JsonSerializer.Serialize(output, state, _earlier);
+            JsonSerializer.Serialize(output, state, Earlier);
         }
     }
 
@@ -76,26 +88,26 @@ internal sealed class JsonMachineState<TState>
         if (first == StateJson.Mark)
         {
             IsWhole = true;
-            return (TState)Whole.Load(input)!;
+            return (TState)Whole.Load(input, _log)!;
         }
 
         using var json = new PrefixedStream(first, input);
-        if (_earlierRefusal is not null)
+        if (_earlierRefusal.Value is not null)
         {
-            return (TState)Whole.Migrate(json)!;
+            return (TState)Whole.LoadEarlier(json, _log)!;
         }
 
         if (digest is null)
         {
-            return JsonSerializer.Deserialize(json, _earlier)!;
+            return JsonSerializer.Deserialize(json, Earlier)!;
         }
 
         using var copy = new MemoryStream();
         json.CopyTo(copy);
         copy.Position = 0;
-        var state = Declarations.Try<object>(() => JsonSerializer.Deserialize(copy, _earlier));
+        var state = Declarations.Try<object>(() => JsonSerializer.Deserialize(copy, Earlier));
         copy.Position = 0;
-        return state is TState same && DigestOf(same) == digest ? same : (TState)Whole.Migrate(copy)!;
+        return state is TState same && DigestOf(same) == digest ? same : (TState)Whole.LoadEarlier(copy, _log)!;
     }
 
     /// <inheritdoc cref="IObjectCodec.TryVerify" path="/summary"/>
@@ -103,12 +115,12 @@ internal sealed class JsonMachineState<TState>
     {
         if (IsWhole)
         {
-            return Whole.TryVerify(state, bytesMax, out loss);
+            return Whole.TryVerify(Writer, state, bytesMax, _log, out loss);
         }
 
-        loss = _earlierRefusal is null
+        loss = _earlierRefusal.Value is null
             ? null
-            : $"below cluster level {FeatureLevel.WholeValues}, {_earlierRefusal}. Or run 'ww upgrade finalize'";
+            : $"below cluster level {FeatureLevel.WholeValues}, {_earlierRefusal.Value}. Or run 'ww upgrade finalize'";
         return true;
     }
 
@@ -119,7 +131,7 @@ internal sealed class JsonMachineState<TState>
     {
         try
         {
-            return JsonDigest.Of(state, _earlier);
+            return JsonDigest.Of(state, Earlier);
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {

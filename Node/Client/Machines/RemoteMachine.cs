@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Wetware.Client.Serialization;
+using Wetware.Client.Serialization.Messages;
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Protocol;
@@ -150,7 +151,7 @@ public sealed class RemoteMachine : IRemoteMachine
     {
         var call = Begin(command.Span, new(version, Needed: version, key) { MarksReplay = true }, cancellationToken);
         var status = (int)await _taggedBatcher.JoinAsync(call, cancellationToken).ConfigureAwait(false);
-        var reply = MessageEnums.WithoutEnding(call.Reply.Span).ToArray();
+        var reply = Untyped(call.Reply.Span).ToArray();
         call.Return();
         return ((MachineStatus)(status & ~CommandTag.ReplayMark), reply, status >= CommandTag.ReplayMark);
     }
@@ -182,12 +183,13 @@ public sealed class RemoteMachine : IRemoteMachine
         item.Return();
         var status = await _link.SendAsync(batch, cancellationToken).ConfigureAwait(false);
         var results = batch.Reply.Span;
-        var result = MachineRequest.TryReadItem(ref results, out var reply, out var own)
-            ? (own, MessageEnums.WithoutEnding(reply).ToArray())
-            : (status, []);
+        var result = MachineRequest.TryReadItem(ref results, out var reply, out var own) ? (own, Untyped(reply).ToArray()) : (status, []);
         batch.Return();
         return result;
     }
+
+    /// <summary>Returns a reply without what only a typed client reads.</summary>
+    private static ReadOnlySpan<byte> Untyped(ReadOnlySpan<byte> reply) => Comparers.WithoutNames(MessageEnums.WithoutEnding(reply));
 
     private static MachineCall Begin(ReadOnlySpan<byte> command, in CommandTag tag, CancellationToken cancellationToken)
     {
@@ -256,7 +258,7 @@ public sealed class RemoteMachine : IRemoteMachine
         return answer;
     }
 
-    internal ReadOnlySpan<byte> ReplyOf(MachineCall call, MachineStatus status) => MessageEnums.WithoutEnding(WholeReplyOf(call, status));
+    internal ReadOnlySpan<byte> ReplyOf(MachineCall call, MachineStatus status) => Untyped(WholeReplyOf(call, status));
 
     /// <summary>Like <see cref="ReplyOf"/>, with the names of the enums, which only the default JSON expects.</summary>
     internal ReadOnlySpan<byte> WholeReplyOf(MachineCall call, MachineStatus status) =>

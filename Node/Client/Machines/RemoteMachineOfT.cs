@@ -117,7 +117,10 @@ public sealed class RemoteMachine<TCommand, TQuery, TReply> : IRemoteMachine<TCo
     )
     {
         var call = Encode(MachineRequestKind.Execute, _contract.Commands, command);
-        call.Tag = RemoteMachine.TagOf(_contract.VersionOf(command), idempotencyKey);
+        call.Tag = RemoteMachine.TagOf(_contract.VersionOf(command), idempotencyKey) with
+        {
+            IsTyped = TypedPayloads.JsonOf(_contract.Commands) is not null,
+        };
         stop.ThrowIfCancellationRequested();
         return Read(call, await _machine.SendAsync(call, isStale: false, stop).ConfigureAwait(false), reader);
     }

@@ -1,5 +1,5 @@
 using System.Buffers;
-using Wetware.Client.Serialization;
+using Wetware.Client.Serialization.Messages;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.Client;

@@ -3,6 +3,7 @@ using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Wetware.Client.Serialization;
+using Wetware.Client.Serialization.Messages;
 
 namespace Wetware.Client;
 
@@ -18,16 +19,15 @@ public sealed class JsonPayloadSerializer<T>(JsonTypeInfo<T> type) : IPayloadSer
     /// </summary>
     private readonly ConcurrentDictionary<Type, object>? _replies = typeof(T) == typeof(object) ? new() : null;
 
-    internal bool AllowsNull { get; init; }
-
-    /// <summary>Whether it is for a machine's commands, queries or replies, and not for a queue.</summary>
-    internal bool IsCall { get; init; }
+    internal JsonUse Use { get; init; }
 
     /// <summary>Null if the application has made this serializer, or its options.</summary>
     internal MessageJson? Whole { get; init; }
 
-    /// <summary>Is told of a member of a queue's message that seems to be renamed. If it is null or throws, the message is refused.</summary>
-    internal Action<JsonException>? OnRename { get; init; }
+    /// <summary>Is told of what values lose.</summary>
+    internal LossLog? Log { get; init; }
+
+    private bool IsCall => Use is JsonUse.Request or JsonUse.Reply;
 
     /// <inheritdoc/>
     public void Serialize(T value, IBufferWriter<byte> output)
@@ -36,9 +36,9 @@ public sealed class JsonPayloadSerializer<T>(JsonTypeInfo<T> type) : IPayloadSer
         {
             JsonWriterSlot.Serialize(value, type, output);
         }
-        else
+        else if (Whole.Write(value, output, IsCall) is { Length: > 0 } losses)
         {
-            Whole.Write(value, output, IsCall);
+            Report(losses);
         }
     }
 
@@ -46,23 +46,34 @@ public sealed class JsonPayloadSerializer<T>(JsonTypeInfo<T> type) : IPayloadSer
     public T Deserialize(ReadOnlySpan<byte> payload) => Read(payload, headers: default);
 
     /// <summary>Reads a value whose message has these encoded headers.</summary>
-    internal T Read(ReadOnlySpan<byte> payload, ReadOnlyMemory<byte> headers)
+    internal T Read(ReadOnlySpan<byte> payload, ReadOnlyMemory<byte> headers, bool refusesRenames = false)
     {
         try
         {
             var value = Whole switch
             {
                 null => JsonSerializer.Deserialize(payload, type),
-                _ when IsCall => Whole.Read<T>(Whole.Enums.TranslateCall(payload)),
-                _ => Whole.Read<T>(Whole.Enums.TranslateMessage(payload, headers), OnRename),
+                _ when IsCall => Whole.Read<T>(Whole.Enums.TranslateCall(payload), Log, refusesRenames),
+                _ => Whole.Read<T>(Whole.Enums.TranslateMessage(payload, headers), Log),
             };
-            return AllowsNull ? value! : value ?? throw new FormatException("the payload is the JSON value null");
+            return Use == JsonUse.Reply ? value! : value ?? throw new FormatException("the payload is the JSON value null");
         }
         catch (Exception failure) when (failure is JsonException or NotSupportedException)
         {
             // System.Text.Json throws NotSupportedException for an abstract type without its discriminator. That is a bad payload too.
             throw new FormatException(failure.Message, failure);
         }
+    }
+
+    private void Report(Loss[] losses)
+    {
+        var isStrict = Use != JsonUse.Reply && Log is { IsStrict: true };
+        if (Use != JsonUse.Effect && Array.Find(losses, one => MessageJson.IsRefused(one, isStrict)) is { } refused)
+        {
+            throw MessageJson.Refuse(refused);
+        }
+
+        Array.ForEach(losses, one => Log?.Warn(one.ToString()));
     }
 
     IPayloadSerializer<TResult>? IReplySerializer.ForReply<TResult>() =>
@@ -72,10 +83,10 @@ public sealed class JsonPayloadSerializer<T>(JsonTypeInfo<T> type) : IPayloadSer
                 static (result, source) =>
                     new JsonPayloadSerializer<TResult>((JsonTypeInfo<TResult>)source.Options.GetTypeInfo(result))
                     {
-                        AllowsNull = true,
-                        IsCall = true,
+                        Use = JsonUse.Reply,
+                        Log = source.Log,
                         Whole = source.Whole?.For(result),
                     },
-                (type.Options, Whole)
+                (type.Options, Whole, Log)
             );
 }

@@ -21,7 +21,7 @@ public sealed class MessageQueue<T> : IMessageQueue<T>
     public MessageQueue Messages { get; }
 
     /// <inheritdoc cref="PublishOptions.Json"/>
-    internal Serialization.MessageJson? Json { get; }
+    internal Serialization.Messages.MessageJson? Json { get; }
 
     /// <summary>Publishes a value.</summary>
     /// <inheritdoc cref="MessageQueue.PublishAsync(ReadOnlyMemory{byte}, PublishOptions, CancellationToken)"/>

@@ -4,6 +4,8 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Wetware.Client.Serialization;
+using Wetware.Client.Serialization.Messages;
+using Wetware.Client.Serialization.Released;
 
 namespace Wetware.Client;
 
@@ -12,22 +14,56 @@ internal sealed class PayloadJson
 {
     private const string Reflects = "It is used only if the application has left reflection on.";
 
+    private readonly JsonSerializerOptions _settings;
     private readonly JsonSerializerOptions _options;
+    private readonly JsonRegistrations _registered;
     private readonly ConcurrentDictionary<Type, MessageJson> _messages = new();
+
+    // The types of the default JSON; null with the application's own options.
+    private readonly IJsonTypeInfoResolver? _types;
 
     /// <summary>Takes the application's options as they are.</summary>
     public PayloadJson(JsonSerializerOptions options)
+        : this(options, types: null, JsonRegistrations.None) { }
+
+    private PayloadJson(JsonSerializerOptions settings, IJsonTypeInfoResolver? types, JsonRegistrations registered)
     {
-        _options = new(options);
+        _settings = new(settings);
+        _types = types;
+        _registered = registered;
+        _options = new(settings);
+        for (var i = 0; i < registered.Converters.Length; i++)
+        {
+            _options.Converters.Insert(i, registered.Converters[i]);
+        }
+
+        if (types is not null)
+        {
+            // With the defaults of System.Text.Json, a name in another case, a public field or a missing property would give an object
+            // with nulls or without data.
+            _options.PropertyNameCaseInsensitive = true;
+            _options.RespectNullableAnnotations = true;
+            _options.IncludeFields = true;
+            _options.TypeInfoResolver = types.WithAddedModifier(Level8Contracts.FillCollections).WithAddedModifier(RequireReferences);
+
+            // A context seldom lists subclasses and the types of private fields. Reflection adds them, unless the application has disabled it.
+            Whole = new(_options, JsonTypeInfoResolver.Combine(types, DefaultTypes()), registered, RequireReferences);
+        }
+
         _options.TypeInfoResolver ??= DefaultTypes();
+        if (registered.Subclasses.Length > 0)
+        {
+            _options.TypeInfoResolver = _options.TypeInfoResolver.WithAddedModifier(registered.AddSubclasses);
+        }
+
         _options.MakeReadOnly();
     }
 
     /// <summary>The default settings. They find types by reflection, unless the application has disabled reflection for JSON.</summary>
-    public static PayloadJson Default { get; } = Strict(new(), DefaultTypes());
+    public static PayloadJson Default { get; } = new(new(), DefaultTypes(), JsonRegistrations.None);
 
     /// <summary>The contracts that keep values whole; null with the application's own options.</summary>
-    public Contracts? Whole { get; private init; }
+    public WholeContracts? Whole { get; private init; }
 
     /// <summary>
     /// These settings with <see cref="Whole"/> contracts. A machine that has run with the default JSON needs those for its log and its
@@ -36,60 +72,66 @@ internal sealed class PayloadJson
     public PayloadJson Lossless => Whole is null ? field ??= AddWholeContracts() : this;
 
     /// <summary>Reads and writes like <see cref="Default"/>, but with the types and the further settings of a context.</summary>
-    public static PayloadJson Of(JsonSerializerContext context) => Strict(new(context.Options), context);
+    public static PayloadJson Of(JsonSerializerContext context) => new(context.Options, context, JsonRegistrations.None);
+
+    public PayloadJson With(JsonRegistrations registered) => new(_settings, _types, registered);
 
     /// <summary>
     /// Returns the contract of the application's own options, or else that of release 0.7. Old logs and snapshots are read with it, so it
-    /// must never change.
+    /// must never change. Making the latter constructs an object of each class with a get-only collection.
     /// </summary>
     /// <exception cref="InvalidOperationException">The type is unknown.</exception>
     public JsonTypeInfo<T> TypeOf<T>() =>
-        _options.TryGetTypeInfo(typeof(T), out var type)
-            ? (JsonTypeInfo<T>)type
-            : throw new InvalidOperationException(
-                $"there is no JSON for {typeof(T)}; list it with [JsonSerializable] in a JsonSerializerContext, and pass that to UseJson"
-            );
+        _options.TryGetTypeInfo(typeof(T), out var type) ? (JsonTypeInfo<T>)type : throw Unknown(typeof(T));
 
     /// <inheritdoc cref="TypeOf" path="/exception"/>
-    public MachineContract<TCommand, TQuery, TReply> ContractOf<TCommand, TQuery, TReply>(string name) =>
+    public void Require(Type type)
+    {
+        if ((_types ?? _options.TypeInfoResolver!).GetTypeInfo(type, _options) is null)
+        {
+            throw Unknown(type);
+        }
+    }
+
+    /// <summary>Returns the serializers of a machine. The strict option does not refuse a reply, whose command has taken effect.</summary>
+    /// <inheritdoc cref="TypeOf" path="/exception"/>
+    public MachineContract<TCommand, TQuery, TReply> ContractOf<TCommand, TQuery, TReply>(string name, LossLog? log = null) =>
         new(
             name,
-            SerializerOf<TCommand>(isCall: true),
-            SerializerOf<TQuery>(isCall: true),
-            SerializerOf<TReply>(isCall: true, allowsNull: true)
+            SerializerOf<TCommand>(JsonUse.Request, log),
+            SerializerOf<TQuery>(JsonUse.Request, log),
+            SerializerOf<TReply>(JsonUse.Reply, log)
         );
 
     /// <inheritdoc cref="TypeOf" path="/exception"/>
-    public JsonPayloadSerializer<T> SerializerOf<T>(bool isCall = false, bool allowsNull = false, Action<JsonException>? onRename = null)
+    public JsonPayloadSerializer<T> SerializerOf<T>(JsonUse use = JsonUse.Message, LossLog? log = null)
     {
-        var earlier = TypeOf<T>();
         var whole = MessagesOf(typeof(T));
-        return new((JsonTypeInfo<T>?)whole?.Info ?? earlier)
+        return new((JsonTypeInfo<T>?)whole?.Info ?? TypeOf<T>())
         {
-            AllowsNull = allowsNull,
-            IsCall = isCall,
+            Use = use,
             Whole = whole,
-            OnRename = onRename,
+            Log = log,
         };
     }
 
+    /// <inheritdoc cref="TypeOf" path="/exception"/>
     public MessageJson? MessagesOf(Type type) =>
-        Whole is null ? null : _messages.GetOrAdd(type, static (type, whole) => new(whole, type), Whole);
+        Whole is null ? null : _messages.GetOrAdd(type, static (type, json) => json.NewMessages(type), this);
 
-    /// <inheritdoc cref="TypeReview.FindRisks"/>
-    public IEnumerable<string> FindRisks(Type type, bool isState = false)
+    /// <summary>Reviews the types of a queue or a machine.</summary>
+    public TypeReport Review(Type[] messages, Type? state = null) =>
+        Whole is null
+            ? new([], [], [])
+            : TypeReport.Of(Array.ConvertAll(messages, Whole.Shapes.Of), state is null ? null : Whole.Shapes.Of(state));
+
+    private static InvalidOperationException Unknown(Type type) =>
+        new($"there is no JSON for {type}; list it with [JsonSerializable] in a JsonSerializerContext, and pass that to UseJson");
+
+    private MessageJson NewMessages(Type type)
     {
-        if (Whole?.Shapes.Of(type) is not { } shape)
-        {
-            return [];
-        }
-
-        // Gaps between the numbers of an enum show that they are explicit.
-        var unnamed =
-            from one in isState ? [] : new MessageEnums(shape).Unnamed
-            where !EnumNames.Describe(one).Contains('=', StringComparison.Ordinal)
-            select $"{one.Name} has too many names to send, so a new member would change the later ones; add JsonStringEnumConverter";
-        return TypeReview.FindRisks(shape, isState).Concat(unnamed);
+        Require(type);
+        return new(Whole!.Messages, type);
     }
 
     private PayloadJson AddWholeContracts()
@@ -100,25 +142,8 @@ internal sealed class PayloadJson
             IncludeFields = true,
             UnmappedMemberHandling = JsonUnmappedMemberHandling.Skip,
         };
-        return new(_options)
-        {
-            Whole = new(options, JsonTypeInfoResolver.Combine(_options.TypeInfoResolver, DefaultTypes()), static _ => { }),
-        };
-    }
-
-    /// <summary>
-    /// Sets options that avoid silent data loss. With the defaults of System.Text.Json, a name in different casing, a public field or a
-    /// missing property would silently give an object with nulls or without data.
-    /// </summary>
-    private static PayloadJson Strict(JsonSerializerOptions options, IJsonTypeInfoResolver types)
-    {
-        options.PropertyNameCaseInsensitive = true;
-        options.RespectNullableAnnotations = true;
-        options.IncludeFields = true;
-        options.TypeInfoResolver = types.WithAddedModifier(FillCollections).WithAddedModifier(RequireReferences);
-
-        // A context seldom lists subclasses and the types of private fields. Reflection adds them, unless the application has disabled it.
-        return new(options) { Whole = new(options, JsonTypeInfoResolver.Combine(types, DefaultTypes()), RequireReferences) };
+        var types = JsonTypeInfoResolver.Combine(_settings.TypeInfoResolver, DefaultTypes());
+        return new(_settings, types: null, _registered) { Whole = new(options, types, _registered, static _ => { }) };
     }
 
     /// <summary>
@@ -147,44 +172,6 @@ internal sealed class PayloadJson
     private static bool IsRequiredReference(JsonPropertyInfo property) =>
         property
             is { Get: not null, PropertyType.IsValueType: false, AssociatedParameter: { IsNullable: false, IsMemberInitializer: false } };
-
-    /// <summary>
-    /// Makes deserialization fill get-only collections such as <c>Items { get; } = []</c>. A computed property returns a new object each
-    /// time, and is left out.
-    /// </summary>
-    private static void FillCollections(JsonTypeInfo type)
-    {
-        object? sample = null;
-        foreach (var property in type.Kind == JsonTypeInfoKind.Object && type.CreateObject is not null ? type.Properties : [])
-        {
-            if (
-                property is { Get: { } get, Set: null, ObjectCreationHandling: null, CustomConverter: null }
-                && property.PropertyType
-                    is {
-                        Namespace: "System.Collections.Generic",
-                        IsClass: true,
-                        Name: not nameof(PriorityQueue<,>.UnorderedItemsCollection),
-                    }
-                && IsStored(get, sample ??= type.CreateObject!())
-            )
-            {
-                property.ObjectCreationHandling = JsonObjectCreationHandling.Populate;
-            }
-        }
-    }
-
-    private static bool IsStored(Func<object, object?> get, object sample)
-    {
-        try
-        {
-            return get(sample) is { } value && ReferenceEquals(value, get(sample));
-        }
-        catch (Exception)
-        {
-            // The getter throws on an empty sample, so the property is computed from other members.
-            return false;
-        }
-    }
 
     [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = Reflects)]
     [UnconditionalSuppressMessage("AOT", "IL3050", Justification = Reflects)]

@@ -49,5 +49,5 @@ public readonly record struct PublishOptions
     public string? IdempotencyKey { get; init; }
 
     /// <summary>The type of the payload; null unless the default JSON has written it.</summary>
-    internal Serialization.MessageJson? Json { get; init; }
+    internal Serialization.Messages.MessageJson? Json { get; init; }
 }

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Wetware.Client.Serialization;
+using Wetware.Client.Serialization.Messages;
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Protocol;

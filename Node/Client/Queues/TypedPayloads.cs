@@ -1,4 +1,4 @@
-using Wetware.Client.Serialization;
+using Wetware.Client.Serialization.Messages;
 
 namespace Wetware.Client;
 

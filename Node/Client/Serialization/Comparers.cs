@@ -1,4 +1,6 @@
 using System.Collections;
+using System.Text;
+using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization;
 
@@ -51,7 +53,7 @@ internal static class Comparers
         one is StringComparer ? one.Equals(other) : one?.GetType() == other?.GetType();
 
     /// <summary>Names the comparers that a reader would not get from the initial value; null if there are none.</summary>
-    public static string? Describe(Shape shape, object? items, object? initial)
+    public static string? Describe(Shape shape, object? items, object? initial, Action? onUnnamed)
     {
         if (items is null || !shape.HasItems)
         {
@@ -60,8 +62,13 @@ internal static class Comparers
 
         var comparer = Of(shape, items);
         var own = AreAlike(comparer, initial) ? null : NameOf(comparer);
+        if (own is null && !AreAlike(comparer, initial))
+        {
+            onUnnamed?.Invoke();
+        }
+
         var first = shape.Item.HasItems ? EntriesOf(items).FirstOrDefault().Value : null;
-        return Describe(shape.Item, first, initial: null) is { } inner ? $"{own}/{inner}" : own;
+        return Describe(shape.Item, first, initial: null, onUnnamed) is { } inner ? $"{own}/{inner}" : own;
     }
 
     /// <summary>Returns a collection with the comparers that <see cref="Describe"/> has named.</summary>
@@ -108,6 +115,28 @@ internal static class Comparers
         return TryConvert(items, initial.GetType(), comparer) is { } adopted && Items.Count(adopted) == Items.Count(items)
             ? adopted
             : items;
+    }
+
+    /// <summary>Returns a machine's reply without the names of its comparers, for a caller that has no types.</summary>
+    public static ReadOnlySpan<byte> WithoutNames(ReadOnlySpan<byte> json)
+    {
+        var marker = ":comparer\":\""u8;
+        for (var end = json is [(byte)'{' or (byte)'[', ..] ? json.Length : 0; json[..end].LastIndexOf(marker) is > 0 and var at; end = at)
+        {
+            var start = json[..at].LastIndexOf(",\""u8);
+            var rest = json[(at + marker.Length)..];
+            var length = rest.IndexOf((byte)'"');
+            if (start > 0 && length > 0 && !json[(start + 2)..at].Contains((byte)'"') && AreNames(Encoding.UTF8.GetString(rest[..length])))
+            {
+                json = (byte[])[.. json[..start], .. rest[(length + 1)..]];
+                at = start;
+            }
+        }
+
+        return json;
+
+        static bool AreNames(string text) =>
+            text.Split('/').All(static part => part.Length == 0 || Array.Exists(s_named, one => one.Name == part));
     }
 
     private static object? TryConvert(object items, Type type, object? comparer) =>

@@ -1,135 +1,171 @@
-using System.Globalization;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization.Metadata;
+using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization;
 
-/// <summary>Lets a contract make its object first and then set the members, where the arguments of a constructor would not do.</summary>
-internal sealed class Construction(JsonTypeInfo type, Shape shape, bool isState)
+/// <summary>
+/// Makes the objects of a type where System.Text.Json cannot pass the members to a constructor. A constructor gets only real values as its
+/// arguments: an object starts with the <see cref="ConstructorCode.Initializers"/>, and then gets its members.
+/// </summary>
+internal sealed class Construction
 {
-    private readonly Member[] _arguments = Array.FindAll(shape.Members, static one => one.Property?.AssociatedParameter is not null);
+    private readonly Shape _shape;
+    private readonly ConstructorInfo[] _constructors;
 
-    private Member[] Restored => isState ? shape.Stored : shape.Sent;
-
-    /// <summary>System.Text.Json takes no ids within arguments, and a cycle refers to an object before its constructor could run.</summary>
-    private bool HasIdsWithin =>
-        isState && type.Options.ReferenceHandler is not null && shape.Parts(isState).Any(static one => one.Kind != ShapeKind.Leaf);
-
-    /// <summary>
-    /// Whether the constructor would change a value again when it is read, as <c>Amount = -amount</c> does and <c>Name = name.Trim()</c>
-    /// does not. One sample of numbers and texts decides.
-    /// </summary>
-    public static bool ChangesArguments(Shape shape)
+    public Construction(Shape shape)
     {
-        if (shape.Info is not { CreateObject: null, ConstructorAttributeProvider: ConstructorInfo constructor })
-        {
-            return false;
-        }
-
-        var members = shape
-            .Members.Where(static one => one.Property?.AssociatedParameter is { IsMemberInitializer: false })
-            .OrderBy(static one => one.Property!.AssociatedParameter!.Position)
-            .ToArray();
-        var samples = Array.ConvertAll(members, one => SampleOf(shape.Of(one.Type).Type));
-        return Construct(samples) is { } once
-            && Construct(once) is { } twice
-            && Enumerable.Range(0, samples.Length).Any(i => samples[i] is not null && !Equals(once[i], twice[i]));
-
-        object?[]? Construct(object?[] arguments) =>
-            Declarations.Try(() =>
-            {
-                var made = constructor.Invoke([.. arguments]);
-                return Array.ConvertAll(members, one => one.Get(made));
-            });
+        _shape = shape;
+        _constructors = Declarations.OwnConstructorsOf(shape.Type);
+        var isCreatable = shape.Info?.Kind == JsonTypeInfoKind.Object && shape.IsCreatable;
+        var empty = Array.Find(_constructors, static one => one.GetParameters() is []);
+        Constructor = isCreatable ? shape.Info!.ConstructorAttributeProvider as ConstructorInfo ?? empty : _constructors.FirstOrDefault();
+        Code = new(Constructor);
+        Arguments = Array.FindAll(shape.Members, static one => one.Property?.AssociatedParameter is not null);
     }
 
-    public void Apply()
-    {
-        if (type.CreateObject is not null || !NeedsFactory())
-        {
-            return;
-        }
+    /// <summary>The constructor that System.Text.Json calls, or else the one with the fewest parameters.</summary>
+    public ConstructorInfo? Constructor { get; }
 
-        type.CreateObject = shape.Create;
-        if (shape.IsCreatable && shape.HasFieldsBeside(Restored) && shape.Info!.ConstructorAttributeProvider is ConstructorInfo constructor)
-        {
-            type.OnDeserialized = (value => RunAgain(constructor, value)) + type.OnDeserialized;
-        }
-    }
+    public ConstructorCode Code { get; }
 
-    public void ApplyToTuple()
-    {
-        var fields = Declarations.OwnFieldsOf(type.Type);
-        if (type.CreateObject is not null || !HasIdsWithin || fields.Length == 0)
-        {
-            return;
-        }
+    /// <summary>The members that System.Text.Json passes to the constructor, or to an object initializer.</summary>
+    public Member[] Arguments { get; }
 
-        type.CreateObject = shape.Create;
-        foreach (var property in type.Properties)
-        {
-            property.Set = fields.Single(field => Declarations.IsNamedAfter(field, property.Name)).SetValue;
-        }
-    }
+    /// <summary>Makes an object with its initial values.</summary>
+    public Func<object> Create => field ??= _shape.Info!.CreateObject ?? FindFactory();
 
-    private static object? SampleOf(Type type) =>
-        Type.GetTypeCode(type) switch
-        {
-            TypeCode.String => "abc",
-            TypeCode.DateTime => DateTime.UnixEpoch,
-            >= TypeCode.Boolean and <= TypeCode.Decimal when !type.IsEnum => Convert.ChangeType(50, type, CultureInfo.InvariantCulture),
-            _ => null,
-        };
+    public bool HasEmptyConstructor => _shape.Info!.CreateObject is not null || _constructors.FirstOrDefault()?.GetParameters() is [];
 
-    private bool NeedsFactory()
-    {
-        if (!shape.IsCreatable)
-        {
-            return true;
-        }
+    /// <summary>Whether the constructor may change a member's argument, as <c>Amount = -amount</c> does.</summary>
+    public bool MayChange(Member member) =>
+        member.Property?.AssociatedParameter is { IsMemberInitializer: false } parameter
+        && Instruction.Of(Constructor).Length > 0
+        && Declarations.IsOfApplication(_shape.Type)
+        && (member.Field is null || Code.Arguments.GetValueOrDefault(member.Field)?.Position != parameter.Position);
 
+    /// <summary>Whether an object that has been read gets a hash code of its own process into a field.</summary>
+    public bool Recomputes(Member hash) =>
+        HashFields.LazyOf(_shape.Type).Contains(hash.Field)
+        || Array.Exists(_shape.Stored, one => new MethodEffects(_shape.Type, one.Setter).Writes.Contains(hash.Field!))
+        || Bind(_shape.Stored, [hash.Field!]) is not null;
+
+    /// <summary>Whether the members can be set on an object that the constructor has not made.</summary>
+    public bool CanBypass() =>
+        Array.TrueForAll(Arguments, static one => one.FindSetter() is not null)
         // Without metadata for the fields, only the constructor can compute an ignored member.
-        var hidesIgnored = !RuntimeFeature.IsDynamicCodeSupported && type.Properties.Any(static one => one.Get is null);
-        if (hidesIgnored || !Array.TrueForAll(_arguments, static one => one.FindSetter() is not null))
+        && (RuntimeFeature.IsDynamicCodeSupported || _shape.Info!.Properties.All(static one => one.Get is not null));
+
+    /// <summary>Whether a generated context would overwrite the initial value of an init property that the JSON lacks.</summary>
+    public bool OverwritesInitialValue() =>
+        Array.Exists(Arguments, one => one.Property!.AssociatedParameter!.IsMemberInitializer && _shape.Initial.Has(one));
+
+    /// <summary>Lets a contract make its objects with <see cref="Create"/> if asked to, and computes the fields that JSON lacks.</summary>
+    /// <param name="type">The contract.</param>
+    /// <param name="restored">The members that it reads.</param>
+    /// <param name="bypasses">Whether the constructor that System.Text.Json would call must not get the members.</param>
+    public void ApplyTo(JsonTypeInfo type, Member[] restored, bool bypasses)
+    {
+        (ConstructorInfo, Member[])? again = null;
+        if (type.CreateObject is null && _shape.IsCreatable)
         {
-            return false;
+            if (!bypasses || !CanBypass())
+            {
+                return;
+            }
+
+            var arguments = Arguments.Where(static one => !one.Property!.AssociatedParameter!.IsMemberInitializer);
+            if (Constructor is not null && _shape.HasFieldsBeside(restored))
+            {
+                again = (Constructor, [.. arguments.OrderBy(static one => one.Property!.AssociatedParameter!.Position)]);
+            }
+        }
+        else
+        {
+            // A constructor without parameters is the application's way to make an object for JSON. It only cannot know the hash code.
+            var lacking = _shape.Members.Except(restored).Where(one => one.IsHash || !HasEmptyConstructor);
+            again = Bind(restored, [.. lacking.Select(static one => one.Field).OfType<FieldInfo>()]);
         }
 
-        if (
-            HasIdsWithin || Array.Exists(_arguments, one => !one.HasConverter && Items.SurrogateOf(shape.Of(one.Type), isState) is not null)
-        )
+        type.CreateObject ??= Create;
+        if (again is var (constructor, members))
         {
-            return true;
+            type.OnDeserialized = (value => RunAgain(constructor, members, restored, value)) + type.OnDeserialized;
         }
-
-        // A generated context overwrites the initial value of an init property that the JSON lacks. And a hand-written constructor may
-        // change or refuse a value that a state has reached later.
-        return !shape.HasFieldsBeside(Restored)
-            && Array.Exists(_arguments, one =>
-                one.Property!.AssociatedParameter!.IsMemberInitializer
-                    ? shape.HasInitialValue(one)
-                    : isState && (one.Setter is not { IsPublic: true } || ChangesArguments(shape))
-            );
     }
 
     /// <summary>
-    /// Runs the constructor on an object that has been read, and puts back what was read. That computes the other fields, such as
+    /// Runs a constructor on an object that has been read, and puts back what was read. That computes the other fields, such as
     /// <c>[JsonIgnore] int Count { get; } = Lines.Count</c>, from the real arguments.
     /// </summary>
-    private void RunAgain(ConstructorInfo constructor, object value)
+    private void RunAgain(ConstructorInfo constructor, Member[] arguments, Member[] restored, object value)
     {
-        var read = Restored.Select(static one => one.Field).OfType<FieldInfo>().Select(field => (field, field.GetValue(value))).ToArray();
-        var arguments =
-            from member in _arguments
-            let parameter = member.Property!.AssociatedParameter!
-            where !parameter.IsMemberInitializer
-            orderby parameter.Position
-            select member.Get(value);
-        constructor.Invoke(value, BindingFlags.DoNotWrapExceptions, null, [.. arguments], null);
+        var read = restored.Select(static one => one.Field).OfType<FieldInfo>().Select(field => (field, field.GetValue(value))).ToArray();
+        var passed = arguments.Select((one, i) => ArgumentOf(one, constructor.GetParameters()[i], value)).ToArray();
+        try
+        {
+            constructor.Invoke(value, BindingFlags.DoNotWrapExceptions, null, passed, null);
+        }
+        catch (Exception failure) when (!_shape.IsCreatable && failure is not OutOfMemoryException)
+        {
+            // The object has changed since its constructor accepted it. The comparison names each field that is wrong without this run.
+        }
+
         foreach (var (field, stored) in read)
         {
             field.SetValue(value, stored);
         }
+    }
+
+    private static object? ArgumentOf(Member member, ParameterInfo parameter, object owner) =>
+        member.Field is { } field && field.FieldType.IsAssignableTo(parameter.ParameterType) ? field.GetValue(owner) : member.Get(owner);
+
+    /// <summary>Finds a constructor that computes one of some fields, and whose arguments the restored members have.</summary>
+    private (ConstructorInfo, Member[])? Bind(Member[] restored, FieldInfo[] fields)
+    {
+        foreach (var constructor in fields.Length > 0 ? _constructors : [])
+        {
+            var code = new ConstructorCode(constructor);
+            var members = Array.ConvertAll(constructor.GetParameters(), parameter =>
+                Array.Find(restored, one => !one.IsHash && Holds(one, parameter, code))!
+            );
+            if (members.Length > 0 && Array.TrueForAll(members, static one => one is not null) && code.Computed.Overlaps(fields))
+            {
+                return (constructor, members);
+            }
+        }
+
+        return null;
+
+        static bool Holds(Member member, ParameterInfo parameter, ConstructorCode code) =>
+            (member.Field is not null && code.Arguments.GetValueOrDefault(member.Field)?.Position == parameter.Position)
+            || (
+                member.Type.IsAssignableTo(parameter.ParameterType)
+                && member.SourceName.TrimStart('_').Equals(parameter.Name, StringComparison.OrdinalIgnoreCase)
+            );
+    }
+
+    private Func<object> FindFactory()
+    {
+        if (!RuntimeFeature.IsDynamicCodeSupported)
+        {
+            // Native AOT has no IL, so only a whole constructor can give the initial values.
+            return EmptyArguments.FactoryOf(_shape.Type);
+        }
+
+        return HasEmptyConstructor ? () => Declarations.Try(() => _constructors[0].Invoke([])) ?? Initialize() : Initialize;
+    }
+
+    private object Initialize()
+    {
+        var made = Declarations.Blank(_shape.Type);
+        Code.Initializers.ForEach(one => one.Run(made));
+        foreach (var (field, parameter) in Code.Arguments)
+        {
+            field.SetValue(made, Declarations.DefaultOf(parameter));
+        }
+
+        return made;
     }
 }

@@ -1,5 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
+using System.Text.Json.Serialization;
+using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization;
 
@@ -11,10 +13,14 @@ internal sealed class EnumNames
 {
     private readonly Dictionary<string, (string Name, decimal Number)[]> _written = new(StringComparer.Ordinal);
     private readonly Dictionary<(Type, decimal), decimal> _translated = [];
+    private readonly HashSet<string> _known;
 
+    /// <param name="text">The names.</param>
+    /// <param name="own">The shapes of this build.</param>
     /// <exception cref="FormatException">The text is malformed.</exception>
-    public EnumNames(string text)
+    public EnumNames(string text, IEnumerable<Shape> own)
     {
+        _known = [.. own.Where(static one => one.Type.IsEnum).SelectMany(static one => new[] { one.Type.Name, one.Type.FullName! })];
         foreach (var table in text.Split(';', StringSplitOptions.RemoveEmptyEntries))
         {
             var parts = table.Split(':', 2);
@@ -34,6 +40,14 @@ internal sealed class EnumNames
         where shape.Type.IsEnum && Declarations.IsOfApplication(shape.Type) && !shape.Type.IsDefined(typeof(FlagsAttribute), inherit: false)
         where Declarations.Try(() => JsonSerializer.Serialize(Declarations.DefaultOf(shape.Type), shape.Info!)) == "0"
         select shape.Type;
+
+    /// <summary>Whether a converter is that of System.Text.Json for the names of an enum, which reads numbers too.</summary>
+    public static bool TakesNames(JsonConverter converter) =>
+        converter is JsonStringEnumConverter
+        || (
+            converter.GetType().Assembly == typeof(JsonConverter).Assembly
+            && (converter.Type is not { } type || (Nullable.GetUnderlyingType(type) ?? type).IsEnum)
+        );
 
     public static string Describe(IEnumerable<Type> enums) =>
         string.Join(
@@ -78,9 +92,18 @@ internal sealed class EnumNames
     private static (string Name, decimal Number)[] MembersOf(Type type) =>
         [.. Enum.GetNames(type).Select(name => (name, Convert.ToDecimal(Enum.Parse(type, name), CultureInfo.InvariantCulture)))];
 
+    /// <summary>The one table that has only members of an enum, which then has had another name; none if there is no such table.</summary>
+    private (string Name, decimal Number)[] FindRenamed(Type type)
+    {
+        var own = Enum.GetNames(type);
+        var isTranslated = !type.IsDefined(typeof(FlagsAttribute), inherit: false) && Declarations.IsOfApplication(type);
+        var tables = _written.Where(table => isTranslated && !_known.Contains(table.Key) && table.Value.All(one => own.Contains(one.Name)));
+        return tables.ToArray() is [var only] ? only.Value : [];
+    }
+
     private decimal Find(Type type, decimal number)
     {
-        var written = _written.GetValueOrDefault(type.FullName!) ?? _written.GetValueOrDefault(type.Name) ?? [];
+        var written = _written.GetValueOrDefault(type.FullName!) ?? _written.GetValueOrDefault(type.Name) ?? FindRenamed(type);
         var names = written.Where(one => one.Number == number).Select(static one => one.Name).ToList();
         var own = MembersOf(type);
         if (Array.Find(own, one => names.Contains(one.Name)) is { Name: not null } same)

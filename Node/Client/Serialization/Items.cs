@@ -4,6 +4,7 @@ using System.Collections.ObjectModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization;
 
@@ -27,11 +28,24 @@ internal static class Items
 
     public static bool IsImmutable(Type type) => type.Namespace is "System.Collections.Immutable" or "System.Collections.Frozen";
 
+    public static bool IsView(Type type) => Declarations.Is(type, typeof(ReadOnlyCollection<>), typeof(ReadOnlyDictionary<,>));
+
+    /// <summary>Whether the order of its items depends on more than their order in JSON.</summary>
+    public static bool IsOrderFragile(Type type) =>
+        type.Name.Contains("Stack", StringComparison.Ordinal) || type.Name.Contains("Sorted", StringComparison.Ordinal);
+
+    /// <summary>Whether it computes its items as it is enumerated, like an iterator.</summary>
+    public static bool IsQuery(object items) => items is IEnumerator || items.GetType().Namespace == "System.Linq";
+
+    /// <summary>Whether it is the default of an immutable array, which stands for null, and cannot be enumerated.</summary>
+    public static bool IsUnassigned(object? value) =>
+        value is ValueType and IEnumerable && IsImmutable(value.GetType()) && value.Equals(Declarations.DefaultOf(value.GetType()));
+
     public static int Count(object items) => (items as ICollection)?.Count ?? ((IEnumerable)items).Cast<object>().Count();
 
     /// <summary>Returns the collection behind a read-only view, and any other value as it is.</summary>
     public static object? Unwrap(object? value) =>
-        value is not null && Declarations.Is(value.GetType(), typeof(ReadOnlyCollection<>), typeof(ReadOnlyDictionary<,>))
+        value is not null && IsView(value.GetType())
             ? value.GetType().GetProperty(value is IDictionary ? "Dictionary" : "Items", Declarations.Declared)?.GetValue(value) ?? value
             : value;
 
@@ -56,9 +70,9 @@ internal static class Items
 
     /// <summary>
     /// The type as which a member's collection is read, before <see cref="Convert"/> builds the real one; null if it is read directly.
-    /// System.Text.Json cannot make read-only collections, a sorted set without its comparer, or a dictionary whose keys are objects.
+    /// System.Text.Json cannot make read-only collections, or a sorted set without its comparer.
     /// </summary>
-    public static Type? SurrogateOf(Shape shape, bool isState)
+    public static Type? SurrogateOf(Shape shape)
     {
         if (!shape.HasItems || !RuntimeFeature.IsDynamicCodeSupported)
         {
@@ -78,17 +92,27 @@ internal static class Items
         {
             surrogate = typeof(IReadOnlyDictionary<,>).MakeGenericType(type.GenericTypeArguments);
         }
-        else if (
-            isState
-            && shape.Key?.Kind == ShapeKind.Object
-            && Declarations.Is(type, typeof(Dictionary<,>), typeof(SortedDictionary<,>))
-        )
-        {
-            surrogate = typeof(IEnumerable<>).MakeGenericType(typeof(KeyValuePair<,>).MakeGenericType(type.GenericTypeArguments));
-        }
 
         return surrogate is not null && shape.Of(surrogate).HasItems ? surrogate : null;
     }
+
+    /// <summary>
+    /// The type as which a member's collection is stored; null if it is its own. A dictionary whose keys are objects is a list of pairs,
+    /// and stays one when the application registers a converter for them.
+    /// </summary>
+    public static Type? StoredSurrogateOf(Shape shape) =>
+        shape.Key is { Kind: ShapeKind.Object } or { HasRegisteredConverter: true, Type.IsEnum: false }
+            ? PairsOf(shape) ?? SurrogateOf(shape)
+            : SurrogateOf(shape);
+
+    /// <summary>The sequence of pairs from which <see cref="Convert"/> can build a dictionary; null if it cannot.</summary>
+    private static Type? PairsOf(Shape shape) =>
+        RuntimeFeature.IsDynamicCodeSupported
+        && Declarations.Is(shape.Type, typeof(Dictionary<,>), typeof(SortedDictionary<,>))
+        && typeof(IEnumerable<>).MakeGenericType(typeof(KeyValuePair<,>).MakeGenericType(shape.Type.GenericTypeArguments)) is var pairs
+        && shape.Of(pairs).HasItems
+            ? pairs
+            : null;
 
     /// <summary>Returns a collection of some type that has these items, and a comparer unless that is null.</summary>
     public static object Convert(object items, Type type, object? comparer = null)
@@ -105,7 +129,7 @@ internal static class Items
             return array;
         }
 
-        if (Declarations.Is(type, typeof(ReadOnlyCollection<>), typeof(ReadOnlyDictionary<,>)))
+        if (IsView(type))
         {
             return Activator.CreateInstance(type, [items])!;
         }
@@ -178,7 +202,7 @@ internal static class Items
         Fill(stack, items);
     }
 
-    private static object? PartOf(object pair, string name) => pair.GetType().GetProperty(name)!.GetValue(pair);
+    public static object? PartOf(object pair, string name) => pair.GetType().GetProperty(name)!.GetValue(pair);
 
     private static MethodInfo MethodOf(Type type, params string[] names) =>
         Array.Find(type.GetMethods(), method =>

@@ -1,15 +1,14 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization;
 
 /// <summary>The properties of an object in the order in which a message has them, for a walk over its JSON without allocations.</summary>
 internal sealed class Layout(Shape shape)
 {
-    private readonly byte[] _discriminator = Encoding.UTF8.GetBytes(
-        shape.Info!.PolymorphismOptions?.TypeDiscriminatorPropertyName ?? "$type"
-    );
+    private readonly byte[] _discriminator = Encoding.UTF8.GetBytes(shape.Subclasses.Discriminator);
     private readonly (byte[] Name, Shape Shape)[] _subclasses = Array.ConvertAll(shape.Derived, one =>
         (Encoding.UTF8.GetBytes($"{one.TypeDiscriminator}"), shape.Of(one.DerivedType))
     );
@@ -57,6 +56,22 @@ internal sealed class Layout(Shape shape)
         return shape;
     }
 
+    /// <summary>Like <see cref="ReadType"/>, for JSON whose discriminator can be anywhere in the object.</summary>
+    public Shape FindType(Utf8JsonReader reader)
+    {
+        for (var ahead = reader; _subclasses.Length > 0 && ahead.Read() && ahead.TokenType == JsonTokenType.PropertyName; reader = ahead)
+        {
+            if (ReadType(ref reader) is var found && found != shape)
+            {
+                return found;
+            }
+
+            ahead.Skip();
+        }
+
+        return shape;
+    }
+
     /// <summary>Returns the index of the property with exactly the name at a reader, or -1. It tries the expected one first.</summary>
     public int Find(ref Utf8JsonReader reader, int expected)
     {
@@ -71,6 +86,8 @@ internal sealed class Layout(Shape shape)
 
         return -1;
     }
+
+    public Slot? FindInAnyCase(string name) => Array.Find(Slots, one => one.Member.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>One property.</summary>
     internal sealed class Slot
@@ -108,7 +125,7 @@ internal sealed class Layout(Shape shape)
         /// <summary>Names how single values are written. The members of objects have ids of their own.</summary>
         public static string Describe(Shape type)
         {
-            var parts = type.HasItems ? type.Reachable(isState: false).TakeWhile(static one => one.Kind != ShapeKind.Object) : [type];
+            var parts = type.HasItems ? type.InMessages().TakeWhile(static one => one.Kind != ShapeKind.Object) : [type];
             return string.Join(
                 ' ',
                 from part in parts
@@ -126,15 +143,18 @@ internal sealed class Layout(Shape shape)
                     : HasChosenDefault(owner, member)
             );
 
-        /// <summary>An initial <c>""</c> only satisfies the compiler.</summary>
+        /// <summary>An initial <c>""</c> only satisfies the compiler, and a value from an argument is no default.</summary>
         private static bool HasChosenDefault(Shape owner, Member member) =>
-            owner.HasInitialValue(member) && owner.InitialValueOf(member) is not "";
+            owner.Initial.Has(member)
+            && owner.Initial.Of(member) is not ""
+            && !(member.Field is { } field && owner.Construction.Code.Computed.Contains(field));
 
         private static JsonTokenType TokenOf(Shape type) =>
             type.Kind switch
             {
                 ShapeKind.Object or ShapeKind.Dictionary => JsonTokenType.StartObject,
                 ShapeKind.Collection => JsonTokenType.StartArray,
+                _ when type.HasConverter || type.Kind != ShapeKind.Leaf => JsonTokenType.String,
                 _ => TextOf(type, Declarations.DefaultOf(type.Type)) switch
                 {
                     "false" => JsonTokenType.True,
@@ -147,13 +167,11 @@ internal sealed class Layout(Shape shape)
         {
             // Two readings of a clock can be equal.
             var type = owner.Of(member.StoredType);
-            if (!owner.HasInitialValue(member) || type.Reachable(isState: false).Exists(static one => IsTime(one.Type)))
-            {
-                return null;
-            }
-
-            var text = TextOf(type, owner.InitialValueOf(member));
-            return text == Declarations.Try(() => TextOf(type, member.GetStored(owner.Create()))) ? text : null;
+            return
+                !type.InMessages().Exists(static one => IsTime(one.Type))
+                && owner.Initial.ConstantOf(member, (one, other) => TextOf(type, one) == TextOf(type, other)) is { } initial
+                ? TextOf(type, initial)
+                : null;
         }
 
         private static bool IsTime(Type type) =>

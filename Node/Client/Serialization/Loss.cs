@@ -1,29 +1,43 @@
 namespace Wetware.Client.Serialization;
 
 /// <summary>What a value would lose on its way through JSON.</summary>
+/// <param name="Kind">Decides whether the value is refused.</param>
 /// <param name="Problem">Completes a sentence that starts with the path.</param>
 /// <param name="Remedy">What the developer can change.</param>
-internal sealed record Loss(string Problem, string Remedy)
+internal sealed record Loss(LossKind Kind, string Problem, string Remedy)
 {
+    public const string AddConverter = "register a converter with AddJsonConverter";
+
     /// <summary>The place in the value, such as <c>.Lines[].Price</c>. It has no keys, because those are the application's data.</summary>
     public string Path { get; init; } = "";
 
-    public static Loss OfMember { get; } =
+    /// <summary>The innermost member. A tree has one member at many paths, and it is reported once.</summary>
+    public Member? Member { get; init; }
+
+    public static Loss OfValue(Shape shape) =>
         new(
+            LossKind.Damage,
             "would come back with another value",
-            "make it a public auto-property with a setter and a type that JSON supports, or add a JsonConverter. "
-                + "If it holds no data, mark it with [JsonIgnore]"
+            shape.Kind == ShapeKind.Opaque
+                ? $"{AddConverter} for {shape.Name}"
+                : $"make it a public auto-property that no constructor changes, or {AddConverter} for its class"
         );
 
     public static Loss OfSubclass(Type actual, Shape declared) =>
         new(
+            LossKind.Subclass,
             $"is a {actual.Name}, and would not come back as one",
-            declared.Kind == ShapeKind.Object
-                ? $"list it on {declared.Name} with [JsonDerivedType] and a discriminator, and in the JsonSerializerContext if there is one"
-                : "declare the member with that type"
+            declared.IsApplicationObject && declared.Of(actual).IsApplicationObject
+                ? $"register it with AddJsonSubclass<{declared.Name}, {actual.Name.Split('`')[0]}>(name), and list it in the JsonSerializerContext if there is one"
+                : $"declare the member with its own type, or {AddConverter} for {declared.Name}"
         );
 
+    /// <summary>Starts the path with the name of the type of the whole value.</summary>
+    public Loss In(Shape root) => In(root.Name.Split('[')[0]);
+
     public Loss In(string step) => this with { Path = step + Path };
+
+    public Loss In(Member member) => this with { Path = $".{member.SourceName}{Path}", Member = Member ?? member };
 
     public override string ToString() => $"{Path} {Problem}; {Remedy}";
 }

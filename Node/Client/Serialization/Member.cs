@@ -1,23 +1,19 @@
-using System.Collections;
 using System.Reflection;
+using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization;
 
 /// <summary>A property or a field of an application's type.</summary>
-/// <param name="name">Its name in JSON.</param>
-/// <param name="sourceName">Its name in C#.</param>
-/// <param name="type">Its declared type.</param>
-/// <param name="role">How it is read.</param>
-internal sealed class Member(string name, string sourceName, Type type, MemberRole role)
+/// <param name="Name">Its name in JSON.</param>
+/// <param name="SourceName">Its name in C#.</param>
+/// <param name="Type">Its declared type.</param>
+/// <param name="Role">How it is read.</param>
+internal sealed record Member(string Name, string SourceName, Type Type, MemberRole Role)
 {
-    public string Name => name;
-
-    public string SourceName => sourceName;
-
-    public Type Type => type;
-
-    public MemberRole Role => role;
+    /// <summary>Its name in a snapshot.</summary>
+    public string StoredName { get; init; } = Name;
 
     /// <summary>Its unchanged contract; null for a hidden field.</summary>
     public JsonPropertyInfo? Property { get; init; }
@@ -25,23 +21,28 @@ internal sealed class Member(string name, string sourceName, Type type, MemberRo
     /// <summary>The field that holds its value; null if none is known.</summary>
     public FieldInfo? Field { get; init; }
 
+    public MethodInfo? Getter => (Property?.AttributeProvider as PropertyInfo)?.GetMethod;
+
     public MethodInfo? Setter => (Property?.AttributeProvider as PropertyInfo)?.SetMethod;
 
     /// <summary>Whether it is a field or an auto-property, so that no code of the application runs when it is used.</summary>
     public bool IsAutomatic { get; init; }
 
+    /// <summary>Whether it is one of the <see cref="HashFields"/>.</summary>
+    public bool IsHash { get; init; }
+
     public bool HasConverter => Property?.CustomConverter is not null;
 
+    /// <summary>Whether the application has said that a message does not write it, or does not read it.</summary>
+    public bool IsOneWay =>
+        (Property?.AttributeProvider as MemberInfo)?.GetCustomAttribute<JsonIgnoreAttribute>()?.Condition
+            is JsonIgnoreCondition.WhenWriting
+                or JsonIgnoreCondition.WhenReading;
+
     /// <summary>The type in which a snapshot stores it.</summary>
-    public Type StoredType => IsStoredAsField ? Field!.FieldType : type;
+    public Type StoredType => IsStoredAsField ? Field!.FieldType : Type;
 
-    public bool IsNamedAsCache =>
-        sourceName.Contains("cache", StringComparison.OrdinalIgnoreCase) || sourceName.Contains("lazy", StringComparison.OrdinalIgnoreCase);
-
-    /// <summary>Whether a hidden field is data for certain. A cache is assigned after the constructor, or is a dictionary.</summary>
-    public bool IsSurelyData => !IsNamedAsCache && (Field!.IsInitOnly || Field.Name[0] == '<') && !type.IsAssignableTo(typeof(IDictionary));
-
-    private bool IsStoredAsField => role == MemberRole.Backed && !HasConverter && (!IsAutomatic || !Declarations.IsBacking(Field!));
+    private bool IsStoredAsField => Role == MemberRole.Backed && !HasConverter && (!IsAutomatic || !Declarations.IsBacking(Field!));
 
     /// <summary>Returns the plain way to set it; null if it has none.</summary>
     public Action<object, object?>? FindSetter() =>
@@ -56,6 +57,14 @@ internal sealed class Member(string name, string sourceName, Type type, MemberRo
 
     public object? Get(object owner) => Property is null ? Field!.GetValue(owner) : Property.Get!(owner);
 
-    /// <summary>Returns the value that a snapshot stores. For <c>Lines =&gt; _lines.AsReadOnly()</c>, that is the list.</summary>
+    /// <summary>Returns the value that a snapshot stores under its name. For <c>Lines =&gt; _lines.AsReadOnly()</c>, that is the list.</summary>
     public object? GetStored(object owner) => IsStoredAsField ? Field!.GetValue(owner) : Get(owner);
+
+    /// <summary>Returns the collection that its getter returns or wraps each time; null if it computes a new one.</summary>
+    public object? GetKept(object owner)
+    {
+        return Read() is { } items && ReferenceEquals(items, Read()) ? items : null;
+
+        object? Read() => Declarations.Try(() => Items.Unwrap(Get(owner)));
+    }
 }

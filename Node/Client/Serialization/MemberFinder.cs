@@ -1,34 +1,37 @@
-using System.Collections;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization;
 
-/// <summary>Pairs the JSON properties of a type with the fields that hold their values.</summary>
+/// <summary>
+/// Pairs the JSON properties of a type with the fields that hold their values: by name, or else because a getter returns the field.
+/// Invariant: each field that is not ignored belongs to exactly one member.
+/// </summary>
 internal sealed class MemberFinder(Shape shape)
 {
+    private readonly HashSet<FieldInfo> _hashes = [.. HashFields.LazyOf(shape.Type), .. HashFields.EagerOf(shape.Type)];
+    private readonly List<FieldInfo> _transient = [];
     private readonly List<FieldInfo> _unpaired =
     [
-        .. Declarations.FieldsOf(shape.Type).Where(static field => !Declarations.IsIgnored(Declarations.DeclarationOf(field))),
+        .. Declarations
+            .FieldsOf(shape.Type)
+            .Where(field => !Declarations.IsIgnored(Declarations.DeclarationOf(field)) && !Declarations.IsOverridden(field, shape.Type)),
     ];
 
     public Member[] Find()
     {
-        // Names are better evidence than a sample, so all properties are paired by name first. The field of an ignored one drops out too.
         var paired = shape.Info!.Properties.Select(property => (Property: property, Field: TakeByName(property))).ToArray();
+        _transient.AddRange(paired.Where(static one => one.Property.Get is null).Select(static one => one.Field).OfType<FieldInfo>());
         var members = paired.Where(static one => one.Property.Get is not null).Select(one => Describe(one.Property, one.Field)).ToList();
-        var names = paired.Select(static one => one.Property.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
-        foreach (var field in _unpaired.Where(static one => !Declarations.IsTool(one.FieldType)))
+        foreach (var field in _unpaired)
         {
-            var source = Declarations.NameOf(field);
-            var name = Declarations.DeclarationOf(field)?.GetCustomAttribute<JsonPropertyNameAttribute>()?.Name ?? source;
-            name = names.Add(name) ? name : $"{field.DeclaringType!.Name}.{name}";
-            members.Add(new(name, source, field.FieldType, MemberRole.Hidden) { Field = field });
+            members.Add(Describe(field, Declarations.IsTool(field.FieldType) ? MemberRole.Transient : MemberRole.Hidden, members));
         }
 
-        return [.. members];
+        return [.. members, .. _transient.Select(field => Describe(field, MemberRole.Transient, members))];
     }
 
     private static string SourceNameOf(JsonPropertyInfo property) => (property.AttributeProvider as MemberInfo)?.Name ?? property.Name;
@@ -39,14 +42,26 @@ internal sealed class MemberFinder(Shape shape)
     private FieldInfo? TakeByName(JsonPropertyInfo property)
     {
         var name = SourceNameOf(property);
-        var own = Take(field => Declarations.NameOf(field) == name);
+        var isSettable = IsSettable(property);
 
-        // An override has a backing field of its own, so that of the base class is unused.
-        _unpaired.RemoveAll(field => Declarations.IsBacking(field) && Declarations.NameOf(field) == name);
+        // F# names the field of a property Name@.
+        var own = Take(field => Declarations.NameOf(field).TrimEnd('@') == name && (isSettable || !_hashes.Contains(field)));
 
         // A constructor can also make a view once: Lines = _lines.AsReadOnly(). The data is then in _lines.
-        var canBeView = !IsSettable(property) && shape.Of(property.PropertyType).HasItems;
-        return own is null || canBeView ? Take(field => Declarations.IsNamedAfter(field, name) && Fits(field, property)) ?? own : own;
+        if (own is not null && (isSettable || !shape.Of(property.PropertyType).HasItems))
+        {
+            return own;
+        }
+
+        var named = Take(field =>
+            Declarations.IsNamedAfter(field, name) && Fits(field, property) && (isSettable || !_hashes.Contains(field))
+        );
+        if (named is not null && own is not null)
+        {
+            _transient.Add(own);
+        }
+
+        return named ?? own;
     }
 
     private bool Fits(FieldInfo field, JsonPropertyInfo property)
@@ -60,20 +75,7 @@ internal sealed class MemberFinder(Shape shape)
 
     private Member Describe(JsonPropertyInfo property, FieldInfo? field)
     {
-        var role = MemberRole.Settable;
-        if (!IsSettable(property))
-        {
-            var items = field is null ? KeptItems(property) : null;
-            field ??= items is null ? null : Take(one => Fits(one, property) && ReferenceEquals(one.GetValue(shape.Sample), items));
-            var canFill =
-                items is not null
-                && property.PropertyType is { Namespace: "System.Collections.Generic", IsClass: true }
-                && (_unpaired.Count > 0 || !RuntimeFeature.IsDynamicCodeSupported);
-            role = canFill ? MemberRole.Filled : MemberRole.Computed;
-            role = field is null ? role : MemberRole.Backed;
-        }
-
-        return new(property.Name, SourceNameOf(property), property.PropertyType, role)
+        var member = new Member(property.Name, SourceNameOf(property), property.PropertyType, MemberRole.Settable)
         {
             Property = property,
             Field = field,
@@ -81,16 +83,70 @@ internal sealed class MemberFinder(Shape shape)
                 property.AttributeProvider is not PropertyInfo declared
                 || (Declarations.IsGenerated(declared.GetMethod) && Declarations.IsGenerated(declared.SetMethod))
                 // Native AOT drops the attribute that marks an auto-property.
-                || (!RuntimeFeature.IsDynamicCodeSupported && field is null && role == MemberRole.Settable),
+                || (!RuntimeFeature.IsDynamicCodeSupported && field is null && IsSettable(property)),
+        };
+        if (IsSettable(property))
+        {
+            return member;
+        }
+
+        var hasItems = shape.Of(property.PropertyType).HasItems;
+        var returned = field ?? (hasItems ? CollectionOf(property, member.Getter) : MethodEffects.FieldReturnedBy(member.Getter));
+        if (field is not null || Take(one => one == returned && Fits(one, property) && IsData(one)) is not null)
+        {
+            // Snapshots have always had a single value under the name of its field, unless the names pair the two.
+            var name = field is null && !hasItems ? NameOf(returned!, []) : member.Name;
+            return member with { Role = MemberRole.Backed, Field = returned, StoredName = name };
+        }
+
+        return member with
+        {
+            Role = hasItems && MayKeep(member) ? MemberRole.Filled : MemberRole.Computed,
         };
     }
 
-    /// <summary>The collection that a getter returns or wraps each time; null if it computes a new one.</summary>
-    private IEnumerable? KeptItems(JsonPropertyInfo property)
+    /// <summary>Whether a getter hands out a collection from within a field that JSON does not have, as in <c>_helper.Items</c>.</summary>
+    private bool MayKeep(Member member)
     {
-        return shape.Of(property.PropertyType).HasItems && Read() is { } items && ReferenceEquals(items, Read()) ? items : null;
+        if (!RuntimeFeature.IsDynamicCodeSupported)
+        {
+            return member.Type is { Namespace: "System.Collections.Generic", IsClass: true };
+        }
 
-        IEnumerable? Read() => Declarations.Try(() => Items.Unwrap(property.Get!(shape.Sample!)) as IEnumerable);
+        var effects = new MethodEffects(shape.Type, member.Getter);
+        return effects.Reads.Any(one => _unpaired.Contains(one) || Declarations.IsIgnored(one))
+            && (effects.Writes.Any(static one => !one.IsStatic) || effects.Calls.All(OnlyReads));
+
+        static bool OnlyReads(MethodBase called) => called is MethodInfo { IsSpecialName: true, IsStatic: false } || MakesView(called);
+    }
+
+    private static bool MakesView(MethodBase called) => Items.IsView((called as MethodInfo)?.ReturnType ?? called.DeclaringType!);
+
+    private bool IsData(FieldInfo field) => !Declarations.IsTool(field.FieldType) && !_hashes.Contains(field);
+
+    /// <summary>The field whose collection a getter returns, wraps as read-only, or creates on demand.</summary>
+    private FieldInfo? CollectionOf(JsonPropertyInfo property, MethodInfo? getter)
+    {
+        var code = Instruction.Of(getter);
+        var effects = new MethodEffects(shape.Type, code);
+        var onlyWraps = code.Select(static one => one.Operand).OfType<MethodBase>().All(MakesView);
+        var fields = onlyWraps && effects.Reads.Except(effects.Writes).Any() ? effects.Reads.Except(effects.Writes) : effects.Writes;
+        return fields.Where(one => Fits(one, property)).ToArray() is [var only] ? only : null;
+    }
+
+    private Member Describe(FieldInfo field, MemberRole role, List<Member> others) =>
+        new(NameOf(field, others), Declarations.NameOf(field), field.FieldType, role) { Field = field, IsHash = _hashes.Contains(field) };
+
+    /// <summary>The name under which a snapshot stores a field. It has the name of its class too, if another member has its own.</summary>
+    private string NameOf(FieldInfo field, List<Member> others)
+    {
+        var chosen = Declarations.DeclarationOf(field)?.GetCustomAttribute<JsonPropertyNameAttribute>()?.Name;
+        var name = chosen ?? Declarations.NameOf(field);
+        var taken = others.Where(static one => one.Role != MemberRole.Transient);
+        var names = chosen is null
+            ? shape.Info!.Properties.Select(static one => one.Name).Concat(taken.Select(static one => one.StoredName))
+            : taken.Where(static one => one.Role != MemberRole.Computed).Select(static one => one.StoredName);
+        return names.Contains(name, StringComparer.OrdinalIgnoreCase) ? $"{field.DeclaringType!.Name}.{name}" : name;
     }
 
     private FieldInfo? Take(Predicate<FieldInfo> matches)

@@ -1,4 +1,5 @@
 using System.Collections;
+using Wetware.Client.Serialization.Code;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.Client.Serialization;
@@ -25,7 +26,7 @@ internal sealed class MemberHasher(bool isResult)
     /// <param name="shape">The declared type of the value.</param>
     /// <param name="value">The value.</param>
     /// <param name="place">Tells this value from others under the same root.</param>
-    /// <returns>False if a getter or a converter has thrown, so that the hashes are incomplete.</returns>
+    /// <returns>False if a converter has thrown, so that the hashes are incomplete.</returns>
     public bool TryAdd(string root, Shape shape, object? value, ulong place)
     {
         if (!_roots.TryGetValue((root, shape), out var node))
@@ -73,12 +74,21 @@ internal sealed class MemberHasher(bool isResult)
     /// <summary>The initial value of a member, if it is a constant.</summary>
     private static string InitialOf(Shape owner, Member member)
     {
-        var initial = owner.InitialValueOf(member);
-        var isConstant =
-            initial is (IConvertible and not DateTime) or TimeSpan
-            && initial.Equals(Declarations.Try(() => member.GetStored(owner.Create())));
-        return isConstant && !initial!.Equals(Declarations.DefaultOf(member.Type)) ? $"{HashOf(owner.Of(member.Type), initial)}" : "";
+        var isSimple =
+            owner.Of(member.Type).Kind == ShapeKind.Leaf && owner.Initial.Of(member) is (IConvertible and not DateTime) or TimeSpan;
+        return isSimple && owner.Initial.ConstantOf(member, Equals) is { } initial ? $"{HashOf(owner.Of(member.Type), initial)}" : "";
     }
+
+    /// <summary>A getter that throws for this object has no value, like that of a failed result.</summary>
+    private static object? ValueOf(Member member, object owner) =>
+        member switch
+        {
+            { IsAutomatic: true } => member.Get(owner),
+            { Role: MemberRole.Filled } => member.GetKept(owner),
+            _ => TryGet(member, owner),
+        };
+
+    private static object? TryGet(Member member, object owner) => Declarations.Try(() => member.Get(owner));
 
     private void Add(Node node, object? value, ulong place)
     {
@@ -99,7 +109,7 @@ internal sealed class MemberHasher(bool isResult)
         {
             foreach (var (member, child) in node.MembersOf(shape.Of(value.GetType())))
             {
-                Add(child, member.Get(value), place);
+                Add(child, ValueOf(member, value), place);
             }
         }
     }
@@ -172,7 +182,7 @@ internal sealed class MemberHasher(bool isResult)
         private (Member, Node)[] List(Shape actual) =>
             [
                 .. from member in actual.Kind == ShapeKind.Object ? actual.Sent : []
-                where !member.HasConverter || member.Type.IsEnum
+                where (!member.HasConverter || member.Type.IsEnum) && member.StoredName == member.Name
                 let variant = $"{(actual == Shape ? "" : actual.Name)} {InitialOf(actual, member)}"
                 select (member, new Node(this, $".{member.Name}", actual.Of(member.Type), variant)),
             ];

@@ -9,7 +9,7 @@ internal enum MemberRole
     /// <summary>It has only a getter, so its field is set.</summary>
     Backed,
 
-    /// <summary>Its getter returns a collection whose field is unknown, so that collection is filled.</summary>
+    /// <summary>Its getter returns a collection whose field is unknown. If the getter keeps that collection, it is filled.</summary>
     Filled,
 
     /// <summary>It is written, but not read.</summary>
@@ -17,4 +17,7 @@ internal enum MemberRole
 
     /// <summary>It is a field without a public property. A snapshot has it, and a message does not.</summary>
     Hidden,
+
+    /// <summary>It is a field that no JSON restores, such as a lock, or the field behind an ignored getter.</summary>
+    Transient,
 }

@@ -1,217 +1,134 @@
 using System.Buffers;
 using System.Text.Json;
-using System.Text.Json.Serialization;
 
 namespace Wetware.Client.Serialization;
 
 /// <summary>
-/// Rewrites JSON that a build with other types has written, so that this build reads it right. It translates the numbers of enums. In a
-/// state, it also finds renamed members, and moves a shared object out of a member that this build has dropped.
+/// Rewrites JSON that a build with other types has written, so that this build reads it right. It translates the numbers of enums and the
+/// names of subclasses.
 /// </summary>
-internal sealed class Migration
+/// <param name="enums">The enums of the other build.</param>
+internal abstract class Migration(EnumNames enums)
 {
-    private readonly Dictionary<string, JsonElement> _definitions = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _defined = new(StringComparer.Ordinal);
-    private readonly Utf8JsonWriter _output;
-    private readonly EnumNames _enums;
-    private readonly JsonSerializerOptions? _state;
+    private readonly List<string> _steps = [];
 
-    private Migration(Utf8JsonWriter output, EnumNames enums, JsonSerializerOptions? state)
-    {
-        _output = output;
-        _enums = enums;
-        _state = state;
-    }
+    protected Utf8JsonWriter Output { get; private set; } = null!;
 
-    /// <param name="json">What the other build has written.</param>
-    /// <param name="root">The type of this build.</param>
-    /// <param name="enums">The enums of the other build.</param>
-    /// <param name="state">The options that will read a state; null for a message.</param>
-    /// <exception cref="JsonException">This build would lose or misread a value.</exception>
-    public static ReadOnlyMemory<byte> Rewrite(JsonElement json, Shape root, EnumNames enums, JsonSerializerOptions? state)
-    {
-        var bytes = new ArrayBufferWriter<byte>();
-        using (var output = new Utf8JsonWriter(bytes))
-        {
-            var migration = new Migration(output, enums, state);
-            if (state?.ReferenceHandler is not null)
-            {
-                migration.FindDefinitions(json);
-            }
+    /// <summary>The place that is being written, such as <c>.Lines[]</c>.</summary>
+    protected string Path => string.Concat(_steps);
 
-            migration.Write(json, root);
-        }
-
-        return bytes.WrittenMemory;
-    }
-
-    /// <summary>Whether a type knows a name, if only as a computed or ignored member.</summary>
-    public static bool IsDeclared(string name, Shape shape) =>
-        shape.Info!.Properties.Any(one => name.Equals(one.Name, StringComparison.OrdinalIgnoreCase) || one.IsExtensionData)
-        || Declarations
-            .FieldsOf(shape.Type)
-            .Any(one =>
-                name.Equals(one.Name, StringComparison.OrdinalIgnoreCase) && one.IsDefined(typeof(JsonIgnoreAttribute), inherit: false)
-            );
-
-    public static JsonException Renamed(Shape shape, string gone, string added) =>
-        new(
-            $"{shape.Name}.{gone} is gone and {shape.Name}.{added} is new. For a rename, mark {added} with "
-                + $"[JsonPropertyName(\"{gone}\")]. To drop the data, keep a member {gone} with [JsonIgnore]"
-        );
-
-    private static string? TextOf(JsonElement json, string name) =>
+    protected static string? TextOf(JsonElement json, string name) =>
         json.ValueKind == JsonValueKind.Object && json.TryGetProperty(name, out var value) ? value.ToString() : null;
 
-    private static bool HasName(JsonProperty property, string name) => property.Name.Equals(name, StringComparison.OrdinalIgnoreCase);
-
-    private static bool IsEmpty(JsonElement json) =>
-        json.ValueKind switch
-        {
-            JsonValueKind.Object => json.EnumerateObject()
-                .All(static one => one.NameEquals("$id") || (one.NameEquals("$values") && IsEmpty(one.Value))),
-            JsonValueKind.Array => json.GetArrayLength() == 0,
-            _ => json.GetRawText() is "null" or "false" or "0" or "\"\"",
-        };
-
-    private void FindDefinitions(JsonElement json)
+    /// <exception cref="JsonException">This build would lose or misread a value.</exception>
+    protected ReadOnlySpan<byte> Run(JsonElement json, Shape root)
     {
-        if (TextOf(json, "$id") is { } id)
+        var bytes = new ArrayBufferWriter<byte>();
+        using (Output = new Utf8JsonWriter(bytes))
         {
-            _definitions[id] = json;
+            Write(json, root);
         }
 
-        var parts = json.ValueKind switch
-        {
-            JsonValueKind.Object => json.EnumerateObject().Select(static one => one.Value),
-            JsonValueKind.Array => json.EnumerateArray(),
-            _ => [],
-        };
-        foreach (var part in parts)
-        {
-            FindDefinitions(part);
-        }
+        return bytes.WrittenSpan;
     }
 
-    private void Write(JsonElement json, Shape? shape)
+    protected void Write(JsonElement json, Shape? shape)
     {
         if (shape is { Type.IsEnum: true } && json.ValueKind == JsonValueKind.Number)
         {
-            _output.WriteNumberValue(_enums.Translate(shape.Type, json.GetDecimal()));
+            Output.WriteNumberValue(enums.Translate(shape.Type, json.GetDecimal()));
         }
         else if (shape is { HasItems: true } && json.ValueKind == JsonValueKind.Array)
         {
-            var item = shape.Of(Items.SurrogateOf(shape, _state is not null) ?? shape.Type).Item;
-            _output.WriteStartArray();
+            var item = ItemOf(shape);
+            _steps.Add("[]");
+            Output.WriteStartArray();
             foreach (var one in json.EnumerateArray())
             {
                 Write(one, item);
             }
 
-            _output.WriteEndArray();
+            Output.WriteEndArray();
+            _steps.RemoveAt(_steps.Count - 1);
         }
         else if (shape is { HasItems: true } or { Kind: ShapeKind.Object } && json.ValueKind == JsonValueKind.Object)
         {
-            WriteOnce(json, shape);
+            WriteObject(json, shape);
         }
         else
         {
-            json.WriteTo(_output);
+            json.WriteTo(Output);
         }
     }
 
-    /// <summary>Writes a shared object at the first place that this build reads, and a reference at each later one.</summary>
-    private void WriteOnce(JsonElement json, Shape shape)
-    {
-        var id = _definitions.Count > 0 ? TextOf(json, "$ref") ?? TextOf(json, "$id") : null;
-        json = id is null ? json : _definitions[id];
-        if (id is not null && (shape.Type.IsArray || Items.IsImmutable(shape.Type)) && json.TryGetProperty("$values", out var items))
-        {
-            // A list has become a collection that takes no id.
-            Write(items, shape);
-            return;
-        }
+    protected virtual Shape ItemOf(Shape collection) => collection.Item;
 
-        _output.WriteStartObject();
-        if (id is null || _defined.Add(id))
+    protected virtual void WriteObject(JsonElement json, Shape declared)
+    {
+        Output.WriteStartObject();
+        if (declared.HasItems)
         {
-            WriteProperties(json, shape);
+            foreach (var property in json.EnumerateObject())
+            {
+                var isList = property.NameEquals("$values");
+                WriteProperty(property.Name, property.Value, isList ? declared : declared.Item, isList ? "" : "[]");
+            }
         }
         else
         {
-            _output.WriteString("$ref", id);
+            WriteMembers(json, declared);
         }
 
-        _output.WriteEndObject();
+        Output.WriteEndObject();
     }
 
-    private void WriteProperties(JsonElement json, Shape declared)
+    protected abstract void WriteMembers(JsonElement json, Shape declared);
+
+    /// <summary>Writes the name that this build has for an object's subclass, if it has one. Returns the type of the object.</summary>
+    /// <exception cref="JsonException">This build does not have the subclass.</exception>
+    protected Shape WriteType(JsonElement json, Shape declared)
     {
-        var name = TextOf(json, declared.Info!.PolymorphismOptions?.TypeDiscriminatorPropertyName ?? "$type");
-        var shape = declared.Of(Array.Find(declared.Derived, one => $"{one.TypeDiscriminator}" == name).DerivedType ?? declared.Type);
+        var subclasses = declared.Subclasses;
         if (
-            name is not null
-            && shape is { Kind: ShapeKind.Object, Derived: [] }
-            && shape == declared
-            && name != shape.Type.Name
-            && _state is not null
+            Array.Exists(declared.Members, one => one.Name == subclasses.Discriminator)
+            || TextOf(json, subclasses.Discriminator) is not { } name
         )
         {
-            throw new JsonException(
-                $"this build has no subclass '{name}' of {shape.Name}; keep it, or give that name to [JsonDerivedType]"
-            );
+            return declared;
         }
 
-        foreach (var property in json.EnumerateObject())
+        switch (subclasses.Find(name, json))
         {
-            _output.WritePropertyName(property.Name);
-            if (shape.HasItems)
-            {
-                Write(property.Value, property.NameEquals("$values") ? shape : shape.Item);
-                continue;
-            }
-
-            var member = Array.Find(_state is null ? shape.Sent : shape.Stored, one => HasName(property, one.Name));
-            if (member is null && _state is not null)
-            {
-                RefuseRename(json, property, shape);
-            }
-
-            Write(property.Value, member is { HasConverter: false } ? shape.Of(member.StoredType) : null);
+            case { TypeDiscriminator: int number } found:
+                Output.WriteNumber(subclasses.Discriminator, number);
+                return declared.Of(found.DerivedType);
+            case { } found:
+                Output.WriteString(subclasses.Discriminator, (string?)found.TypeDiscriminator);
+                return declared.Of(found.DerivedType);
+            default:
+                return Subclasses.IsNameOf(declared.Type, name) || IsForeign(name)
+                    ? declared
+                    : throw new JsonException(
+                        $"this build has no subclass '{name}' of {declared.Name}; keep it, or give that name to AddJsonSubclass or [JsonDerivedType]"
+                    );
         }
     }
 
-    /// <summary>A member that is gone counts as renamed if a new member could hold its value. Otherwise it was dropped.</summary>
-    private void RefuseRename(JsonElement json, JsonProperty gone, Shape shape)
+    /// <summary>Whether an unknown name of a type is to be ignored.</summary>
+    protected virtual bool IsForeign(string name) => false;
+
+    /// <summary>Writes a member's value. A converter that takes the names of an enum reads its numbers too, so those are translated.</summary>
+    protected void WriteMember(string name, JsonElement value, Shape owner, Member member, Type type)
     {
-        // A member that the type still declares, as computed or ignored, is dropped on purpose.
-        if (gone.Name.AsSpan().ContainsAny('$', ':') || IsEmpty(gone.Value) || IsDeclared(gone.Name, shape))
-        {
-            return;
-        }
-
-        // No member holds the state itself. A machine that names a base class as its state has dropped the rest.
-        var isRoot = _output.CurrentDepth == 1;
-        if (!isRoot && Array.Find(shape.Derived, one => IsDeclared(gone.Name, shape.Of(one.DerivedType))).DerivedType is { } subclass)
-        {
-            throw new JsonException(
-                $"an object with {subclass.Name}.{gone.Name} would be read as a {shape.Name}; "
-                    + $"keep the member that has held it as a {subclass.Name}"
-            );
-        }
-
-        var added = Array.Find(shape.Stored, member =>
-            !json.EnumerateObject().Any(one => HasName(one, member.Name)) && CanHold(shape.Of(member.StoredType), gone.Value)
-        );
-        if (added is not null)
-        {
-            throw Renamed(shape, gone.Name, added.SourceName);
-        }
+        var isOwn = !member.HasConverter || EnumNames.TakesNames(member.Property!.CustomConverter!);
+        WriteProperty(name, value, isOwn ? owner.Of(type) : null, $".{member.SourceName}");
     }
 
-    private bool CanHold(Shape shape, JsonElement json) =>
-        shape.Kind == ShapeKind.Leaf || _definitions.Count == 0
-            ? Declarations.Try(() => json.Deserialize(_state!.GetTypeInfo(Items.SurrogateOf(shape, isState: true) ?? shape.Type)))
-                is not null
-            : json.ValueKind is JsonValueKind.Object or JsonValueKind.Array;
+    protected void WriteProperty(string name, JsonElement value, Shape? shape = null, string step = "")
+    {
+        _steps.Add(step);
+        Output.WritePropertyName(name);
+        Write(value, shape);
+        _steps.RemoveAt(_steps.Count - 1);
+    }
 }

@@ -4,6 +4,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization;
 
@@ -38,36 +39,51 @@ internal sealed class Shape
 
     public bool HasItems => Kind is ShapeKind.Collection or ShapeKind.Dictionary;
 
+    /// <summary>Whether a converter of the application writes it.</summary>
+    public bool HasConverter => Kind == ShapeKind.Leaf && Info!.Converter.GetType().Assembly != typeof(JsonConverter).Assembly;
+
+    public bool HasRegisteredConverter => _all.Registered.Converts(Type);
+
     /// <summary>The shape of a collection's items, or of a dictionary's values.</summary>
     public Shape Item => field ??= Of(Info!.ElementType!);
 
     public Shape? Key => Info?.KeyType is { } key ? Of(key) : null;
+
+    /// <summary>The shape of the value in an option of F#, which JSON has in the place of the option; null for other types.</summary>
+    public Shape? Optional => IsOption ? Of(Type.GenericTypeArguments[0]) : null;
 
     public PropertyInfo? ComparerProperty { get; }
 
     public Member[] Members => _members.Value;
 
     /// <summary>The members that a message restores.</summary>
-    public Member[] Sent => field ??= Array.FindAll(Members, one => one.Role != MemberRole.Hidden && CanRestore(one, one.Type));
+    public Member[] Sent =>
+        field ??= Array.FindAll(Members, one => one is { Property: not null, IsOneWay: false } && CanRestore(one, one.Type));
 
-    /// <summary>The members that a snapshot restores.</summary>
+    /// <summary>The members that a snapshot has.</summary>
     public Member[] Stored => field ??= Array.FindAll(Members, one => Kind == ShapeKind.Object && CanRestore(one, one.StoredType));
 
-    /// <summary>Its subclasses, with the discriminators that the application has declared, or else with their names.</summary>
-    public JsonDerivedType[] Derived => field ??= FindDerived();
+    /// <summary>Those that are read from it. A hash code is read only if nothing can compute it.</summary>
+    public Member[] Loaded => field ??= Array.FindAll(Stored, one => !one.IsHash || !Construction.Recomputes(one));
 
-    /// <summary>Makes an object with its initial values.</summary>
-    public Func<object> Create => field ??= Info!.CreateObject ?? Declarations.FactoryOf(Type);
+    /// <inheritdoc cref="HandWrittenMembers.ShadowedOf"/>
+    public Member[] Shadowed => field ??= HandWrittenMembers.ShadowedOf(this);
 
-    /// <summary>An object with its initial values, which must not be changed; null if none can be made.</summary>
-    public object? Sample => field ??= Type.IsAbstract ? null : Declarations.Try(Create);
+    /// <inheritdoc cref="HandWrittenMembers.ShowingOf"/>
+    public Member[] Showing => field ??= HandWrittenMembers.ShowingOf(this);
 
-    /// <summary>Whether the application's callback rebuilds the hidden fields after JSON was read.</summary>
-    public bool RebuildsItself => Type.IsAssignableTo(typeof(IJsonOnDeserialized));
+    public Subclasses Subclasses => field ??= new(this, _all);
 
-    /// <summary>Whether code of the application sets hidden fields while JSON is read.</summary>
-    public bool SetsHiddenFields =>
-        RebuildsItself || Array.Exists(Members, static one => one is { Role: MemberRole.Settable, IsAutomatic: false, Field: null });
+    public JsonDerivedType[] Derived => Subclasses.All;
+
+    public Construction Construction => field ??= new(this);
+
+    public InitialValues Initial => field ??= new(this);
+
+    public PublicMembers Public => field ??= new(this, _all);
+
+    /// <summary>The properties of an object in a message.</summary>
+    public Layout Layout => field ??= new(this);
 
     /// <summary>Whether System.Text.Json can make an object of this type without help.</summary>
     public bool IsCreatable => _isCreatable ??= FindCreatable();
@@ -77,7 +93,7 @@ internal sealed class Shape
         Kind switch
         {
             ShapeKind.Object => !Type.IsAbstract || Derived.Length > 0,
-            ShapeKind.Collection or ShapeKind.Dictionary => IsCreatable || Items.SurrogateOf(this, isState: false) is not null,
+            ShapeKind.Collection or ShapeKind.Dictionary => IsCreatable || Items.SurrogateOf(this) is not null,
             ShapeKind.Opaque => Type.IsValueType && Info?.Kind == JsonTypeInfoKind.Object,
             _ => Kind == ShapeKind.Leaf,
         };
@@ -94,51 +110,82 @@ internal sealed class Shape
                 && !type.Properties.Any(static one => one.IsExtensionData)
             );
 
-    /// <summary>The properties of an object in a message.</summary>
-    public Layout Layout => field ??= new(this);
+    /// <summary>Whether it is a class or a struct of the application, whose members JSON has one by one.</summary>
+    public bool IsApplicationObject => Kind == ShapeKind.Object && Declarations.IsOfApplication(Type);
 
-    private bool HasMembers => Info?.Kind == JsonTypeInfoKind.Object || (HasItems && Type.Name[0] != '<');
+    private bool IsOption => Type is { Namespace: "Microsoft.FSharp.Core", Name: "FSharpOption`1" or "FSharpValueOption`1" };
+
+    private bool HasMembers => (Info?.Kind == JsonTypeInfoKind.Object && !IsOption) || (HasItems && Type.Name[0] != '<');
+
+    private MethodEffects Callback => field ??= new(Type, Declarations.CallbackOf(Type));
 
     public Shape Of(Type type) => type == Type ? this : _all.Of(type);
 
-    /// <summary>The shapes that the JSON of this type can contain, this one first.</summary>
-    public List<Shape> Reachable(bool isState)
+    /// <summary>The shapes that a message of this type can contain, this one first.</summary>
+    public List<Shape> InMessages() => Reach(static shape => shape.MessageParts());
+
+    /// <summary>The shapes that a snapshot of this type can contain, this one first.</summary>
+    public List<Shape> InSnapshots() => Reach(static shape => shape.SnapshotParts());
+
+    public IEnumerable<Shape> MessageParts() => PartsOf(Sent.Where(static one => !one.HasConverter).Select(static one => one.Type));
+
+    public IEnumerable<Shape> SnapshotParts() =>
+        PartsOf(Stored.Where(static one => !one.HasConverter).Select(static one => one.StoredType));
+
+    public List<Shape> Reach(Func<Shape, IEnumerable<Shape>> partsOf)
     {
         List<Shape> found = [this];
         HashSet<Shape> seen = [this];
         for (var i = 0; i < found.Count; i++)
         {
-            found.AddRange(found[i].Parts(isState).Where(seen.Add));
+            found.AddRange(partsOf(found[i]).Where(seen.Add));
         }
 
         return found;
     }
 
-    public IEnumerable<Shape> Parts(bool isState) =>
+    /// <summary>Whether the type has other fields than those of some members, such as ignored ones.</summary>
+    public bool HasFieldsBeside(Member[] members) => Declarations.FieldsOf(Type).Except(members.Select(static one => one.Field)).Any();
+
+    /// <summary>Whether the application's <c>OnDeserialized</c> works with a field. Without its IL, it may work with each.</summary>
+    public bool IsRebuilt(FieldInfo field) =>
+        Type.IsAssignableTo(typeof(IJsonOnDeserialized))
+        && (!RuntimeFeature.IsDynamicCodeSupported || Callback.Writes.Contains(field) || Callback.Reads.Contains(field));
+
+    /// <summary>Whether the application's <c>OnDeserialized</c> assigns a field, as a time stamp does.</summary>
+    public bool IsStamped(FieldInfo? field) =>
+        Type.IsAssignableTo(typeof(IJsonOnDeserialized))
+        && (field is null || !RuntimeFeature.IsDynamicCodeSupported || Callback.Writes.Contains(field));
+
+    /// <summary>Whether a hand-written setter works with a field, so that JSON restores it through that property.</summary>
+    public bool IsSetIndirectly(FieldInfo field) =>
+        Array.Exists(Members, one =>
+            one is { Role: MemberRole.Settable, IsAutomatic: false, Field: null }
+            && new MethodEffects(Type, one.Setter) is var effects
+            && (effects.Writes.Contains(field) || effects.Reads.Contains(field) || !RuntimeFeature.IsDynamicCodeSupported)
+        );
+
+    /// <summary>Whether the type knows a name in JSON, if only as a computed or ignored member.</summary>
+    public bool Declares(string name) =>
+        Ignores(name) || Array.Exists(Members, one => IsSame(name, one.Name) || IsSame(name, one.StoredName));
+
+    /// <summary>Whether the application drops the JSON of a name on purpose, or takes each name as extension data.</summary>
+    public bool Ignores(string name) =>
+        Info!.Properties.Any(one => one.IsExtensionData || (one.Get is null && IsSame(name, one.Name)))
+        || Declarations
+            .FieldsOf(Type)
+            .Any(one => IsSame(name, Declarations.NameOf(one)) && Declarations.IsIgnored(Declarations.DeclarationOf(one)));
+
+    private static bool IsSame(string name, string other) => name.Equals(other, StringComparison.OrdinalIgnoreCase);
+
+    private IEnumerable<Shape> PartsOf(IEnumerable<Type> members) =>
         Kind switch
         {
             ShapeKind.Collection => [Item],
             ShapeKind.Dictionary => [Key!, Item],
-            ShapeKind.Object => (isState ? Stored : Sent)
-                .Where(static one => !one.HasConverter)
-                .Select(one => isState ? one.StoredType : one.Type)
-                .Concat(Derived.Select(static one => one.DerivedType))
-                .Select(Of),
+            ShapeKind.Object => members.Concat(Derived.Select(static one => one.DerivedType)).Select(Of),
             _ => [],
         };
-
-    /// <summary>Whether it is a dictionary whose keys can be neither the names of JSON properties, nor the first halves of pairs.</summary>
-    public bool HasUnwritableKeys(bool isState) =>
-        Key?.Kind is ShapeKind.Object or ShapeKind.Opaque && Items.SurrogateOf(this, isState) is null;
-
-    /// <summary>The value of a member in a new object.</summary>
-    public object? InitialValueOf(Member member) => Sample is { } sample ? Declarations.Try(() => member.GetStored(sample)) : null;
-
-    public bool HasInitialValue(Member member) =>
-        InitialValueOf(member) is { } initial && !initial.Equals(Declarations.DefaultOf(member.Type));
-
-    /// <summary>Whether the type has other fields than those of some members, such as ignored ones.</summary>
-    public bool HasFieldsBeside(Member[] members) => Declarations.FieldsOf(Type).Except(members.Select(static one => one.Field)).Any();
 
     /// <summary>Whether a hidden field is of a kind that a snapshot can store, all the way down to the items of its collections.</summary>
     private bool IsStorable() => IsReadable && Kind != ShapeKind.Opaque && (!HasItems || Item == this || Item.IsStorable());
@@ -146,8 +193,8 @@ internal sealed class Shape
     private bool CanRestore(Member member, Type type) =>
         member.Role switch
         {
-            MemberRole.Computed => false,
-            MemberRole.Hidden => !RebuildsItself && Of(type).IsStorable(),
+            MemberRole.Computed or MemberRole.Transient => false,
+            MemberRole.Hidden => !IsRebuilt(member.Field!) && Of(type).IsStorable(),
             MemberRole.Settable when member.Property is { Set: not null } or { AssociatedParameter: not null } => true,
             _ => member.HasConverter || Of(type).IsReadable,
         };
@@ -156,6 +203,7 @@ internal sealed class Shape
         Info?.Kind switch
         {
             _ when Type == typeof(object) => ShapeKind.Any,
+            not null when IsOption => ShapeKind.Leaf,
             JsonTypeInfoKind.Object when Declarations.IsOfApplication(Type) || IsTuple() => ShapeKind.Object,
             JsonTypeInfoKind.Enumerable => Type.IsAssignableTo(typeof(IEnumerable)) ? ShapeKind.Collection : ShapeKind.Leaf,
             JsonTypeInfoKind.Dictionary => ShapeKind.Dictionary,
@@ -169,34 +217,12 @@ internal sealed class Shape
     {
         if (HasItems)
         {
-            return Declarations.Try(() => JsonSerializer.Deserialize(Kind == ShapeKind.Dictionary ? "{}" : "[]", Info!)) is not null;
+            return Info!.CreateObject is not null
+                || Declarations.Try(() => JsonSerializer.Deserialize(Kind == ShapeKind.Dictionary ? "{}" : "[]", Info)) is not null;
         }
 
         var bound = Info!.Properties.Count(static one => one.AssociatedParameter is { IsMemberInitializer: false });
         return Info.CreateObject is not null
             || (Info.ConstructorAttributeProvider is ConstructorInfo constructor ? constructor.GetParameters().Length == bound : bound > 0);
-    }
-
-    private JsonDerivedType[] FindDerived()
-    {
-        if (Info?.PolymorphismOptions is { } declared)
-        {
-            return [.. declared.DerivedTypes];
-        }
-
-        if (Type.IsSealed || !Declarations.IsOfApplication(Type) || !TakesDiscriminator(this))
-        {
-            return [];
-        }
-
-        var named = _all.DerivedFrom(Type).Where(TakesDiscriminator).ToLookup(static one => one.Type.Name, static one => one.Type);
-        return
-        [
-            .. named.SelectMany(static same => same.Select(one => new JsonDerivedType(one, same.Skip(1).Any() ? one.FullName! : one.Name))),
-        ];
-
-        // In a polymorphic type, System.Text.Json reserves the names that start with a dollar sign.
-        static bool TakesDiscriminator(Shape shape) =>
-            shape.Kind == ShapeKind.Object && !shape.Info!.Properties.Any(static one => one.Name.StartsWith('$'));
     }
 }

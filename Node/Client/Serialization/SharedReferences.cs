@@ -1,4 +1,5 @@
 using System.Collections;
+using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization;
 
@@ -18,7 +19,12 @@ internal static class SharedReferences
         var open = new Stack<(Shape Shape, object? Value)>([(root, state)]);
         while (open.TryPop(out var next))
         {
-            if (next.Value is null || !(next.Shape.HasItems || next.Shape.Kind == ShapeKind.Object))
+            if (next is { Shape: { Optional: { } inner, HasConverter: false }, Value: { } option })
+            {
+                next = (inner, Declarations.Try(() => Items.PartOf(option, "Value")));
+            }
+
+            if (next.Value is null || Items.IsUnassigned(next.Value) || !(next.Shape.HasItems || next.Shape.Kind == ShapeKind.Object))
             {
                 continue;
             }
@@ -37,14 +43,30 @@ internal static class SharedReferences
         return false;
     }
 
+    /// <summary>A hand-written property and its field are both stored, so they count as two references.</summary>
+    private static IEnumerable<(Shape, object?)> MembersOf(Shape shape, object owner)
+    {
+        foreach (var member in shape.Stored)
+        {
+            var type = shape.Of(member.StoredType);
+            if (type is { Kind: ShapeKind.Leaf, Optional: null } || member.HasConverter)
+            {
+                continue;
+            }
+
+            yield return (type, member.Role == MemberRole.Filled ? member.GetKept(owner) : Declarations.Try(() => member.GetStored(owner)));
+            if (shape.Shadowed.Contains(member))
+            {
+                yield return (shape.Of(member.Field!.FieldType), member.Field.GetValue(owner));
+            }
+        }
+    }
+
     private static IEnumerable<(Shape, object?)> PartsOf(Shape shape, object value) =>
         shape.Kind switch
         {
-            ShapeKind.Object => from member in shape.Of(value.GetType()).Stored
-            let type = shape.Of(member.StoredType)
-            where type.Kind != ShapeKind.Leaf && !member.HasConverter
-            select (type, member.GetStored(value)),
-            _ when shape.Parts(isState: true).All(static one => one.Kind == ShapeKind.Leaf) => [],
+            ShapeKind.Object => MembersOf(shape.Of(value.GetType()), value),
+            _ when shape.SnapshotParts().All(static one => one is { Kind: ShapeKind.Leaf, Optional: null }) => [],
             ShapeKind.Dictionary => Items
                 .EntriesOf(value)
                 .SelectMany(entry => new (Shape, object?)[] { (shape.Key!, entry.Key), (shape.Item, entry.Value) }),

@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
+using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization;
 
@@ -12,53 +13,77 @@ internal static class TypeReview
     public const string Exemption = "If it holds no state, mark it with [JsonIgnore]";
 
     /// <summary>
-    /// Whether each value of exactly these types comes back from a message, so that none needs a round trip as its proof.
+    /// Whether a type is plain data: a message has each of its fields, and no code of the application stands between the two. Its members
+    /// have shapes of their own.
     /// </summary>
-    public static bool IsPlain(Shape root) => root.Reachable(isState: false).TrueForAll(IsPlainPart);
+    public static bool IsPlain(Shape shape) =>
+        shape.Kind switch
+        {
+            ShapeKind.Leaf => shape.Optional is null or { Kind: ShapeKind.Leaf },
+            ShapeKind.Any => true,
+            ShapeKind.Opaque => false,
+            ShapeKind.Object when shape.Type.IsAbstract => shape.IsReadable,
+            ShapeKind.Object => shape.IsCreatable
+                && Array.TrueForAll(shape.Derived, static one => one.TypeDiscriminator is not null)
+                && Array.TrueForAll(shape.Members, one => IsPlain(shape, one)),
+            _ => shape.IsCreatable && !Declarations.IsOfApplication(shape.Type) && !Items.IsOrderFragile(shape.Type),
+        };
+
+    /// <summary>Whether a converter, or a constructor without IL, takes part in a type's JSON.</summary>
+    public static bool HasUnseenCode(Shape shape) =>
+        shape.HasConverter
+        || Array.Exists(shape.Members, static one => one.HasConverter && !EnumNames.TakesNames(one.Property!.CustomConverter!))
+        || (!RuntimeFeature.IsDynamicCodeSupported && shape.IsApplicationObject && shape.Construction.Arguments.Length > 0);
 
     /// <summary>Whether a message could have NaN, an infinity, or the JSON of an application's converter.</summary>
     public static bool HasFloatsOrConverters(Shape root)
     {
         // Computed members are written too.
-        List<Shape> found = [root];
-        for (var i = 0; i < found.Count; i++)
-        {
-            var shape = found[i];
-            var isSafeLeaf =
+        var written = root.Reach(static shape =>
+            shape.MessageParts().Concat(shape.Members.Where(static one => one.Property is not null).Select(one => shape.Of(one.Type)))
+        );
+        return root.Info!.Options.Converters.Count > 0
+            || written.Exists(static shape =>
+                !(shape.HasItems || shape.Kind == ShapeKind.Object || IsSafeLeaf(shape))
+                || Array.Exists(shape.Members, static one => one.HasConverter)
+            );
+
+        static bool IsSafeLeaf(Shape shape) =>
+            shape.Kind == ShapeKind.Leaf
+            && (
                 shape.Type.IsEnum
                 || (
                     shape.Type is { Namespace: "System", IsGenericType: false }
                     && shape.Name is not (nameof(Double) or nameof(Single) or nameof(Half))
-                );
-            if (
-                !(shape.HasItems || shape.Kind == ShapeKind.Object || (shape.Kind == ShapeKind.Leaf && isSafeLeaf))
-                || Array.Exists(shape.Members, static one => one.HasConverter)
-            )
-            {
-                return true;
-            }
-
-            var written = shape.Members.Where(static one => one.Property is not null).Select(one => shape.Of(one.Type));
-            found = [.. found.Union(shape.Parts(isState: false)).Union(written)];
-        }
-
-        return root.Info!.Options.Converters.Count > 0;
+                )
+            );
     }
 
-    /// <summary>A hash that changes with the names and types of the members, and with the numbers of the enums.</summary>
-    public static ulong SchemaOf(Shape root, bool isState)
+    /// <summary>A hash that changes with the names and types of some members, and with the numbers of the enums.</summary>
+    public static ulong SchemaOf(List<Shape> all, Func<Shape, IEnumerable<(string Name, Type Type)>> membersOf)
     {
-        var all = root.Reachable(isState);
-        var members =
-            from shape in all
-            from member in isState ? shape.Stored : shape.Members
-            select $"{shape.Name}.{member.Name}:{member.StoredType}";
+        var members = from shape in all from member in membersOf(shape) select $"{shape.Name}.{member.Name}:{member.Type}";
         return JsonDigest.Hash(string.Join(' ', members.Order(StringComparer.Ordinal).Append(EnumNames.Describe(EnumNames.Among(all)))));
     }
 
-    /// <summary>Describes the members that may lose data, depending on their values and on what they are for.</summary>
-    public static IEnumerable<string> FindRisks(Shape root, bool isState) =>
-        FindRiskyMembers(root, isState).Concat(RuntimeFeature.IsDynamicCodeSupported ? [] : UnseenFields.Find(root, isState));
+    /// <summary>Describes the members of a message whose types JSON does not bring back.</summary>
+    public static IEnumerable<string> FindMessageRisks(Shape root) =>
+        FindRisks(root.InMessages(), static (owner, member) =>
+            member.Property is null || member.IsOneWay ? null : FindRisk(owner, member, Items.SurrogateOf)
+        );
+
+    /// <summary>Describes the members of a state whose types JSON does not bring back.</summary>
+    public static IEnumerable<string> FindStateRisks(Shape root) =>
+        FindRisks(root.InSnapshots(), static (owner, member) =>
+            member.Property is null ? null : FindRisk(owner, member, Items.StoredSurrogateOf)
+        );
+
+    /// <summary>Describes the subclasses whose stored names depend on one another.</summary>
+    public static IEnumerable<string> FindNamesakes(IEnumerable<Shape> all) =>
+        from shape in all
+        from same in shape.Subclasses.Namesakes.GroupBy(static one => one.Name)
+        select $"{string.Join(" and ", same.Select(static one => one.FullName))} are stored with their full names, because both are called {same.Key}; "
+            + $"give each a stable name with AddJsonSubclass<{shape.Name}, T>, and the older one the name \"{same.Key}\"";
 
     /// <exception cref="InvalidOperationException">A JSON machine has a field beside its state that can change.</exception>
     [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = Declarations.Unchecked)]
@@ -91,78 +116,65 @@ internal static class TypeReview
             && !field.FieldType.Name.Contains("ReadOnly", StringComparison.Ordinal)
         );
 
-    private static IEnumerable<string> FindRiskyMembers(Shape root, bool isState) =>
-        from shape in root.Reachable(isState)
-        where shape.Kind == ShapeKind.Object && !shape.Type.IsAbstract
-        from member in shape.Members
-        let risk = FindRisk(shape, member, isState)
-        where risk is not null
-        select $"{shape.Name}.{member.SourceName} {risk}. If it holds no data, mark it with [JsonIgnore]";
-
-    private static string? FindRisk(Shape owner, Member member, bool isState)
+    private static IEnumerable<string> FindRisks(List<Shape> all, Func<Shape, Member, string?> find)
     {
-        if (member.Role == MemberRole.Computed || member.HasConverter || member.Property is { IsExtensionData: true })
+        var risks =
+            from shape in all
+            where shape.Kind == ShapeKind.Object && !shape.Type.IsAbstract
+            from member in shape.Members
+            let risk = find(shape, member)
+            where risk is not null
+            select $"{shape.Name}.{member.SourceName} {risk}";
+        return risks.Concat(RuntimeFeature.IsDynamicCodeSupported ? [] : UnseenFields.Find(all));
+    }
+
+    private static string? FindRisk(Shape owner, Member member, Func<Shape, Type?> surrogateOf)
+    {
+        var isToolWithoutData = member.Role != MemberRole.Settable && Declarations.IsTool(member.Type);
+        if (
+            member.Role is MemberRole.Computed or MemberRole.Filled
+            || member.HasConverter
+            || member.Property!.IsExtensionData
+            || isToolWithoutData
+        )
         {
             return null;
         }
 
-        var isRestored = (isState ? owner.Stored : owner.Sent).Contains(member);
-        if (member.Role == MemberRole.Hidden)
+        // A getter over a field with another name may only show a cache.
+        var shape = owner.Of(member.Type);
+        if (
+            member.StoredName != member.Name
+            || (Declarations.IsTool(member.Type) && member.Property is { Set: null, AssociatedParameter: null })
+        )
         {
-            return isRestored || MayBeRebuilt(owner, member)
-                ? null
-                : "is not in the JSON; give it a public property of a type that JSON supports";
+            return null;
         }
 
-        var shape = owner.Of(member.Type);
+        if (UnsupportedMembers.OfKeys(shape, surrogateOf(shape)) is { } keys)
+        {
+            return $"{keys.Problem}; {keys.Remedy}";
+        }
+
         return (shape.HasItems ? shape.Item : shape) switch
         {
-            _ when !isRestored && Declarations.IsTool(member.Type) => null,
-            _ when shape.HasUnwritableKeys(isState) =>
-                $"has keys of the type {shape.Key!.Name}, which JSON cannot write; use another type, or add a JsonConverter",
             { Kind: ShapeKind.Any } => "has the type object, so it comes back as a JsonElement; declare its real type, or JsonElement",
-            { IsReadable: false } item => $"has the type {item.Name}, which JSON cannot read; use another type, or add a JsonConverter",
+            { IsReadable: false, IsApplicationObject: true } item =>
+                $"has the type {item.Name}, which has no known subclass; register one with AddJsonSubclass",
+            { IsReadable: false } item => $"has the type {item.Name}, which JSON cannot read; {Loss.AddConverter} for it",
             _ => null,
         };
     }
 
-    private static bool MayBeRebuilt(Shape owner, Member hidden) =>
-        hidden.IsNamedAsCache
-        || owner.SetsHiddenFields
-        || (!hidden.Field!.IsInitOnly && Declarations.DefaultOf(hidden.Type) is null && owner.InitialValueOf(hidden) is null);
-
-    private static bool IsPlainPart(Shape shape) =>
-        shape.Kind switch
-        {
-            ShapeKind.Leaf or ShapeKind.Any => true,
-            ShapeKind.Opaque => false,
-            ShapeKind.Object => Array.TrueForAll(shape.Derived, static one => one.TypeDiscriminator is not null)
-                && shape.Info!.PolymorphismOptions
-                    is null
-                        or { UnknownDerivedTypeHandling: JsonUnknownDerivedTypeHandling.FailSerialization }
-                && (
-                    shape.Type.IsAbstract
-                        ? shape.IsReadable
-                        : shape.IsCreatable
-                            && Array.TrueForAll(shape.Members, one => IsPlain(shape, one))
-                            && !Construction.ChangesArguments(shape)
-                ),
-            _ => shape.IsCreatable && !Declarations.IsOfApplication(shape.Type) && !IsOrderFragile(shape),
-        };
-
-    private static bool IsOrderFragile(Shape shape) =>
-        shape.Name.Contains("Stack", StringComparison.Ordinal) || shape.Name.Contains("Sorted", StringComparison.Ordinal);
-
     private static bool IsPlain(Shape owner, Member member) =>
         member switch
         {
-            { Role: MemberRole.Computed } => RuntimeFeature.IsDynamicCodeSupported,
+            // Without metadata, or in a base class of .NET, any getter can hide a field.
+            { Role: MemberRole.Computed } => RuntimeFeature.IsDynamicCodeSupported
+                && Declarations.IsOfApplication(member.Getter?.DeclaringType ?? owner.Type),
+            { IsOneWay: true } => true,
             { Property.ObjectCreationHandling: JsonObjectCreationHandling.Populate } => false,
-
-            // A hand-written constructor can change its argument. That of a positional record sets a public init property.
-            { Property.AssociatedParameter: not null, Setter: not { IsPublic: true } } => member.Property.AttributeProvider
-                is not MemberInfo
-                || !Declarations.IsOfApplication(owner.Type),
-            _ => member.IsAutomatic && owner.Sent.Contains(member),
+            { Property.AssociatedParameter: not null } when !owner.IsApplicationObject => true,
+            _ => member.IsAutomatic && owner.Sent.Contains(member) && !owner.Construction.MayChange(member),
         };
 }

@@ -1,6 +1,6 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization;
 
@@ -9,15 +9,14 @@ namespace Wetware.Client.Serialization;
 /// A class with one known long needs 8 bytes. If its objects have 16, there is another field. A small one can hide in the padding, so the
 /// absence of a finding proves nothing.
 /// </remarks>
-[UnconditionalSuppressMessage("Trimming", "IL2067", Justification = "JSON makes objects of the type.")]
 internal static class UnseenFields
 {
     public const string Remedy =
         "keep data in public auto-properties with setters, or keep a type's metadata with "
         + "[DynamicDependency(DynamicallyAccessedMemberTypes.All, typeof(T))] on its constructor";
 
-    public static IEnumerable<string> Find(Shape root, bool isState) =>
-        from shape in root.Reachable(isState)
+    public static IEnumerable<string> Find(IEnumerable<Shape> all) =>
+        from shape in all
         where shape is { Kind: ShapeKind.Object, Type.IsAbstract: false } && Declarations.IsOfApplication(shape.Type)
         where IsLargerThan(shape.Type, KnownFieldsOf(shape))
         select $"{shape.Name} has a field that Native AOT hides; {Remedy}";
@@ -56,22 +55,15 @@ internal static class UnseenFields
         }
 
         // The smallest object has room for one pointer.
-        return Declarations.Try(() => RuntimeHelpers.GetUninitializedObject(type)) is { } blank
-            ? BytesOfCopy(blank) - BytesOfCopy(new()) + nint.Size
-            : 0;
+        return Declarations.Try(() => Declarations.Blank(type)) is { } blank ? BytesOfCopy(blank) - BytesOfCopy(new()) + nint.Size : 0;
     }
 
-    [SuppressMessage("Usage", "CA1816", Justification = "No constructor has made the objects, so they have nothing to release.")]
     private static long BytesOfCopy(object blank)
     {
         // The first copy also fills the caches of the runtime.
-        GC.SuppressFinalize(blank);
-        GC.SuppressFinalize(Clone(blank));
+        _ = Declarations.Clone(blank);
         var before = GC.GetAllocatedBytesForCurrentThread();
-        GC.SuppressFinalize(Clone(blank));
+        _ = Declarations.Clone(blank);
         return GC.GetAllocatedBytesForCurrentThread() - before;
     }
-
-    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = nameof(MemberwiseClone))]
-    private static extern object Clone(object original);
 }

@@ -67,6 +67,12 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
     /// <inheritdoc cref="MachineContext.ReadsWhole"/>
     public bool ReadsWhole { get; init; }
 
+    /// <summary>
+    /// In a client's request: whether Wetware has written the command from the application's type, so that it has each member of that type.
+    /// It shares its flag with <see cref="ReadsWhole"/>, which only log entries have. Earlier releases ignore it.
+    /// </summary>
+    public bool IsTyped { get; init; }
+
     /// <summary>The <see cref="CommandFingerprint"/> of a command with an idempotency key; 0 if its bytes are compared instead.</summary>
     public ulong Fingerprint { get; init; }
 
@@ -122,9 +128,9 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
             tag = tag with { RejectsBadEffects = true };
         }
 
-        if ((flags & ReadsWholeFlag) != 0)
+        if (((int)status & ReadsWholeFlag) != 0)
         {
-            tag = tag with { ReadsWhole = true };
+            tag = kind == MachineRequestKind.Admitted ? tag with { ReadsWhole = true } : tag with { IsTyped = true };
         }
 
         return tag.Version > 0 && command.Length <= MachineLimits.CommandBytesMax;
@@ -153,7 +159,7 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
         var item = output.GetSpan(MachineRequest.ItemBytes + fieldBytes + command.Length);
         item[0] = (byte)((fieldBytes > 0 ? HasFieldsFlag : 0) | (IsValidated ? ValidatedFlag : 0) | (MarksReplay ? MarksReplayFlag : 0));
         item[0] |= (byte)((RejectsBadEffects ? RejectsBadEffectsFlag : 0) | (UsesRecordLog && Key != UInt128.Zero ? RecordLogFlag : 0));
-        item[0] |= (byte)(ReadsWhole ? ReadsWholeFlag : 0);
+        item[0] |= (byte)(ReadsWhole || IsTyped ? ReadsWholeFlag : 0);
         BinaryPrimitives.WriteInt32LittleEndian(item[1..], fieldBytes + command.Length);
         var body = item[MachineRequest.ItemBytes..];
         if (fieldBytes > 0)

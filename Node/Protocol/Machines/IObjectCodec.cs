@@ -11,6 +11,9 @@ internal interface IObjectCodec
     /// </summary>
     bool IsWhole { get; set; }
 
+    /// <summary>Whether the log has reached <see cref="FeatureLevel.JudgedFields"/>. Replicated, because any entry can fire a timer.</summary>
+    bool JudgesFields { get; set; }
+
     /// <summary>Whether the application computes the digest itself.</summary>
     bool HasOwnDigest { get; }
 
@@ -20,14 +23,19 @@ internal interface IObjectCodec
     /// </summary>
     bool HasOwnOptions { get; }
 
-    /// <summary>Validates the commands that will be read whole. Safe for concurrent use.</summary>
-    ICommandValidator WholeValidator { get; }
+    /// <summary>Takes the warnings about what values lose, in the place of the host's log.</summary>
+    Action<string>? Warn { get; set; }
+
+    /// <summary>Returns the validator of the commands that will be read whole, by the rules of a cluster level. Safe for concurrent use.</summary>
+    ICommandValidator ValidatorAt(int level);
 
     /// <summary>Returns a command as a client below that level would have written it. Safe for concurrent use.</summary>
     ReadOnlySpan<byte> ToEarlierFormat(ReadOnlySpan<byte> command);
 
-    /// <summary>Returns a valid command with all that a later build needs to read it. Safe for concurrent use.</summary>
-    ReadOnlySpan<byte> ToWholeFormat(ReadOnlySpan<byte> command);
+    /// <summary>Returns a command with all that a later build needs to read it. Safe for concurrent use.</summary>
+    /// <param name="command">The command.</param>
+    /// <param name="mayBeForeign">Whether it is accepted although it looks as if one of its members had been renamed.</param>
+    ReadOnlySpan<byte> ToWholeFormat(ReadOnlySpan<byte> command, bool mayBeForeign);
 
     /// <summary>Returns the <see cref="CommandFingerprint"/> of a valid command. Safe for concurrent use.</summary>
     ulong FingerprintOf(ReadOnlySpan<byte> command);

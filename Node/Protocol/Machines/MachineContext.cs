@@ -47,8 +47,11 @@ public abstract class MachineContext
     /// </summary>
     internal virtual bool RejectsBadReplies => false;
 
-    /// <summary>Whether the command was validated by <see cref="IObjectCodec.WholeValidator"/>, and must be read in the same way.</summary>
+    /// <summary>Whether the command was validated by <see cref="IObjectCodec.ValidatorAt"/>, and must be read in the same way.</summary>
     internal bool ReadsWhole { get; set; }
+
+    /// <summary>The cluster level by whose rules the commands of the entry were validated; 0 if the entry does not name it.</summary>
+    internal uint EntryLevel { get; set; }
 
     /// <summary>
     /// Whether the bytes of the next reply or message enter the checksum. An <see cref="IObjectCodec"/> hashes members instead.

@@ -8,6 +8,9 @@ namespace Wetware.Protocol.Machines;
 /// </summary>
 internal static class MachineRequests
 {
+    /// <summary>In an entry with commands, the cluster level is in the account's bits from this one on.</summary>
+    private const int LevelShift = 16;
+
     /// <summary>Advances the clock. <c>level</c> is the cluster level that the proposer knows.</summary>
     public static MachineRequest Tick(int level) => new(MachineRequestKind.Tick, Account: LevelFrom(FeatureLevel.RejectedEffects, level));
 
@@ -21,7 +24,18 @@ internal static class MachineRequests
     public static MachineRequest Consuming(MachineRequestKind kind) => new(kind, Account: 1);
 
     /// <summary>Whether a request is from <see cref="Consuming"/>.</summary>
-    public static bool IsConsuming(this in MachineRequest request) => request is { HasCommands: true, Account: 1 };
+    public static bool IsConsuming(this in MachineRequest request) => request.HasCommands && (ushort)request.Account == 1;
+
+    /// <summary>The header of the log entry for a request whose commands have been validated by the rules of a cluster level.</summary>
+    public static MachineRequest Admitted(in MachineRequest request, int level) =>
+        request with
+        {
+            Kind = MachineRequestKind.Admitted,
+            Account = (ushort)request.Account | (LevelFrom(FeatureLevel.JudgedFields, level) << LevelShift),
+        };
+
+    /// <summary>In an entry from <see cref="Admitted"/>: its level; 0 below <see cref="FeatureLevel.JudgedFields"/>.</summary>
+    public static uint ValidatedLevel(this in MachineRequest request) => request.Account >> LevelShift;
 
     /// <summary>Opens a command session. The node that passes the request on names the account.</summary>
     public static MachineRequest OpenSession(ulong secret, uint account = 0) =>

@@ -64,8 +64,8 @@ public static class MachineServiceCollectionExtensions
         StartCheck.Add(services, Check);
         return services.AddSingleton(added);
 
-        static IReplicatedMachine Create(IServiceProvider provider) =>
-            WithJson(ActivatorUtilities.CreateInstance<TMachine>(provider), provider);
+        IReplicatedMachine Create(IServiceProvider provider) =>
+            WithJson(ActivatorUtilities.CreateInstance<TMachine>(provider), name, provider);
 
         void Check(IServiceProvider provider)
         {
@@ -102,9 +102,9 @@ public static class MachineServiceCollectionExtensions
             Machines = [.. options.Machines, .. provider.GetServices<Added>().Select(one => one.Bind(provider))],
         };
 
-    private static IReplicatedMachine WithJson(IReplicatedMachine machine, IServiceProvider provider)
+    private static IReplicatedMachine WithJson(IReplicatedMachine machine, string name, IServiceProvider provider)
     {
-        (machine as IJsonMachine)?.Use(WetwareBuilder.JsonOf(provider));
+        (machine as IJsonMachine)?.Use(DeclaredJson.Of(provider), DeclaredJson.LogOf(provider, $"machine '{name}'"));
         return machine;
     }
 
@@ -112,11 +112,11 @@ public static class MachineServiceCollectionExtensions
     {
         var machine = registration.Create();
         var name = (machine as ITypedMachine<object, object>)?.ContractName;
-        string[] risks = [.. (machine as IJsonMachine)?.FindRisks() ?? []];
+        var report = (machine as IJsonMachine)?.Review();
         _ = MachineInstance.Dispose(machine);
-        if (machine is IJsonMachine)
+        if (report is not null)
         {
-            WetwareBuilder.ReportRisks(provider, $"machine '{registration.Name}'", risks);
+            DeclaredJson.Report(provider, $"machine '{registration.Name}'", report);
         }
 
         if (name is not null && name != registration.Name)

@@ -40,16 +40,16 @@ public sealed class DeclaredValueTests
 
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
         builder.Configuration.AddInMemoryCollection([new("Wetware:Strict", "true"), new("Wetware:Join", $"{copies.Node.Addresses[0]}")]);
-        builder.AddWetwareClient().AddQueue<Cents>("q");
+        builder.AddWetwareClient().AddQueue<Box<object>>("q");
         using var strict = builder.Build();
         var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => strict.StartAsync(Stop));
-        Assert.Contains("Cents._cents", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("Box.Value has the type object", failure.Message, StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_message_that_looks_renamed_is_logged_and_only_a_strict_host_refuses_it(bool isStrict)
+    public async Task A_message_with_data_for_no_member_is_delivered_and_logged(bool isStrict)
     {
         await using var copies = new Copies { IsStrict = isStrict };
         using var log = new Warnings();
@@ -61,11 +61,8 @@ public sealed class DeclaredValueTests
         var queue = await copies.Queues.FindAsync("q", Stop);
         await queue.PublishAsync("""{"Id":"a","Amount":40}"""u8.ToArray(), default, Stop);
         await Eventually.TrueAsync(async () => (await copies.Queues.DescribeAsync("q", Stop)).Stats.Open == 0);
-        Assert.Equal(isStrict ? 0UL : 1UL, (await copies.Queues.DescribeAsync("q", Stop)).Stats.Acked);
-        Assert.Equal(
-            isStrict ? 0 : 1,
-            log.Lines.Count(static line => line.Contains("may lose a value: Bill.Amount is gone", StringComparison.Ordinal))
-        );
+        Assert.Equal(1UL, (await copies.Queues.DescribeAsync("q", Stop)).Stats.Acked);
+        Assert.Equal(1, log.Lines.Count(static line => line.Contains("no place for the stored Bill.Amount", StringComparison.Ordinal)));
     }
 
     [Fact]

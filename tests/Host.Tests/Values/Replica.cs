@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
 using Wetware.Client;
+using Wetware.Client.Serialization;
 using Wetware.Protocol;
 using Wetware.Protocol.Machines;
 using Wetware.Queue.Applications;
@@ -19,19 +20,25 @@ internal sealed class Replica
         _build = new("m", create);
         Core = new(_build);
         Level = level;
+        Codec.Warn = Warnings.Add;
     }
 
-    public MachineCore Core { get; private set; }
+    public MachineCore Core { get; }
 
     public int Level { get; set; }
 
     public ulong Session { get; set; }
 
+    /// <summary>Whether its commands are those of a typed client, and not those of HTTP.</summary>
+    public bool IsTyped { get; set; }
+
+    public List<string> Warnings { get; } = [];
+
     public IObjectCodec Codec => ((IObjectMachine)Core.Machine).Codec!;
 
     public string? Loss => Codec.TryVerify(int.MaxValue, out var loss) ? loss : "too large";
 
-    public static Replica Start(Func<IReplicatedMachine> create, int level = FeatureLevel.WholeValues)
+    public static Replica Start(Func<IReplicatedMachine> create, int level = FeatureLevel.JudgedFields)
     {
         var replica = new Replica(create, level);
         replica.Apply(MachineRequests.Switch(1, level).Encode());
@@ -47,24 +54,24 @@ internal sealed class Replica
     public static byte[] Write<T>(T value, PayloadJson? json = null)
     {
         var bytes = new ArrayBufferWriter<byte>();
-        (json ?? PayloadJson.Default).SerializerOf<T>(isCall: true).Serialize(value, bytes);
+        (json ?? PayloadJson.Default).SerializerOf<T>(JsonUse.Request).Serialize(value, bytes);
         return bytes.WrittenSpan.ToArray();
     }
 
     public static T Read<T>(ReadOnlySpan<byte> bytes, PayloadJson? json = null) =>
-        (json ?? PayloadJson.Default).SerializerOf<T>(isCall: true).Deserialize(bytes);
+        (json ?? PayloadJson.Default).SerializerOf<T>(JsonUse.Request).Deserialize(bytes);
 
     /// <summary>Writes a value as a queue does.</summary>
-    public static (byte[] Payload, ReadOnlyMemory<byte> Headers) Enqueue<T>(T value, PayloadJson? json = null)
+    public static (byte[] Payload, ReadOnlyMemory<byte> Headers) Enqueue<T>(T value, PayloadJson? json = null, LossLog? log = null)
     {
         var bytes = new ArrayBufferWriter<byte>();
-        var serializer = (json ?? PayloadJson.Default).SerializerOf<T>();
+        var serializer = (json ?? PayloadJson.Default).SerializerOf<T>(log: log);
         serializer.Serialize(value, bytes);
         return (bytes.WrittenSpan.ToArray(), serializer.Whole!.Enums.Header?.AddTo(default, int.MaxValue) ?? default);
     }
 
-    public static T Dequeue<T>((byte[] Payload, ReadOnlyMemory<byte> Headers) message, PayloadJson? json = null) =>
-        (json ?? PayloadJson.Default).SerializerOf<T>().Read(message.Payload, message.Headers);
+    public static T Dequeue<T>((byte[] Payload, ReadOnlyMemory<byte> Headers) message, PayloadJson? json = null, LossLog? log = null) =>
+        (json ?? PayloadJson.Default).SerializerOf<T>(log: log).Read(message.Payload, message.Headers);
 
     public ulong OpenSession() => BinaryPrimitives.ReadUInt64LittleEndian(Apply(MachineRequests.OpenSession(7).Encode()).AsSpan(1));
 
@@ -94,7 +101,7 @@ internal sealed class Replica
         var body = new ArrayBufferWriter<byte>();
         for (var i = 0; i < count; i++)
         {
-            (CommandTag.Plain with { Key = key }).Write(body, command);
+            (CommandTag.Plain with { Key = key, IsTyped = IsTyped }).Write(body, command);
         }
 
         var request = new MachineRequest(MachineRequestKind.ExecuteTagged, Session, (ulong)_log.Count).Encode(body.WrittenSpan);
@@ -129,7 +136,7 @@ internal sealed class Replica
         Core.Capture(out _)(snapshot);
         snapshot.Position = 0;
         var next = new Replica(create ?? _build.Create, Level) { Session = Session, _log = [.. _log] };
-        next.Core = MachineCore.Load(next._build, snapshot);
+        next.Core.Restore(snapshot);
         return next;
     }
 }

@@ -53,11 +53,11 @@ public sealed class ShapeTableTests
         new Row<IEvent>(static (n, _) => new Opened(n), static v => v),
         new Row<List<Figure>>(static (n, _) => [new Circle(n), new Ring(n, 2)], static v => v),
         new Row<Declared>(static (n, _) => new Listed(n), static v => v),
-        new Row<Nameless>(static (n, _) => new Unnamed(n), static v => v, messageRefusal: "Unnamed", stateRefusal: "Unnamed"),
+        new Row<Nameless>(static (n, _) => new Unnamed(n), static v => v, messageWarning: "Unnamed", stateRefusal: "Unnamed"),
         new Row<Box<Notice>>(
             static (n, _) => new() { Value = new Generic<int>(n) },
             static v => v.Value,
-            messageRefusal: "Value is a Generic",
+            messageWarning: "Value is a Generic",
             stateRefusal: "Value is a Generic"
         ),
         new Row<Factory>(static (_, s) => Factory.Of(s), static v => v.Name),
@@ -155,7 +155,7 @@ public sealed class ShapeTableTests
             static (n, _) => new(DateTimeOffset.UnixEpoch.AddDays(n).ToOffset(new(2, 0, 0)), new(n), new(2030, 1, 1), new("urn:b")),
             static v => v
         ),
-        new Row<Box<string>>(static (_, s) => new() { Value = s + "😀"[..1] }, static v => v.Value, messageRefusal: "Value has half"),
+        new Row<Box<string>>(static (_, s) => new() { Value = s + "😀"[..1] }, static v => v.Value, messageWarning: "Value has half"),
         new Row<Tree>(static (n, _) => new(n, new(1, null)), static v => v),
         new Row<Parent>(
             static (n, _) => new Parent(n).Grow(),
@@ -189,7 +189,8 @@ public sealed class ShapeTableTests
         Func<int, string, T> make,
         Func<T, object?> observe,
         string? messageRefusal = null,
-        string? stateRefusal = null
+        string? stateRefusal = null,
+        string? messageWarning = null
     ) : IRow
     {
         public string Name => typeof(T).ToString().Replace($"{typeof(IRow).Namespace}.", "", StringComparison.Ordinal);
@@ -211,6 +212,15 @@ public sealed class ShapeTableTests
 
         private void CheckMessages(PayloadJson json, T value)
         {
+            if (messageWarning is not null)
+            {
+                List<string> warnings = [];
+                Replica.Enqueue(value, json, new(warnings.Add));
+                Assert.Contains(messageWarning, Assert.Single(warnings), StringComparison.Ordinal);
+                Assert.Throws<Core.WetwareException>(() => Replica.Enqueue(value, json, new(warnings.Add, static () => true)));
+                return;
+            }
+
             if (messageRefusal is not null)
             {
                 Assert.Contains(
@@ -218,15 +228,12 @@ public sealed class ShapeTableTests
                     Assert.ThrowsAny<Exception>(() => Replica.Write(value, json)).Message,
                     StringComparison.Ordinal
                 );
-                foreach (var publishes in new[] { false, true })
-                {
-                    // Only the command fails, and the machine goes on.
-                    var source = Start<int>(json, _ => value, publishes);
-                    var failure = Assert.Throws<InvalidOperationException>(() => source.Execute(Replica.Write(0)));
-                    Assert.Contains("cannot be serialized", failure.Message, StringComparison.Ordinal);
-                    source.Checkpoint();
-                }
 
+                // Only the command fails, and the machine goes on.
+                var source = Start<int>(json, _ => value, publishes: false);
+                var failure = Assert.Throws<InvalidOperationException>(() => source.Execute(Replica.Write(0)));
+                Assert.Contains("cannot be serialized", failure.Message, StringComparison.Ordinal);
+                source.Checkpoint();
                 return;
             }
 

@@ -15,14 +15,16 @@ public sealed class ValueLimitTests
     [Fact]
     public void A_value_that_cannot_be_written_is_refused_with_its_path_and_a_remedy()
     {
-        Assert.Matches(@"^Box.Value\[\].Mean throws InvalidOperationException.*JsonIgnore", Refusal<Grades[]>([new([1]), new([])]));
         Assert.Matches("^Box.Value has the type IPAddress.*JsonConverter", Refusal(IPAddress.Loopback));
         Assert.Matches("^Box.Value has the type Type.*JsonConverter", Refusal(typeof(int)));
         Assert.Matches("^Box.Value has keys of the type Cell.*JsonConverter", Refusal(new Dictionary<Cell, int> { [new(1, 2)] = 3 }));
-        Assert.Equal(2, Replica.Read<Grades>(Replica.Write(new Grades([1, 3]))).Mean);
 
         static string Refusal<T>(T value) => Assert.Throws<WetwareException>(() => Replica.Write(new Box<T> { Value = value })).Message;
     }
+
+    [Fact]
+    public void A_getter_that_throws_is_left_out() =>
+        Assert.Equal("""[{"All":[1,3],"Mean":2},{"All":[]}]"""u8, Replica.Write<Grades[]>([new([1, 3]), new([])]));
 
     [Fact]
     public void The_exception_of_a_callback_stays_as_it_is() =>
@@ -31,8 +33,8 @@ public sealed class ValueLimitTests
     [Fact]
     public void Only_keys_that_cannot_be_written_are_a_risk()
     {
-        Assert.Matches("keys of the type Cell", Assert.Single(PayloadJson.Default.FindRisks(typeof(Box<Dictionary<Cell, int>>))));
-        Assert.Empty(PayloadJson.Default.FindRisks(typeof(Box<Dictionary<Guid, Cell>>)));
+        Assert.Matches("keys of the type Cell", Assert.Single(PayloadJson.Default.Review([typeof(Box<Dictionary<Cell, int>>)]).Risks));
+        Assert.Empty(PayloadJson.Default.Review([typeof(Box<Dictionary<Guid, Cell>>)]).Risks);
     }
 
     [Theory]

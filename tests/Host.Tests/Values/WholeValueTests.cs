@@ -59,6 +59,7 @@ public sealed class WholeValueTests
     [Theory]
     [InlineData(ClusterLevel.Eighth)]
     [InlineData(ClusterLevel.Ninth)]
+    [InlineData(ClusterLevel.Tenth)]
     public void A_retry_of_an_earlier_client_is_a_repeat_and_another_command_is_not(int level)
     {
         var replica = Replica.Start(static () => new Echo<Colored, int>(static _ => 1), level);
@@ -122,6 +123,7 @@ public sealed class WholeValueTests
     [Theory]
     [InlineData(ClusterLevel.Eighth)]
     [InlineData(ClusterLevel.Ninth)]
+    [InlineData(ClusterLevel.Tenth)]
     public void A_rename_is_refused_with_both_names_and_its_remedies_work(int level)
     {
         var replica = Holding(new First("a", 2), level);
@@ -169,36 +171,72 @@ public sealed class WholeValueTests
     }
 
     [Fact]
-    public void Only_a_member_that_may_lose_data_is_a_risk()
+    public void The_start_tells_which_types_are_not_plain_data_and_a_private_field_is_no_risk()
     {
-        Assert.StartsWith("Cents._cents", Assert.Single(PayloadJson.Default.FindRisks(typeof(List<Cents>))), StringComparison.Ordinal);
-        Assert.Empty(PayloadJson.Default.FindRisks(typeof(Cents), isState: true));
-        Assert.Empty(PayloadJson.Default.FindRisks(typeof((Cached, Lazily, Ignores, Tools, OverField, Accessors, Figure))));
+        var report = PayloadJson.Default.Review([
+            typeof((Cached, Lazily, Ignores, Tools, OverField, Accessors, Figure)),
+            typeof(List<Cents>),
+        ]);
+        Assert.Empty(report.Risks);
+        Assert.Equal(["Accessors", "Cached", "Cents", "Lazily", "OverField", "Tools"], report.NotPlain.Order(StringComparer.Ordinal));
+        Assert.Empty(
+            PayloadJson.Default.Review([typeof((Plain, Unsealed, Inits, Money, Basket, Notice, Colored))], typeof(Box<Tree>)).NotPlain
+        );
     }
 
     [Fact]
     public void A_rename_is_refused_if_the_member_starts_empty_and_a_parameter_keeps_its_name()
     {
         const string Error = "Retitled.Name is gone and Retitled.Title is new";
-        Says<FormatException>(Error, static () => Replica.Dequeue<Retitled>(Replica.Enqueue(new First("a", 2))));
+        Says<InvalidOperationException>(Error, static () => Command<Retitled>(Replica.Write(new First("a", 2))));
         Says<MachineStoppedException>(Error, static () => ReloadAs<Retitled>(Holding(new First("a", 2), ClusterLevel.Ninth)));
         Assert.Equal("a", Replica.Dequeue<Retitled>(Replica.Enqueue(new Retitled("a", 2))).Title);
     }
 
-    [Fact]
-    public void A_rename_in_a_message_is_refused_with_both_names_and_its_remedies_work()
+    [Theory]
+    [InlineData(ClusterLevel.Ninth)]
+    [InlineData(ClusterLevel.Tenth)]
+    public void A_rename_in_a_typed_command_is_refused_with_both_names_and_its_remedies_work(int level)
     {
-        var message = Replica.Enqueue(new First("a", 2));
-        Says<FormatException>("Renamed.Count is gone and Renamed.Total is new", () => Replica.Dequeue<Renamed>(message));
-        Says<FormatException>("Renamed.Count is gone", () => Replica.Dequeue<Renamed>(message));
-        Says<FormatException>("Renamed.Count is gone", static () =>
-            Replica.Read<Box<Renamed[]>>("""{"Value":[{"Name":"a","Count":2}]}"""u8)
+        var command = Replica.Write(new First("a", 2));
+        Says<InvalidOperationException>("Renamed.Count is gone and Renamed.Total is new", () => Command<Renamed>(command, level));
+        Says<InvalidOperationException>("Renamed.Count is gone", () =>
+            Command<Box<Renamed[]>>("""{"Value":[{"Name":"a","Count":2}]}"""u8, level)
         );
-        Says<FormatException>("Ring.Gap is gone", static () => Replica.Read<Figure>("""{"$type":"Ring","Gap":2,"Radius":3}"""u8));
-        Says<FormatException>("PrivateSet.Sum is gone", static () => Replica.Read<PrivateSet>("""{"Sum":1.5}"""u8));
-        Assert.Equal(2, Replica.Dequeue<KeepsName>(message).Total);
-        Assert.Equal(0, Replica.Dequeue<Replaced>(message).Total);
-        Assert.Equal(9, Replica.Read<OtherInitial>("""{"Name":"a","Weight":2}"""u8).Count);
+        Says<InvalidOperationException>("Ring.Gap is gone", () => Command<Figure>("""{"$type":"Ring","Gap":2,"Radius":3}"""u8, level));
+        Says<InvalidOperationException>("PrivateSet.Sum is gone", () => Command<PrivateSet>("""{"Sum":1.5}"""u8, level));
+        Assert.Equal(2, Command<KeepsName>(command, level).Total);
+        Assert.Equal(0, Command<Replaced>(command, level).Total);
+        Assert.Equal(9, Command<OtherInitial>("""{"Name":"a","Weight":2}"""u8, level).Count);
+    }
+
+    [Fact]
+    public void A_build_stops_at_a_logged_command_that_it_has_renamed_and_replays_one_that_never_fitted()
+    {
+        var first = Replica.Start(static () => new Echo<First, int>(static one => one.Count));
+        first.Execute("""{"Name":"a","Weight":2}"""u8.ToArray());
+        Assert.Contains("First.Weight", Assert.Single(first.Warnings), StringComparison.Ordinal);
+        Assert.Equal(1UL, first.Replay().Core.Commands);
+
+        first.Execute(Replica.Write(new First("a", 2)));
+        Says<MachineStoppedException>("Renamed.Count is gone", () =>
+            first.Replay(static () => new Echo<Renamed, int>(static one => one.Total))
+        );
+    }
+
+    [Theory]
+    [InlineData("""{"Value":[{"Name":"a","Count":2},{"Name":"b","Count":3}]}""")]
+    [InlineData("""{ "value": [ { "name": "a", "Count": 2 } ] }""")]
+    public void The_data_of_a_message_without_a_member_is_reported_once_by_its_path(string json)
+    {
+        List<string> warnings = [];
+        var log = new LossLog(warnings.Add, static () => true);
+        var message = (Encoding.UTF8.GetBytes(json), default(ReadOnlyMemory<byte>));
+        Assert.Equal(2, Replica.Dequeue<Box<KeepsName[]>>(message, log: log).Value![0].Total);
+        Assert.Equal(0, Replica.Dequeue<Box<Replaced[]>>(message, log: log).Value![0].Total);
+        Assert.Empty(warnings);
+        Assert.All([1, 2], _ => Assert.Equal("a", Replica.Dequeue<Box<Renamed[]>>(message, log: log).Value![0].Name));
+        Assert.Contains("Box.Value[].Count", Assert.Single(warnings), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -280,14 +318,22 @@ public sealed class WholeValueTests
     {
         Assert.True(UnseenFields.IsLargerThan(typeof(Cached), [(typeof(int), null)]));
         Assert.Empty(
-            UnseenFields.Find(PayloadJson.Default.Whole!.Shapes.Of(typeof((Cached, Times, Figure, Colored, Money))), isState: true)
+            UnseenFields.Find(PayloadJson.Default.Whole!.Shapes.Of(typeof((Cached, Times, Figure, Colored, Money))).InSnapshots())
         );
     }
 
     private static void Says<TException>(string words, Func<object> call)
         where TException : Exception => Assert.Contains(words, Assert.Throws<TException>(call).Message, StringComparison.Ordinal);
 
-    private static Replica Holding<T>(T value, int level = ClusterLevel.Ninth)
+    private static T Command<T>(ReadOnlySpan<byte> json, int level = ClusterLevel.Tenth)
+    {
+        var replica = Replica.Start(static () => new Echo<T, T>(static one => one), level);
+        replica.IsTyped = true;
+        replica.Execute(json.ToArray());
+        return ((Echo<T, T>)replica.Core.Machine).State.Value!;
+    }
+
+    private static Replica Holding<T>(T value, int level = ClusterLevel.Tenth)
     {
         var replica = Replica.Start(() => new Echo<int, T>(_ => value), level);
         replica.Execute(s_zero);

@@ -71,7 +71,7 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
             state is MachineRunner { IsLoaded: true } runner
             && (ulong)runner.Registration.Version == header.Version()
             && MachineRequest.IsIn(request)
-            ? Outcome.Committed(LogIndex.Zero, CommandValidation.Judge(runner.Validator, runner.Registration, request))
+            ? Outcome.Committed(LogIndex.Zero, CommandValidation.Judge(runner.Validator, runner.Registration, request, Level))
             : Outcome.Dropped($"{Subject} does not run version {header.Version()}");
     }
 

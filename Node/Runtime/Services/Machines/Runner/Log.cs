@@ -40,6 +40,9 @@ internal static partial class Log
     )]
     public static partial void SharingUnchecked(ILogger logger, string name);
 
+    [LoggerMessage(3261, LogLevel.Warning, "machine '{Name}' may lose data: {Problem}")]
+    public static partial void MayLoseData(ILogger logger, string name, string problem);
+
     [LoggerMessage(3256, LogLevel.Warning, "the disposal of an instance of machine '{Name}' has failed")]
     public static partial void DisposalFailed(ILogger logger, string name, Exception failure);
 }

@@ -39,6 +39,7 @@ internal sealed class StateVerifier(MachineRegistration registration, ILogger lo
     /// <exception cref="MachineStoppedException">The instances share state, or this build cannot load the snapshot whole.</exception>
     public void Start(MachineCore core, Stream? saved)
     {
+        core.Codec?.Warn = problem => Log.MayLoseData(logger, registration.Name, problem);
         _sharing = new(registration, core.Machine);
         if (_sharing.IsTooLarge)
         {

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Wetware.Protocol.Queues;
 
-namespace Wetware.Client.Serialization;
+namespace Wetware.Client.Serialization.Messages;
 
 /// <summary>Hashes the declaration of a type and the members of its messages, so that another build can recognize a retry.</summary>
 internal sealed class MessageDigest
@@ -13,13 +13,14 @@ internal sealed class MessageDigest
     {
         _root = root;
         _rootId = JsonDigest.Hash(Layout.Slot.Describe(root));
-        Schema = TypeReview.SchemaOf(root, isState: false);
+        var all = root.InMessages();
+        Schema = TypeReview.SchemaOf(all, static shape =>
+            from one in shape.Members
+            where one.Role != MemberRole.Transient
+            select (one.Name, one.StoredType)
+        );
         Format = _rootId;
-        foreach (
-            var slot in root.Reachable(isState: false)
-                .Where(static one => one.Kind == ShapeKind.Object)
-                .SelectMany(static one => one.Layout.Slots)
-        )
+        foreach (var slot in all.Where(static one => one.Kind == ShapeKind.Object).SelectMany(static one => one.Layout.Slots))
         {
             Schema += slot.Initial is null ? 0 : slot.Id;
             Format = JsonDigest.Mix(Format) + slot.Id;

@@ -1,9 +1,10 @@
+using System.Buffers;
 using System.Text;
 using System.Text.Json;
 using Wetware.Protocol.Machines;
 using Wetware.Protocol.Queues;
 
-namespace Wetware.Client.Serialization;
+namespace Wetware.Client.Serialization.Messages;
 
 /// <summary>Sends the <see cref="EnumNames"/> of a type along with its values, and translates those of other builds.</summary>
 /// <remarks>
@@ -16,13 +17,15 @@ internal sealed class MessageEnums
     private const int BytesMax = 2 << 10;
 
     private readonly Shape _shape;
+    private readonly List<Shape> _parts;
     private readonly bool _hasEnums;
     private readonly byte[] _names;
 
     public MessageEnums(Shape shape)
     {
         _shape = shape;
-        var all = EnumNames.Among(shape.Reachable(isState: false)).OrderBy(static one => EnumNames.Describe(one).Length).ToArray();
+        _parts = shape.InMessages();
+        var all = EnumNames.Among(_parts).OrderBy(static one => EnumNames.Describe(one).Length).ToArray();
         var count = all.Length;
         while (Encoding.UTF8.GetByteCount(EnumNames.Describe(all.Take(count))) > BytesMax)
         {
@@ -30,7 +33,9 @@ internal sealed class MessageEnums
         }
 
         var names = EnumNames.Describe(all.Take(count));
-        _hasEnums = all.Length > 0;
+
+        // An enum that this build writes as its name may still have been stored as a number.
+        _hasEnums = _parts.Exists(static one => one.Type.IsEnum || Array.Exists(one.Members, member => one.Of(member.Type).Type.IsEnum));
         _names = Encoding.UTF8.GetBytes(names);
         Unnamed = all[count..];
         Header = count > 0 ? new(names) : null;
@@ -52,6 +57,18 @@ internal sealed class MessageEnums
     /// <summary>Returns the JSON of a command, query or reply without the names.</summary>
     public static ReadOnlySpan<byte> WithoutEnding(ReadOnlySpan<byte> json) =>
         FindEnding(json) is > 0 and var at ? (byte[])[.. json[..at], (byte)'}'] : json;
+
+    /// <summary>Copies the JSON of a value, and adds the names if it is a command, a query or a reply.</summary>
+    public void Write(ReadOnlySpan<byte> json, IBufferWriter<byte> output, bool isCall)
+    {
+        if (isCall && Ending.Length > 0 && json is [(byte)'{', _, .., (byte)'}'])
+        {
+            output.Write(json[..^1]);
+            json = Ending;
+        }
+
+        output.Write(json);
+    }
 
     /// <summary>Returns a command as the log keeps it: with its writer's names, or else with those of this build.</summary>
     public ReadOnlySpan<byte> ToLogged(ReadOnlySpan<byte> command) =>
@@ -99,13 +116,6 @@ internal sealed class MessageEnums
             return json;
         }
 
-        var options = new JsonDocumentOptions
-        {
-            MaxDepth = _shape.Info!.Options.MaxDepth,
-            AllowTrailingCommas = true,
-            CommentHandling = JsonCommentHandling.Skip,
-        };
-        using var document = JsonDocument.Parse(json.ToArray(), options);
-        return Migration.Rewrite(document.RootElement, _shape, new(Encoding.UTF8.GetString(names)), state: null).Span;
+        return MessageMigration.Rewrite(json, _shape, new(Encoding.UTF8.GetString(names), _parts));
     }
 }

@@ -3,7 +3,7 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 
-namespace Wetware.Client.Serialization;
+namespace Wetware.Client.Serialization.Code;
 
 /// <summary>Reads the declarations of an application's types. Under Native AOT, it sees only the members that have metadata.</summary>
 [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = Trimmed)]
@@ -32,6 +32,54 @@ internal static class Declarations
     /// <summary>The fields of any type, without those of its bases.</summary>
     public static FieldInfo[] OwnFieldsOf(Type type) => type.GetFields(Declared);
 
+    /// <summary>The methods that the application has declared in a type and its bases, with overrides before what they override.</summary>
+    public static IEnumerable<MethodInfo> MethodsOf(Type? type) =>
+        type is not null && IsOfApplication(type) ? type.GetMethods(Declared | BindingFlags.Static).Concat(MethodsOf(type.BaseType)) : [];
+
+    /// <summary>The constructors of a type and its bases.</summary>
+    public static IEnumerable<ConstructorInfo> ConstructorsOf(Type? type) =>
+        type is not null && IsOfApplication(type) ? type.GetConstructors(Declared).Concat(ConstructorsOf(type.BaseType)) : [];
+
+    /// <summary>The constructors of a type, the shortest first, without the one with which a record copies itself.</summary>
+    public static ConstructorInfo[] OwnConstructorsOf(Type type) =>
+        [
+            .. from constructor in type.GetConstructors(Declared)
+            let parameters = constructor.GetParameters()
+            where constructor.IsPublic || !Array.Exists(parameters, one => one.ParameterType == type)
+            orderby parameters.Length
+            select constructor,
+        ];
+
+    /// <summary>The application's types that an object of a class has.</summary>
+    public static IEnumerable<Type> LineageOf(Type? type) =>
+        type is not null && IsOfApplication(type)
+            ? [type, .. type.GetInterfaces().Where(IsOfApplication), .. LineageOf(type.BaseType)]
+            : [];
+
+    /// <summary>The static read-only fields of a type that hold objects. A field whose type cannot be loaded holds none.</summary>
+    public static FieldInfo[] ConstantsOf(Type type) =>
+        Try(() =>
+            Array.FindAll(
+                type.GetFields(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly),
+                static one => one is { IsInitOnly: true, FieldType.IsValueType: false }
+            )
+        ) ?? [];
+
+    /// <summary>The implementation of <see cref="IJsonOnDeserialized"/>; null if there is none.</summary>
+    public static MethodInfo? CallbackOf(Type type) =>
+        MethodsOf(type)
+            .FirstOrDefault(static one =>
+                one.Name.EndsWith(nameof(IJsonOnDeserialized.OnDeserialized), StringComparison.Ordinal) && one.GetParameters() is []
+            );
+
+    /// <summary>Whether a field belongs to an auto-property that a class overrides with another, so that nothing uses it.</summary>
+    public static bool IsOverridden(FieldInfo field, Type type) =>
+        IsBacking(field)
+        && DeclarationOf(field) is PropertyInfo { GetMethod: { IsVirtual: true } getter }
+        && MethodEffects.OverrideOf(getter, type) is var last
+        && last.DeclaringType != field.DeclaringType
+        && (IsGenerated(last) || !new MethodEffects(type, last).Reads.Contains(field));
+
     public static bool IsBacking(FieldInfo field) => field.Name.EndsWith(">k__BackingField", StringComparison.Ordinal);
 
     /// <summary>The name in the source: that of the property or the constructor's parameter, if the compiler has made the field.</summary>
@@ -40,7 +88,7 @@ internal static class Declarations
     /// <summary>The name of the property of a backing field, or else that of the field.</summary>
     public static string MemberOf(FieldInfo field) => IsBacking(field) ? NameOf(field) : field.Name;
 
-    public static string PathOf(FieldInfo field) => $"{field.DeclaringType!.Name}.{MemberOf(field)}";
+    public static string PathOf(FieldInfo field) => $"{field.DeclaringType!.Name.Split('`')[0]}.{MemberOf(field)}";
 
     /// <summary>Whether a field is named like <c>_lines</c>, <c>m_lines</c> or <c>lines</c> for a property <c>Lines</c>.</summary>
     public static bool IsNamedAfter(FieldInfo field, string property)
@@ -56,7 +104,7 @@ internal static class Declarations
     public static bool IsIgnored(MemberInfo? member) =>
         member?.GetCustomAttribute<JsonIgnoreAttribute>()?.Condition == JsonIgnoreCondition.Always;
 
-    public static bool IsGenerated(MethodInfo? accessor) => accessor?.IsDefined(typeof(CompilerGeneratedAttribute)) ?? true;
+    public static bool IsGenerated(MethodBase? accessor) => accessor?.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false) ?? true;
 
     /// <summary>Whether objects of a type do work and hold no data, like a lock, a callback or a logger.</summary>
     public static bool IsTool(Type type) =>
@@ -68,8 +116,8 @@ internal static class Declarations
     public static bool Is(Type type, params ReadOnlySpan<Type> definitions) =>
         type.IsGenericType && definitions.Contains(type.GetGenericTypeDefinition());
 
-    /// <summary>The classes of an assembly that are not abstract, in a fixed order.</summary>
-    public static Type[] ClassesOf(Assembly assembly)
+    /// <summary>The types of an assembly, in a fixed order.</summary>
+    public static Type[] TypesOf(Assembly assembly)
     {
         Type?[] all;
         try
@@ -81,7 +129,7 @@ internal static class Declarations
             all = partly.Types;
         }
 
-        return [.. all.OfType<Type>().Where(static type => !type.IsAbstract).OrderBy(static type => type.FullName, StringComparer.Ordinal)];
+        return [.. all.OfType<Type>().OrderBy(static type => type.FullName, StringComparer.Ordinal)];
     }
 
     /// <summary>
@@ -95,21 +143,30 @@ internal static class Declarations
             ? Try(() => open.MakeGenericType(closed.GenericTypeArguments))
             : null;
 
-    /// <summary>
-    /// Returns a function that makes an object whose members will then be set. It prefers a constructor, with empty arguments, because only
-    /// a constructor gives members their initial values.
-    /// </summary>
-    public static Func<object> FactoryOf(Type type)
+    /// <summary>An object that no constructor has seen.</summary>
+    [SuppressMessage("Usage", "CA1816", Justification = "It has nothing to release.")]
+    public static object Blank(Type type)
     {
-        var factories =
-            from constructor in type.GetConstructors(Declared)
-            let parameters = constructor.GetParameters()
-            where !Array.Exists(parameters, one => one.ParameterType == type) || constructor.IsPublic
-            orderby parameters.Length
-            from text in new[] { null, "" }
-            let arguments = Array.ConvertAll(parameters, one => EmptyArgument(one, text))
-            select (Func<object>)(() => constructor.Invoke([.. arguments]));
-        return factories.FirstOrDefault(static make => Try(make) is not null) ?? (() => RuntimeHelpers.GetUninitializedObject(type));
+        var blank = RuntimeHelpers.GetUninitializedObject(type);
+        GC.SuppressFinalize(blank);
+        return blank;
+    }
+
+    /// <summary>A shallow copy, which does not release what it shares with its original.</summary>
+    [SuppressMessage("Usage", "CA1816", Justification = "The original releases the resources.")]
+    public static object Clone(object original)
+    {
+        var clone = MemberwiseCloneOf(original);
+        GC.SuppressFinalize(clone);
+        return clone;
+    }
+
+    /// <summary>The argument of a parameter that a call leaves out.</summary>
+    public static object? DefaultOf(ParameterInfo parameter)
+    {
+        var type = Nullable.GetUnderlyingType(parameter.ParameterType) ?? parameter.ParameterType;
+        var value = parameter.HasDefaultValue ? parameter.DefaultValue : null;
+        return value is not null && type.IsEnum ? Enum.ToObject(type, value) : value;
     }
 
     /// <summary>The value of a field of this type that was never assigned.</summary>
@@ -130,11 +187,6 @@ internal static class Declarations
         }
     }
 
-    private static object? EmptyArgument(ParameterInfo parameter, string? text) =>
-        parameter switch
-        {
-            { HasDefaultValue: true } => Type.Missing,
-            _ when parameter.ParameterType == typeof(string) => text,
-            _ => null,
-        };
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = nameof(MemberwiseClone))]
+    private static extern object MemberwiseCloneOf(object original);
 }

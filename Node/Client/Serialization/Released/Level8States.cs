@@ -2,16 +2,16 @@ using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
-using Wetware.Client.Serialization;
+using Wetware.Client.Serialization.Code;
 
-namespace Wetware.Client;
+namespace Wetware.Client.Serialization.Released;
 
 /// <summary>
 /// Decides which states fit the snapshot format of release 0.7, which is an unchanged contract of System.Text.Json. The answer chooses how
 /// a stored snapshot is read, and replicas of that release give the same one, so these rules must never change.
 /// </summary>
 [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = Declarations.Unchecked)]
-internal static class EarlierStateFormat
+internal static class Level8States
 {
     /// <summary>Describes the first field that the contract does not restore; null if there is none.</summary>
     public static string? FindLost(JsonTypeInfo type, HashSet<Type>? seen = null)

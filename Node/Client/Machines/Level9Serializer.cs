@@ -1,0 +1,26 @@
+using System.Buffers;
+using System.Text.Json;
+using Wetware.Client.Serialization.Messages;
+
+namespace Wetware.Client;
+
+/// <summary>Reads the commands, and writes the replies or messages, of a JSON machine's log entries from cluster level 9.</summary>
+internal sealed class Level9Serializer<T>(PayloadJson json, bool isCall) : IPayloadSerializer<T>
+{
+    private readonly MessageJson _current = json.MessagesOf(typeof(T))!;
+
+    public void Serialize(T value, IBufferWriter<byte> output) => json.Whole!.Level9.Write(value, _current, output, isCall);
+
+    public T Deserialize(ReadOnlySpan<byte> payload)
+    {
+        try
+        {
+            return json.Whole!.Level9.Read<T>(_current.Enums.TranslateCall(payload))
+                ?? throw new FormatException("the payload is the JSON value null");
+        }
+        catch (Exception failure) when (failure is JsonException or NotSupportedException)
+        {
+            throw new FormatException(failure.Message, failure);
+        }
+    }
+}

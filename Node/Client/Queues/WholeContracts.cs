@@ -1,0 +1,47 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using Wetware.Client.Serialization;
+using Wetware.Client.Serialization.Messages;
+using Wetware.Client.Serialization.Released;
+using Wetware.Client.Serialization.Snapshots;
+
+namespace Wetware.Client;
+
+/// <summary>The contracts with which an application's values stay whole. They share one description of its types. Safe for concurrent use.</summary>
+internal sealed class WholeContracts
+{
+    private readonly IJsonTypeInfoResolver _validated;
+
+    /// <param name="settings">The application's settings.</param>
+    /// <param name="types">Makes the contracts.</param>
+    /// <param name="registered">What the application has registered.</param>
+    /// <param name="validate">Adds the rules for the JSON of messages.</param>
+    public WholeContracts(
+        JsonSerializerOptions settings,
+        IJsonTypeInfoResolver types,
+        JsonRegistrations registered,
+        Action<JsonTypeInfo> validate
+    )
+    {
+        var plain = new JsonSerializerOptions(settings) { TypeInfoResolver = types.WithAddedModifier(static _ => { }) };
+        plain.NumberHandling |= JsonNumberHandling.AllowNamedFloatingPointLiterals;
+        plain.MakeReadOnly();
+        _validated = types.WithAddedModifier(validate);
+        Shapes = new(plain, registered);
+        Messages = new(Shapes, _validated, settings.NumberHandling);
+        Snapshots = new(Shapes, types, static (_, member) => member.StoredName);
+        Level9Snapshots = new(Shapes, types, (shape, member) => Level9.StoredNameOf(shape, member));
+    }
+
+    public Shapes Shapes { get; }
+
+    public MessageContracts Messages { get; }
+
+    public SnapshotContracts Snapshots { get; }
+
+    /// <summary>Writes the snapshots that a replica of release 0.8 may load.</summary>
+    public SnapshotContracts Level9Snapshots { get; }
+
+    public Level9Messages Level9 => field ??= new(Shapes, _validated);
+}

@@ -1,0 +1,28 @@
+using System.Reflection;
+
+namespace Wetware.Client.Serialization.Code;
+
+/// <summary>
+/// Makes an object by calling its constructor with nulls and empty strings. That runs the application's code on input that it has never
+/// seen, so it serves only Native AOT, which has no other way to the initial values, and the rules of cluster level 9.
+/// </summary>
+internal static class EmptyArguments
+{
+    public static Func<object> FactoryOf(Type type)
+    {
+        var factories =
+            from constructor in Declarations.OwnConstructorsOf(type)
+            from text in new[] { null, "" }
+            let arguments = Array.ConvertAll(constructor.GetParameters(), one => ArgumentFor(one, text))
+            select (Func<object>)(() => constructor.Invoke([.. arguments]));
+        return factories.FirstOrDefault(static make => Declarations.Try(make) is not null) ?? (() => Declarations.Blank(type));
+    }
+
+    private static object? ArgumentFor(ParameterInfo parameter, string? text) =>
+        parameter switch
+        {
+            { HasDefaultValue: true } => Type.Missing,
+            _ when parameter.ParameterType == typeof(string) => text,
+            _ => null,
+        };
+}

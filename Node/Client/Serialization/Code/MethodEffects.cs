@@ -1,0 +1,80 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using System.Reflection.Emit;
+
+namespace Wetware.Client.Serialization.Code;
+
+/// <summary>The fields that some code uses, directly or through the application's methods that it calls. The code is read, never run.</summary>
+[UnconditionalSuppressMessage("Trimming", "IL2070", Justification = Declarations.Unchecked)]
+[UnconditionalSuppressMessage("Trimming", "IL2075", Justification = Declarations.Unchecked)]
+internal sealed class MethodEffects
+{
+    /// <summary>The most methods that are followed, so that a call into a large library does not delay the start.</summary>
+    private const int MethodsMax = 128;
+
+    public MethodEffects(Type owner, MethodBase? method)
+        : this(owner, Instruction.Of(method)) { }
+
+    /// <param name="owner">The type whose overrides virtual calls reach.</param>
+    /// <param name="code">The instructions.</param>
+    public MethodEffects(Type owner, Instruction[] code)
+    {
+        HashSet<MethodBase> seen = [];
+        var open = new Queue<Instruction>(code);
+        while (open.TryDequeue(out var next))
+        {
+            if (next.Operand is FieldInfo field)
+            {
+                (next.Code == OpCodes.Stfld || next.Code == OpCodes.Stsfld ? Writes : Reads).Add(field);
+            }
+            else if (next.Operand is MethodBase called)
+            {
+                Hashes |= IsRandomizedHash(called);
+                if (!Declarations.IsOfApplication(called.DeclaringType!))
+                {
+                    Calls.Add(called);
+                }
+                else if (next.Code != OpCodes.Newobj && seen.Count < MethodsMax && seen.Add(called))
+                {
+                    Array.ForEach(Instruction.Of(next.Code == OpCodes.Callvirt ? OverrideOf(called, owner) : called), open.Enqueue);
+                }
+            }
+        }
+    }
+
+    public HashSet<FieldInfo> Reads { get; } = [];
+
+    public HashSet<FieldInfo> Writes { get; } = [];
+
+    /// <summary>Whether it computes a hash code that differs between processes, like that of a string.</summary>
+    public bool Hashes { get; }
+
+    /// <summary>The methods of .NET that it calls, whose effects are unknown.</summary>
+    public HashSet<MethodBase> Calls { get; } = [];
+
+    /// <summary>The field of a getter like <c>Name =&gt; _name</c>; null for any other code.</summary>
+    public static FieldInfo? FieldReturnedBy(MethodInfo? getter) =>
+        Instruction.EssenceOf(getter) is [{ Argument: 0 }, { Operand: FieldInfo field } load] && load.Code == OpCodes.Ldfld ? field : null;
+
+    /// <summary>The field of a setter like <c>_name = value</c>; null for any other code.</summary>
+    public static FieldInfo? FieldAssignedBy(MethodInfo? setter) =>
+        Instruction.EssenceOf(setter) is [{ Argument: 0 }, { Argument: 1 }, { Operand: FieldInfo field } store]
+        && store.Code == OpCodes.Stfld
+            ? field
+            : null;
+
+    /// <summary>The method that a virtual call reaches on an object of a type.</summary>
+    public static MethodBase OverrideOf(MethodBase called, Type owner) =>
+        called is MethodInfo { IsVirtual: true } method
+            ? Declarations
+                .MethodsOf(owner)
+                .FirstOrDefault(one => one.GetBaseDefinition().HasSameMetadataDefinitionAs(method.GetBaseDefinition()))
+                ?? called
+            : called;
+
+    private static bool IsRandomizedHash(MethodBase called) =>
+        called.DeclaringType == typeof(HashCode)
+        || (
+            called.Name == nameof(GetHashCode) && called.DeclaringType is { IsValueType: false } type && !Declarations.IsOfApplication(type)
+        );
+}

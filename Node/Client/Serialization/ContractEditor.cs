@@ -1,0 +1,163 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using Wetware.Client.Serialization.Code;
+
+namespace Wetware.Client.Serialization;
+
+/// <summary>The changes of a contract with which both messages and snapshots put a value back into its member.</summary>
+/// <param name="type">The contract.</param>
+/// <param name="shape">Its type.</param>
+/// <param name="mayBeObserved">Whether the type has members that JSON does not restore, which could refer to a member's collection.</param>
+internal sealed class ContractEditor(JsonTypeInfo type, Shape shape, bool mayBeObserved)
+{
+    /// <summary>Stacks are the only collections whose contracts change.</summary>
+    public static void KeepOrder(JsonTypeInfo type)
+    {
+        if (type.Kind == JsonTypeInfoKind.Enumerable && Items.IsStack(type.Type))
+        {
+            type.OnDeserialized = Items.TurnOver;
+        }
+    }
+
+    /// <summary>Leaves a property out of the JSON if its getter throws, as that of a failed result's value does.</summary>
+    public static void OmitIfThrows(JsonPropertyInfo property)
+    {
+        var get = property.Get!;
+        var should = property.ShouldSerialize;
+        var none = Declarations.DefaultOf(property.PropertyType);
+        property.Get = owner => Declarations.Try(() => get(owner)) ?? none;
+        property.IsGetNullable |= !property.PropertyType.IsValueType;
+        property.ShouldSerialize = (owner, value) =>
+            (!Equals(value, none) || Declarations.Try(() => get(owner) ?? owner) is not null) && should?.Invoke(owner, value) != false;
+    }
+
+    /// <summary>Writes a zero too. One that is left out would be read as the initial value.</summary>
+    public void AlwaysWrite(JsonPropertyInfo property)
+    {
+        if (property.ShouldSerialize is not null || type.Options.DefaultIgnoreCondition != JsonIgnoreCondition.Never)
+        {
+            property.ShouldSerialize = static (_, _) => true;
+        }
+    }
+
+    public JsonPropertyInfo? Find(Member member) =>
+        member.Property is null ? null : type.Properties.FirstOrDefault(one => one.Name == member.Name);
+
+    public bool IsArgument(Member member) => type.CreateObject is null && member.Property?.AssociatedParameter is not null;
+
+    public void AddSetter(Member member, JsonPropertyInfo property)
+    {
+        var stored = shape.Of(member.StoredType);
+        var hasItems = stored.HasItems && !member.HasConverter;
+        if (hasItems && CanPopulate(member, property))
+        {
+            property.ObjectCreationHandling = JsonObjectCreationHandling.Populate;
+            return;
+        }
+
+        var set = member.FindSetter();
+        if (hasItems && (member.Role != MemberRole.Settable || Comparers.CanHave(stored) || property.PropertyType != member.Type))
+        {
+            // A view or an event handler that the constructor has made refers to the initial collection, so that one must stay.
+            var isObserved = mayBeObserved || stored.Type.Namespace != "System.Collections.Generic";
+            var keepsInitial = set is null || (member.Field is { IsInitOnly: true } && member.Setter is null && isObserved);
+            property.Set = (owner, items) => SetItems(member, owner, items, set, keepsInitial);
+        }
+        else if (set != member.Property?.Set || property.Set is null)
+        {
+            property.Set = set;
+        }
+    }
+
+    /// <summary>Adds the property that names the comparers of a member's collection, if they are not those of its initial value.</summary>
+    /// <param name="member">The member.</param>
+    /// <param name="name">Its name in this contract.</param>
+    /// <param name="onUnnamed">Called for a comparer that has no name.</param>
+    public void AddComparerName(Member member, string name, Action? onUnnamed = null)
+    {
+        var stored = shape.Of(member.StoredType);
+        if (
+            member.HasConverter
+            || !(Comparers.CanHave(stored) || (stored.HasItems && Comparers.CanHave(stored.Item)))
+            || shape.Of(typeof(string)).Info is null
+            || member.FindSetter() is not { } set
+        )
+        {
+            return;
+        }
+
+        var initial = Comparers.Of(stored, shape.Initial.Of(member));
+        Func<object, object?> get = member.GetStored;
+        if (member is { IsAutomatic: false, Field: { } field } && field.FieldType == member.StoredType)
+        {
+            (get, set) = (field.GetValue, field.SetValue);
+        }
+
+        var names = Replace(null, typeof(string), name + Comparers.Suffix);
+        names.Order = int.MaxValue;
+        names.Get = owner => Comparers.Describe(stored, get(owner), initial, onUnnamed);
+        names.Set = (owner, text) => set(owner, Comparers.Apply(stored, get(owner), (string?)text ?? ""));
+        names.ShouldSerialize = static (_, text) => text is not null;
+    }
+
+    /// <summary>Adds a property, in the place of an old one unless that is null.</summary>
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "The type has a contract, which makes the property.")]
+    [UnconditionalSuppressMessage("AOT", "IL3050", Justification = "The type has a contract, which makes the property.")]
+    public JsonPropertyInfo Replace(JsonPropertyInfo? old, Type written, string name)
+    {
+        if (shape.Of(written).Kind == ShapeKind.Leaf)
+        {
+            // System.Text.Json needs no generated code for a property whose type is already resolved.
+            _ = type.Options.GetTypeInfo(written);
+        }
+
+        var property = type.CreateJsonPropertyInfo(written, name);
+        if (old is null)
+        {
+            type.Properties.Add(property);
+        }
+        else
+        {
+            property.Order = old.Order;
+            type.Properties[type.Properties.IndexOf(old)] = property;
+        }
+
+        return property;
+    }
+
+    private bool CanPopulate(Member member, JsonPropertyInfo property) =>
+        member is { Role: MemberRole.Backed, IsAutomatic: true }
+        && property.PropertyType is { Namespace: "System.Collections.Generic", IsClass: true }
+        && type.Options.ReferenceHandler is null
+        && shape.Info!.CreateObject is not null
+        && !type.Type.IsValueType
+        && shape.Initial.Of(member) is { } initial
+        && Items.Count(initial) == 0
+        && shape.Initial.ConstantOf(member, ReferenceEquals) is null;
+
+    private void SetItems(Member member, object owner, object? items, Action<object, object?>? set, bool keepsInitial)
+    {
+        var initial = member switch
+        {
+            { Field: { } field } => field.GetValue(owner),
+            _ when set is null => member.GetKept(owner),
+            _ => member.IsAutomatic ? member.Get(owner) : null,
+        };
+        if (items is null || ReferenceEquals(items, initial))
+        {
+            set?.Invoke(owner, items);
+        }
+        else if (keepsInitial && initial is not null && Items.IsFillable(initial) && !shape.Initial.IsShared(member, initial))
+        {
+            Items.Clear(initial);
+            Items.Fill(initial, items);
+        }
+        else if (set is not null)
+        {
+            var target = member.Setter is null ? member.Field?.FieldType ?? member.Type : member.Type;
+            items = Comparers.Adopt(shape, items, initial);
+            set(owner, target.IsInstanceOfType(items) ? items : Items.Convert(items, target));
+        }
+    }
+}

@@ -1,0 +1,467 @@
+using System.Collections;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using Wetware.Client.Serialization.Code;
+
+namespace Wetware.Client.Serialization;
+
+/// <summary>
+/// Compares a value with the copy that was read from its JSON, field by field. It judges messages, calls and snapshots alike. Not safe for
+/// concurrent use.
+/// </summary>
+/// <remarks>
+/// It reads no getter to find a difference, because the serializer has read the same getter: both would see the masked card number, and
+/// miss the real one. Getters are asked only afterwards, about a private field that differs. Say <c>_total</c> is 7, and null in the copy.
+/// If <c>Total</c> then answers differently, the value is damaged. If it computes 7 again, the field is a cache. Otherwise nobody can tell.
+/// </remarks>
+/// <param name="skips">The members that the application keeps out of this kind of JSON.</param>
+/// <param name="questionsLeft">How deep questions may nest. A getter can return a new object of its own type, and so on for ever.</param>
+internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft = FieldComparison.QuestionDepthMax)
+{
+    private const int QuestionDepthMax = 2;
+
+    /// <summary>The most items of a computed sequence that are compared, because it may have no end.</summary>
+    private const int ComputedItemsMax = 4_096;
+
+    private readonly Dictionary<object, object> _copies = new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<object> _seenCopies = new(ReferenceEqualityComparer.Instance);
+
+    /// <summary>Returns the differences, with one for each member and kind.</summary>
+    public Loss[] Compare(Shape declared, object? value, object? copy)
+    {
+        (value, copy) = (Items.IsUnassigned(value) ? null : value, Items.IsUnassigned(copy) ? null : copy);
+        if (value is null || copy is null || ReferenceEquals(value, copy))
+        {
+            return ReferenceEquals(value, copy) ? [] : [Loss.OfValue(declared)];
+        }
+
+        if (declared.Kind == ShapeKind.Leaf)
+        {
+            return CompareLeaves(declared, value, copy);
+        }
+
+        RuntimeHelpers.EnsureSufficientExecutionStack();
+        if (Declarations.IsTool(value.GetType()) || SharedReferences.IdentityOf(value) is not { } identity)
+        {
+            return CompareContent(declared, value, copy);
+        }
+
+        var (isFirst, isNewCopy) = (_copies.TryAdd(identity, Items.Unwrap(copy)!), _seenCopies.Add(Items.Unwrap(copy)!));
+        if (isFirst || ReferenceEquals(_copies[identity], Items.Unwrap(copy)))
+        {
+            return isFirst ? CompareContent(declared, value, copy) : [];
+        }
+
+        const string Problem = "is the same object as another member, and would come back as a copy";
+        Loss split = new(LossKind.Identity, Problem, "keep it in one member, and compute the other");
+        return Join(isNewCopy ? CompareContent(declared, value, copy) : [], [split]);
+    }
+
+    private Loss[] CompareContent(Shape declared, object value, object copy)
+    {
+        if (declared.HasItems)
+        {
+            return CompareCollections(declared, value, copy);
+        }
+
+        var shape = declared.Of(copy.GetType());
+        if (value.GetType() != shape.Type)
+        {
+            return CompareWithBase(declared, shape, value, copy);
+        }
+
+        return shape.Kind switch
+        {
+            ShapeKind.Object => CompareObjects(shape, value, copy),
+            ShapeKind.Leaf => CompareLeaves(shape, value, copy),
+            _ when shape.HasItems => CompareCollections(shape, value, copy),
+            _ => CompareOpaque(shape, value, copy),
+        };
+    }
+
+    private static Loss[] Join(Loss[] first, Loss[] second)
+    {
+        if (first.Length == 0 || second.Length == 0)
+        {
+            return first.Length == 0 ? second : first;
+        }
+
+        return [.. first.Concat(second).DistinctBy(static loss => (loss.Kind, loss.Member, loss.Problem))];
+    }
+
+    private static Loss[] In(string step, Loss[] losses) => losses.Length == 0 ? losses : Array.ConvertAll(losses, loss => loss.In(step));
+
+    private static bool IsDamage(Loss loss) => loss.Kind == LossKind.Damage;
+
+    private static string? TextOf(Shape shape, object? value) => Declarations.Try(() => JsonSerializer.Serialize(value, shape.Info!));
+
+    private Loss[] CompareLeaves(Shape shape, object value, object copy)
+    {
+        if (shape is { Optional: { } inner, HasConverter: false })
+        {
+            return Compare(
+                inner,
+                Declarations.Try(() => Items.PartOf(value, "Value")),
+                Declarations.Try(() => Items.PartOf(copy, "Value"))
+            );
+        }
+
+        if (value.Equals(copy))
+        {
+            return [];
+        }
+
+        if (value is string or char && SurrogateConverter.HasLoneSurrogate(value.ToString()))
+        {
+            return [new(LossKind.Text, "has half of a surrogate pair, which becomes U+FFFD", "cut text only between characters")];
+        }
+
+        if (shape.HasConverter)
+        {
+            return CompareConverted(value, copy);
+        }
+
+        return TextOf(shape, value) is { } text && text == TextOf(shape, copy) ? [] : [Loss.OfValue(shape)];
+    }
+
+    private static Loss[] CompareConverted(object? value, object? copy) =>
+        Equals(value, copy) || RawFields.AreEqual(value, copy)
+            ? []
+            : [new(LossKind.Doubt, "is changed by its converter", "let the converter read and write all of it")];
+
+    /// <summary>Finds an object like <c>Roles.Admin</c>. If only its own class can make one, code surely compares it by reference.</summary>
+    private static Loss[] FindStatic(Shape shape, object value) =>
+        shape.Public.FindStatic(value) is { } field
+            ?
+            [
+                new(
+                    shape.IsCreatable ? LossKind.Doubt : LossKind.Damage,
+                    $"is the static instance {Declarations.PathOf(field)}, and would come back as an unequal copy",
+                    $"make {shape.Name} a record, or {Loss.AddConverter} that returns the instance"
+                ),
+            ]
+            : [];
+
+    /// <summary>Compares what .NET declares without a converter, such as a <see cref="Random"/>, a delegate or a lock.</summary>
+    private Loss[] CompareOpaque(Shape shape, object value, object copy)
+    {
+        if (Declarations.Is(shape.Type, typeof(Lazy<>)))
+        {
+            var result = shape.Of(shape.Type.GenericTypeArguments[0]);
+            return Items.PartOf(value, nameof(Lazy<>.IsValueCreated)) is true
+                ? Compare(
+                    result,
+                    Items.PartOf(value, nameof(Lazy<>.Value)),
+                    Declarations.Try(() => Items.PartOf(copy, nameof(Lazy<>.Value)))
+                )
+                : [];
+        }
+
+        var isEqual = value switch
+        {
+            Delegate handler => handler.Method == ((Delegate)copy).Method,
+            StringComparer => value.Equals(copy),
+            _ => value.Equals(copy) || Declarations.IsTool(shape.Type) || RawFields.AreEqual(value, copy) || ShowsTheSame(),
+        };
+        return isEqual ? [] : [Loss.OfValue(shape)];
+
+        // The capacity of a buffer is no data.
+        bool ShowsTheSame() =>
+            !shape.Type.IsValueType
+            && TextOf(shape, value) is not (null or "{}") and var text
+            && text == TextOf(shape, copy)
+            && value.ToString() == copy.ToString();
+    }
+
+    private Loss[] CompareObjects(Shape shape, object value, object copy)
+    {
+        // Equal fields can still make unequal objects, if Equals compares a part by reference, as a date does its time zone.
+        var losses = Join(FindStatic(shape, value), CompareFields(shape, shape.Members, value, copy));
+        return losses.Length == 0 && AreUnequal(shape, value, copy) && !shape.HasFieldsBeside(shape.Members)
+            ? [new(LossKind.Doubt, "would come back unequal to its original", $"{Loss.AddConverter} for {shape.Name}")]
+            : losses;
+    }
+
+    /// <summary>Asks a hand-written <c>Equals</c>, unless no two objects are equal for it.</summary>
+    private static bool AreUnequal(Shape shape, object value, object copy) =>
+        shape.Public.HasOwnEquals
+        && Declarations.Try(() =>
+            Declarations.Clone(value) is var twin && !twin.Equals(copy) && twin.Equals(Declarations.Clone(value)) ? twin : null
+        )
+            is not null;
+
+    private Loss[] CompareWithBase(Shape declared, Shape shape, object value, object copy)
+    {
+        var actual = value.GetType();
+        var loss = Loss.OfSubclass(actual, declared);
+        if (shape.Kind != ShapeKind.Object || !actual.IsAssignableTo(shape.Type))
+        {
+            return [loss with { Kind = declared.Kind == ShapeKind.Any && copy is JsonElement ? LossKind.Identity : LossKind.Damage }];
+        }
+
+        // A proxy stands for its base, and so does a subclass that has only a constructor.
+        var addsAnything =
+            !actual.Assembly.IsDynamic
+            && (
+                Declarations.FieldsOf(actual).Except(Declarations.FieldsOf(shape.Type)).Any()
+                || Declarations
+                    .MethodsOf(actual)
+                    .Except(Declarations.MethodsOf(shape.Type))
+                    .Any(static one => one.IsVirtual && !Declarations.IsGenerated(one))
+            );
+
+        // An override has its own field, so only its getter can tell.
+        var members = Array.ConvertAll(shape.Members, static one =>
+            one.Getter is { IsVirtual: true, IsFinal: false } ? one with { Field = null } : one
+        );
+        return Join(addsAnything ? [loss] : [], CompareFields(shape, members, value, copy));
+    }
+
+    private Loss[] CompareFields(Shape shape, Member[] members, object value, object copy)
+    {
+        Loss[] losses = [];
+        List<Member>? unexplained = null;
+        foreach (var member in members)
+        {
+            var found = skips(member) ? [] : CompareMember(shape, member, value, copy);
+            if (found.Length == 0)
+            {
+                continue;
+            }
+
+            if (member is { IsAutomatic: false, Field: not null } && Array.Exists(found, IsDamage))
+            {
+                (unexplained ??= []).Add(member);
+                continue;
+            }
+
+            var isStamped = shape.IsStamped(member.Field);
+            losses = Join(losses, Array.ConvertAll(found, loss => (isStamped ? Stamped(loss) : loss).In(member)));
+        }
+
+        return unexplained is null ? losses : Join(losses, Explain(shape, unexplained, value, copy));
+    }
+
+    private static Loss Stamped(Loss loss) =>
+        loss with
+        {
+            Kind = LossKind.Doubt,
+            Problem = "is overwritten by OnDeserialized",
+            Remedy = "if that is intended, mark it with [JsonIgnore]",
+        };
+
+    private Loss[] CompareMember(Shape shape, Member member, object value, object copy)
+    {
+        if (member.Field is { } field)
+        {
+            return member.HasConverter
+                ? CompareConverted(field.GetValue(value), field.GetValue(copy))
+                : Compare(shape.Of(field.FieldType), field.GetValue(value), field.GetValue(copy));
+        }
+
+        // Only a getter reaches a field that has no metadata, or that a class of .NET declares.
+        var hasUnseenField =
+            member.IsAutomatic
+            || !RuntimeFeature.IsDynamicCodeSupported
+            || value.GetType() != shape.Type
+            || !Declarations.IsOfApplication(member.Getter?.DeclaringType ?? shape.Type);
+        return hasUnseenField && !member.HasConverter ? CompareAnswers(shape.Of(member.Type), member.Get, value, copy, this) : [];
+    }
+
+    /// <summary>Finds out what it means that some private fields differ.</summary>
+    private Loss[] Explain(Shape shape, List<Member> members, object value, object copy)
+    {
+        members.RemoveAll(one => one.IsHash && shape.Construction.Recomputes(one));
+        if (members.Count == 0 || questionsLeft == 0)
+        {
+            return [];
+        }
+
+        // The twin differs from the copy only in these fields. Its getters may fill caches, and the original stays as it is.
+        var twin = Declarations.Clone(copy);
+        var intended = members.FindAll(one => shape.IsStamped(one.Field) && one.Role != MemberRole.Hidden);
+        members.Except(intended).ToList().ForEach(one => one.Field!.SetValue(twin, one.Field.GetValue(value)));
+        var question = Array
+            .Find(shape.Public.Questions, one => Array.Exists(CompareAnswers(shape.Of(one.Type), one.Ask, twin, copy, Nested()), IsDamage))
+            .Name;
+        if (question is null && AreUnequal(shape, twin, copy))
+        {
+            question = nameof(Equals);
+        }
+
+        Loss[] losses = [];
+        foreach (var member in members)
+        {
+            shape.Public.FillCache(member.Field!, twin);
+            shape.Public.FillCache(member.Field!, copy);
+            if (Array.Find(Nested().CompareMember(shape, member, intended.Contains(member) ? value : twin, copy), IsDamage) is { } left)
+            {
+                losses = Join(losses, [Describe(shape, member, left, intended.Contains(member) ? null : question)]);
+            }
+        }
+
+        // A getter that assigns its field may have made the two equal, after it has answered differently.
+        return question is not null && losses.Length == 0 ? [Describe(shape, members[0], Loss.OfValue(shape), question)] : losses;
+    }
+
+    private static Loss Describe(Shape shape, Member member, Loss found, string? question)
+    {
+        var field = member.Field!;
+        var type = shape.Of(field.FieldType);
+        var remedy =
+            type.Kind == ShapeKind.Opaque && !Declarations.IsTool(type.Type)
+                ? $"keep it in a public auto-property, and {Loss.AddConverter} for {type.Name}"
+                : $"keep it in a public auto-property, or {Loss.AddConverter} for {shape.Name}";
+
+        // If JSON has the member, and the loss is deeper within, then so is the remedy.
+        var isWithin = found.Member is not null && member.Property is not null;
+        if (question is not null)
+        {
+            var problem = $"would answer differently, because {Declarations.PathOf(field)}{found.Path} would change";
+            return isWithin ? found.In(member) : new(LossKind.Damage, problem, remedy) { Path = $".{question}", Member = member };
+        }
+
+        var kind = LossKind.PrivateField;
+        if (member.Role == MemberRole.Transient || shape.HasItems || shape.IsRebuilt(field) || shape.IsSetIndirectly(field))
+        {
+            kind = LossKind.Doubt;
+        }
+        else if (member.Role == MemberRole.Hidden && field.IsInitOnly && type.Kind == ShapeKind.Leaf)
+        {
+            kind = LossKind.PrivateValue;
+        }
+
+        var exemption = member.Property is null ? $". If it holds no data, mark {Declarations.MemberOf(field)} with [JsonIgnore]" : "";
+        return (
+            isWithin
+                ? found with
+                {
+                    Kind = kind,
+                }
+                : new Loss(kind, "would come back with another value", remedy + exemption) { Path = found.Path }
+        ).In(member);
+    }
+
+    private FieldComparison Nested() => new(skips, questionsLeft - 1);
+
+    /// <summary>An exception is an answer too. A getter that disagrees with itself, because it reads a clock, shows nothing.</summary>
+    private Loss[] CompareAnswers(Shape type, Func<object, object?> ask, object value, object copy, FieldComparison comparison)
+    {
+        var (first, hasThrown) = Answer(value);
+        var (other, hasCopyThrown) = Answer(copy);
+        var losses = hasThrown == hasCopyThrown ? comparison.Compare(type, first, other) : [Loss.OfValue(type)];
+        return
+            Array.Exists(losses, IsDamage)
+            && Array.Exists(new FieldComparison(skips, 0).Compare(type, first, Answer(value).Value), IsDamage)
+            ? []
+            : losses;
+
+        (object? Value, bool HasThrown) Answer(object owner)
+        {
+            try
+            {
+                var answer = ask(owner);
+                return (
+                    answer is IEnumerable items && Items.IsQuery(answer) ? items.Cast<object?>().Take(ComputedItemsMax).ToArray() : answer,
+                    false
+                );
+            }
+            catch (Exception failure) when (failure is not OutOfMemoryException)
+            {
+                return (null, true);
+            }
+        }
+    }
+
+    private Loss[] CompareCollections(Shape declared, object value, object copy)
+    {
+        // A query such as Select makes new items each time, and may not be enumerated twice.
+        if (Items.IsQuery(value))
+        {
+            return [];
+        }
+
+        var actual = declared.Of(value.GetType());
+        var losses = declared.Kind == ShapeKind.Dictionary ? CompareEntries(declared, value, copy) : CompareItems(declared, value, copy);
+
+        // A list in the place of a set would take duplicates, and a dictionary in the place of a sorted one would not stay sorted.
+        var canChange = Declarations.Is(declared.Type, typeof(ICollection<>), typeof(ISet<>), typeof(IDictionary<,>));
+        if (!Comparers.AreAlike(Comparers.Of(declared, value), Comparers.Of(declared, copy)))
+        {
+            const string Remedy = "give the comparer to the initial value of a member that holds the collection";
+            losses = Join(losses, [new(LossKind.Comparer, "would come back with another comparer", Remedy)]);
+        }
+        else if (canChange && actual.ComparerProperty?.PropertyType != declared.Of(copy.GetType()).ComparerProperty?.PropertyType)
+        {
+            losses = Join(losses, [Loss.OfSubclass(actual.Type, declared) with { Kind = LossKind.Comparer }]);
+        }
+
+        return actual.Type == copy.GetType() ? Join(losses, CompareOwnFields(actual, value, copy)) : losses;
+    }
+
+    /// <summary>The JSON of a collection class has only its items. The private fields that hold those are not compared again.</summary>
+    private Loss[] CompareOwnFields(Shape shape, object value, object copy)
+    {
+        var own = Array.FindAll(shape.Members, one => IsPublic(one.Field!) || shape.Of(one.Type).Kind == ShapeKind.Leaf);
+        var losses =
+            own.Length == 0
+                ? []
+                : CompareFields(shape, Array.ConvertAll(own, static one => one with { IsAutomatic = IsPublic(one.Field!) }), value, copy);
+        return Array.ConvertAll(losses, static loss =>
+            loss with
+            {
+                Problem = "is not among the items of its collection",
+                Remedy = "move it to a class that has the collection",
+            }
+        );
+
+        static bool IsPublic(FieldInfo field) => field.IsPublic || Declarations.IsBacking(field);
+    }
+
+    private Loss[] CompareItems(Shape shape, object value, object copy)
+    {
+        var isUnordered = copy.GetType().Name is "ImmutableHashSet`1" or "ConcurrentBag`1";
+        var items = Read(value);
+        var copies = Read(copy);
+        if (items.Length != copies.Length)
+        {
+            return [Loss.OfValue(shape)];
+        }
+
+        Loss[] losses = [];
+        for (var i = 0; i < items.Length; i++)
+        {
+            losses = Join(losses, Compare(shape.Item, items[i], copies[i]));
+        }
+
+        return In("[]", losses);
+
+        object?[] Read(object collection)
+        {
+            var all = ((IEnumerable)collection).Cast<object?>();
+            return [.. isUnordered ? all.OrderBy(one => TextOf(shape.Item, one), StringComparer.Ordinal) : all];
+        }
+    }
+
+    private Loss[] CompareEntries(Shape shape, object value, object copy)
+    {
+        if (Items.Count(value) != Items.Count(copy))
+        {
+            return [Loss.OfValue(shape)];
+        }
+
+        Loss[] losses = [];
+        foreach (var (entry, other) in Items.EntriesOf(value).Zip(Items.EntriesOf(copy)))
+        {
+            // Some dictionaries come back in another order, and some keys are equal only to themselves.
+            var found =
+                !entry.Key.Equals(other.Key) && copy is IDictionary lookup && lookup.Contains(entry.Key)
+                    ? Compare(shape.Item, entry.Value, lookup[entry.Key])
+                    : Join(Compare(shape.Key!, entry.Key, other.Key), Compare(shape.Item, entry.Value, other.Value));
+            losses = Join(losses, found);
+        }
+
+        return In("[]", losses);
+    }
+}

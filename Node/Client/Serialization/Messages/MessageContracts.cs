@@ -1,0 +1,166 @@
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using Wetware.Client.Serialization.Code;
+
+namespace Wetware.Client.Serialization.Messages;
+
+/// <summary>
+/// The options for messages, commands, queries and replies. These have the members that System.Text.Json writes by default, so other
+/// programs can read them. Each contract is changed so that it reads all that it has written. Safe for concurrent use.
+/// </summary>
+internal sealed class MessageContracts
+{
+    private readonly IJsonTypeInfoResolver _types;
+
+    /// <param name="shapes">The types, under the application's settings.</param>
+    /// <param name="types">Makes the contracts.</param>
+    /// <param name="numbers">How the application handles numbers.</param>
+    public MessageContracts(Shapes shapes, IJsonTypeInfoResolver types, JsonNumberHandling numbers)
+    {
+        Shapes = shapes;
+        _types = types;
+        Usual = OptionsWith(isTolerant: false);
+        Exact = new(Usual) { NumberHandling = numbers, UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow };
+        Exact.MakeReadOnly();
+    }
+
+    public Shapes Shapes { get; }
+
+    /// <summary>For most messages, which have no unknown member and no NaN. Their numbers take the fast path.</summary>
+    public JsonSerializerOptions Exact { get; }
+
+    /// <summary>Also writes NaN.</summary>
+    public JsonSerializerOptions Usual { get; }
+
+    /// <summary>Also skips unknown members, getters that throw, and wrong values for constants.</summary>
+    public JsonSerializerOptions Tolerant => field ??= OptionsWith(isTolerant: true);
+
+    private JsonSerializerOptions OptionsWith(bool isTolerant)
+    {
+        var options = new JsonSerializerOptions(Shapes.Options)
+        {
+            AllowOutOfOrderMetadataProperties = true,
+            TypeInfoResolver = _types.WithAddedModifier(type => Modify(type, isTolerant)),
+        };
+        options.MakeReadOnly();
+        return options;
+    }
+
+    private void Modify(JsonTypeInfo type, bool isTolerant)
+    {
+        ContractEditor.KeepOrder(type);
+        if (Nullable.GetUnderlyingType(type.Type) is not null || Shapes.Of(type.Type) is not { IsApplicationObject: true } shape)
+        {
+            return;
+        }
+
+        shape.Subclasses.AddTo(type);
+        if (shape.Public.CanSurprise)
+        {
+            type.OnSerializing = shape.Public.Observe + type.OnSerializing;
+        }
+
+        if (type.Type.IsAbstract)
+        {
+            return;
+        }
+
+        var construction = shape.Construction;
+        var bypasses =
+            Array.Exists(construction.Arguments, one => SurrogateOf(shape, one) is not null)
+            || (!shape.HasFieldsBeside(shape.Sent) && construction.OverwritesInitialValue());
+        construction.ApplyTo(type, shape.Sent, bypasses);
+        var editor = new ContractEditor(type, shape, shape.Members.Length > shape.Sent.Length || shape.HasFieldsBeside(shape.Sent));
+        foreach (var member in shape.Members.Where(static one => one is { Property.IsExtensionData: false, IsOneWay: false }))
+        {
+            var property = editor.Find(member)!;
+            if (shape.Sent.Contains(member))
+            {
+                property = Restore(editor, shape, member, property, isTolerant);
+            }
+
+            if (isTolerant && !member.IsAutomatic)
+            {
+                ContractEditor.OmitIfThrows(property);
+            }
+        }
+    }
+
+    private static Type? SurrogateOf(Shape shape, Member member) => member.HasConverter ? null : Items.SurrogateOf(shape.Of(member.Type));
+
+    private static JsonPropertyInfo Restore(ContractEditor editor, Shape shape, Member member, JsonPropertyInfo property, bool isTolerant)
+    {
+        var isArgument = editor.IsArgument(member);
+        if (!isArgument && SurrogateOf(shape, member) is { } surrogate)
+        {
+            property = editor.Replace(property, surrogate, member.Name);
+            property.Get = member.Get;
+        }
+
+        if (property.ShouldSerialize is not null || property.Options.DefaultIgnoreCondition != JsonIgnoreCondition.Never)
+        {
+            if (shape.Initial.Has(member))
+            {
+                editor.AlwaysWrite(property);
+            }
+        }
+
+        if (!isArgument)
+        {
+            editor.AddSetter(member, property);
+        }
+
+        if (shape.SkipsUnknownMembers)
+        {
+            editor.AddComparerName(member, member.Name, shape.Public.NoteSurprise);
+        }
+
+        if (property.Set is { } set && (member.Role == MemberRole.Filled || shape.Initial.IsFixed(member)))
+        {
+            return ReadIfValid(editor, property, set, isTolerant && RuntimeFeature.IsDynamicCodeSupported);
+        }
+
+        return property;
+    }
+
+    /// <summary>Ignores null and values of another type, which another program may send for a member that it cannot change.</summary>
+    private static JsonPropertyInfo ReadIfValid(
+        ContractEditor editor,
+        JsonPropertyInfo property,
+        Action<object, object?> set,
+        bool skipsErrors
+    )
+    {
+        if (skipsErrors && property is { CustomConverter: null, NumberHandling: null })
+        {
+            var typed = property;
+            property = editor.Replace(typed, typeof(object), typed.Name);
+            property.Get = typed.Get;
+            property.ShouldSerialize = typed.ShouldSerialize;
+            property.CustomConverter = new NullIfInvalid(typed.PropertyType);
+        }
+
+        property.Set = (owner, value) =>
+        {
+            if (value is not null)
+            {
+                set(owner, value);
+            }
+        };
+        return property;
+    }
+
+    private sealed class NullIfInvalid(Type type) : JsonConverter<object>
+    {
+        public override object? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+        {
+            var json = JsonElement.ParseValue(ref reader);
+            return Declarations.Try(() => json.Deserialize(options.GetTypeInfo(type)));
+        }
+
+        public override void Write(Utf8JsonWriter writer, object value, JsonSerializerOptions options) =>
+            JsonSerializer.Serialize(writer, value, options.GetTypeInfo(type));
+    }
+}

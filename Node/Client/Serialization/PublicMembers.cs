@@ -1,0 +1,119 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using System.Reflection.Emit;
+using Wetware.Client.Serialization.Code;
+
+namespace Wetware.Client.Serialization;
+
+/// <summary>What other code can see of the objects of a type. Safe for concurrent use.</summary>
+[UnconditionalSuppressMessage("Trimming", "IL2075", Justification = Declarations.Unchecked)]
+internal sealed class PublicMembers(Shape shape, Shapes all)
+{
+    private readonly ConcurrentDictionary<FieldInfo, MethodInfo[]> _fillers = new();
+
+    /// <summary>
+    /// The members that can be asked without an effect: the getters that JSON calls anyway, those that a subclass hides, a hand-written
+    /// <c>ToString</c>, and methods that only compute a single value from fields.
+    /// </summary>
+    public (string Name, Type Type, Func<object, object?> Ask)[] Questions =>
+        field ??= [
+            .. shape
+                .Members.Where(static one => one.Property is not null && (!one.IsAutomatic || one.Role == MemberRole.Backed))
+                .Select(static one => (one.SourceName, one.Type, (Func<object, object?>)one.Get)),
+            .. Declarations
+                .MethodsOf(shape.Type)
+                .Where(IsQuestion)
+                .Select(static one => (one.Name.Replace("get_", "", StringComparison.Ordinal), one.ReturnType, CallerOf(one))),
+        ];
+
+    /// <summary>Whether the application has written <c>Equals</c> by hand. That of a record also compares caches.</summary>
+    public bool HasOwnEquals { get; } =
+        Declarations.MethodsOf(shape.Type).Any(static one => one.Name == nameof(Equals) && !Declarations.IsGenerated(one));
+
+    /// <summary>Whether an object may be more than its declarations show: one of an unlisted subclass, or a static instance.</summary>
+    public bool CanSurprise => !shape.Type.IsSealed || StaticFields.Length > 0;
+
+    /// <summary>Whether a message has had such an object, or a comparer without a name. Its type is then no longer plain data.</summary>
+    public bool HasSurprised { get; private set; }
+
+    /// <summary>The fields like <c>Roles.Admin</c>, if objects are compared by reference.</summary>
+    private FieldInfo[] StaticFields =>
+        field ??=
+            shape.Type.IsValueType
+            || shape.Type.IsAbstract
+            || Declarations.MethodsOf(shape.Type).Any(static one => one.Name == nameof(Equals))
+                ? []
+                : [.. all.StaticsOf(shape.Type)];
+
+    private object?[] StaticValues => field ??= Array.ConvertAll(StaticFields, static one => Declarations.Try(() => one.GetValue(null)));
+
+    /// <summary>Returns the static field that holds an object; null if there is none.</summary>
+    public FieldInfo? FindStatic(object value) => Array.IndexOf(StaticValues, value) is >= 0 and var at ? StaticFields[at] : null;
+
+    /// <summary>Called for each object that is written as this type.</summary>
+    public void Observe(object value)
+    {
+        if (!HasSurprised && (value.GetType() != shape.Type || FindStatic(value) is not null))
+        {
+            NoteSurprise();
+        }
+    }
+
+    public void NoteSurprise()
+    {
+        if (!HasSurprised)
+        {
+            HasSurprised = true;
+            all.CountSurprise();
+        }
+    }
+
+    /// <summary>Calls the getters that assign a field, also private and ignored ones, and <c>GetHashCode</c> if that does.</summary>
+    public void FillCache(FieldInfo cache, object owner)
+    {
+        var fillers = Declarations
+            .MethodsOf(shape.Type)
+            .Where(one => one.GetParameters() is [] && (one.IsSpecialName || one.Name == nameof(GetHashCode)) && !one.IsStatic);
+        foreach (
+            var filler in _fillers.GetOrAdd(cache, _ =>
+                [.. fillers.Where(one => new MethodEffects(shape.Type, one).Writes.Contains(cache))]
+            )
+        )
+        {
+            _ = Declarations.Try(() => filler.Invoke(owner, null));
+        }
+    }
+
+    private static Func<object, object?> CallerOf(MethodInfo method) => owner => method.Invoke(owner, null);
+
+    private bool IsQuestion(MethodInfo method)
+    {
+        // An explicit implementation of an interface is private and final.
+        if (method.IsStatic || method.ContainsGenericParameters || method.GetParameters() is not [] || !(method.IsPublic || method.IsFinal))
+        {
+            return false;
+        }
+
+        if (method.Name is nameof(ToString) or nameof(GetHashCode))
+        {
+            return method.Name == nameof(ToString) && !Declarations.IsGenerated(method);
+        }
+
+        var property = Array.Find(method.DeclaringType!.GetProperties(Declarations.Declared), one => one.GetMethod == method);
+        if (property is not null)
+        {
+            var isHidden = Array.Exists(shape.Members, one =>
+                one.Role == MemberRole.Hidden && one.Field == MethodEffects.FieldReturnedBy(method)
+            );
+            return isHidden && Declarations.IsGenerated(method);
+        }
+
+        var code = Instruction.Of(method);
+        return method.ReturnType != typeof(void)
+            && code.Length > 0
+            && shape.Of(method.ReturnType).Kind == ShapeKind.Leaf
+            && !Array.Exists(code, static one => one.Code == OpCodes.Callvirt || one.Code == OpCodes.Newobj)
+            && new MethodEffects(shape.Type, code) is { Writes.Count: 0, Calls.Count: 0 };
+    }
+}

@@ -1,0 +1,241 @@
+using System.Reflection;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Wetware.Client.Serialization.Code;
+
+namespace Wetware.Client.Serialization.Snapshots;
+
+/// <summary>
+/// Rewrites the snapshot of another build. It finds the member for each stored value, and moves a shared object out of a member that this
+/// build has dropped.
+/// </summary>
+/// <remarks>
+/// A value without a member is reported. The snapshot is refused if a new member of the same object could hold it, because that member
+/// would stay empty: after <c>{"_cents":595}</c>, a build with <c>_balance</c> would go on with 0.
+/// </remarks>
+/// <param name="enums">The enums of the other build.</param>
+/// <param name="options">The options that will read the result.</param>
+/// <param name="hasComputed">Whether the JSON has the computed properties too, as it does below cluster level 9.</param>
+internal sealed class SnapshotMigration(EnumNames enums, JsonSerializerOptions options, bool hasComputed) : Migration(enums)
+{
+    private readonly Dictionary<string, JsonElement> _definitions = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _defined = new(StringComparer.Ordinal);
+    private readonly Dictionary<(Shape, string), string> _unplaced = [];
+
+    /// <summary>The paths of the values that are dropped, with one for each member.</summary>
+    public IEnumerable<string> Unplaced => _unplaced.Values;
+
+    /// <exception cref="JsonException">This build would lose or misread a value.</exception>
+    public ReadOnlySpan<byte> Rewrite(JsonElement json, Shape root)
+    {
+        if (options.ReferenceHandler is not null)
+        {
+            FindDefinitions(json);
+        }
+
+        return Run(json, root);
+    }
+
+    protected override Shape ItemOf(Shape collection) => collection.Of(Items.StoredSurrogateOf(collection) ?? collection.Type).Item;
+
+    /// <summary>Writes a shared object at the first place that this build reads, and a reference at each later one.</summary>
+    protected override void WriteObject(JsonElement json, Shape declared)
+    {
+        var id = _definitions.Count > 0 ? TextOf(json, "$ref") ?? TextOf(json, "$id") : null;
+        json = id is null ? json : _definitions[id];
+        if (id is not null && (declared.Type.IsArray || Items.IsImmutable(declared.Type)) && json.TryGetProperty("$values", out var items))
+        {
+            // A list has become a collection that takes no id.
+            Write(items, declared);
+        }
+        else if (id is null || _defined.Add(id))
+        {
+            base.WriteObject(json, declared);
+        }
+        else
+        {
+            Output.WriteStartObject();
+            Output.WriteString("$ref", id);
+            Output.WriteEndObject();
+        }
+    }
+
+    protected override void WriteMembers(JsonElement json, Shape declared)
+    {
+        if (_definitions.Count > 0 && TextOf(json, "$id") is { } id)
+        {
+            Output.WriteString("$id", id);
+        }
+
+        var shape = WriteType(json, declared);
+        foreach (var property in json.EnumerateObject())
+        {
+            var name = property.Name;
+            var suffix = name.EndsWith(Comparers.Suffix, StringComparison.Ordinal) ? Comparers.Suffix : "";
+            var member = PlaceOf(name[..^suffix.Length], json, shape);
+            if (member is not null && suffix.Length > 0)
+            {
+                WriteProperty(member.StoredName + suffix, property.Value);
+            }
+            else if (member is not null)
+            {
+                // A member without a setter takes the field, and not what the earlier getter has shown of it.
+                var takesField = !member.IsAutomatic && member.Role != MemberRole.Settable;
+                var value = takesField && json.TryGetProperty(name + SnapshotContracts.FieldSuffix, out var field) ? field : property.Value;
+                WriteMember(member.StoredName, value, shape, member, member.StoredType);
+            }
+            else if (name.EndsWith(SnapshotContracts.FieldSuffix, StringComparison.Ordinal))
+            {
+                WriteField(property, json, shape);
+            }
+            else if (suffix.Length == 0 && name != "$id" && name != declared.Subclasses.Discriminator)
+            {
+                Drop(property, json, shape);
+            }
+        }
+    }
+
+    private static bool IsSame(string name, string other) => name.Equals(other, StringComparison.OrdinalIgnoreCase);
+
+    private static bool Has(JsonElement json, string name) => json.EnumerateObject().Any(one => IsSame(one.Name, name));
+
+    /// <summary>The member with a stored name, or else the one whose property or field has that name, as after a getter was added.</summary>
+    private static Member? PlaceOf(string name, JsonElement json, Shape shape) =>
+        Array.Find(shape.Stored, one => IsSame(name, one.StoredName))
+        ?? Array.Find(shape.Stored, one =>
+            one.Field is { } field
+            && (
+                IsSame(name, one.Name)
+                || name == Declarations.NameOf(field)
+                || name == Declarations.DeclarationOf(field)?.GetCustomAttribute<JsonPropertyNameAttribute>()?.Name
+                || (one.Role == MemberRole.Hidden && Declarations.IsNamedAfter(field, name) && !shape.Declares(name))
+            )
+            && !Has(json, one.StoredName)
+        );
+
+    private static bool IsEmpty(JsonElement json) =>
+        json.ValueKind switch
+        {
+            JsonValueKind.Object => json.EnumerateObject()
+                .All(static one => one.NameEquals("$id") || (one.NameEquals("$values") && IsEmpty(one.Value))),
+            JsonValueKind.Array => json.GetArrayLength() == 0,
+            _ => json.GetRawText() is "null" or "false" or "0" or "\"\"",
+        };
+
+    private void FindDefinitions(JsonElement json)
+    {
+        if (TextOf(json, "$id") is { } id)
+        {
+            _definitions[id] = json;
+        }
+
+        var parts = json.ValueKind switch
+        {
+            JsonValueKind.Object => json.EnumerateObject().Select(static one => one.Value),
+            JsonValueKind.Array => json.EnumerateArray(),
+            _ => [],
+        };
+        foreach (var part in parts)
+        {
+            FindDefinitions(part);
+        }
+    }
+
+    /// <summary>Places the field behind a hand-written property. It is lost only if the property has shown something else.</summary>
+    private void WriteField(JsonProperty property, JsonElement json, Shape shape)
+    {
+        var name = property.Name[..^SnapshotContracts.FieldSuffix.Length];
+        var member = PlaceOf(name, json, shape);
+        var hasView = json.TryGetProperty(name, out var view);
+        var shadowed = shape.Shadowed;
+        if (member is not null && (!hasView || shadowed.Contains(member)))
+        {
+            var suffix = shadowed.Contains(member) ? SnapshotContracts.FieldSuffix : "";
+            WriteMember(member.StoredName + suffix, property.Value, shape, member, member.Field?.FieldType ?? member.StoredType);
+        }
+        else if (
+            member is null or { IsAutomatic: true } or { Role: MemberRole.Settable }
+            && !(hasView && Shows(view, property.Value))
+            && !shape.Ignores(name)
+        )
+        {
+            Drop(property, json, shape);
+        }
+
+        static bool Shows(JsonElement view, JsonElement field) => TextOf(field, "$ref") is not null || JsonElement.DeepEquals(view, field);
+    }
+
+    private void Drop(JsonProperty gone, JsonElement json, Shape shape)
+    {
+        var known = Array.Find(shape.Members, one => IsSame(gone.Name, one.Name));
+        if (shape.Ignores(gone.Name))
+        {
+            // Extension data takes it.
+            if (shape.Info!.Properties.Any(static one => one.IsExtensionData))
+            {
+                WriteProperty(gone.Name, gone.Value);
+            }
+
+            return;
+        }
+
+        // Release 0.8 has stored some fields beside their properties.
+        if (
+            known is { IsHash: true }
+            || Array.Exists(shape.Stored, one => one.Field?.Name == gone.Name)
+            || (known is not null && hasComputed)
+        )
+        {
+            return;
+        }
+
+        var isEmpty = IsEmpty(gone.Value);
+        if (!isEmpty && known is null)
+        {
+            RefuseBaseClass(gone.Name, shape);
+        }
+
+        // If the name is now that of a computed property, the value belongs into a new field only if the getter reads that one.
+        var read = known is null ? null : new MethodEffects(shape.Type, known.Getter).Reads;
+        var added = Array.Find(shape.Stored, member =>
+            member is { IsHash: false, Role: not MemberRole.Filled }
+            && !json.EnumerateObject()
+                .Any(one => PlaceOf(one.Name.Replace(SnapshotContracts.FieldSuffix, "", StringComparison.Ordinal), json, shape) == member)
+            && read?.Contains(member.Field!) != false
+            && (read is not null || CanHold(shape.Of(member.StoredType), gone.Value))
+        );
+        if (added is not null && !isEmpty && (known is null || added.Role == MemberRole.Hidden))
+        {
+            throw new Rename(shape, gone.Name, added).ToException();
+        }
+
+        // An empty value is data too if a new member starts with something else, as with null in the place of an empty list.
+        if (
+            !isEmpty
+            || (
+                added is not null
+                && (shape.Initial.Has(added) || gone.Value.ValueKind is JsonValueKind.Object or JsonValueKind.Array or JsonValueKind.String)
+            )
+        )
+        {
+            _unplaced.TryAdd((shape, gone.Name), $"{Path}.{gone.Name}");
+        }
+    }
+
+    private void RefuseBaseClass(string gone, Shape shape)
+    {
+        // No member holds the state itself. A machine that names a base class as its state has dropped the rest.
+        var isRoot = Output.CurrentDepth == 1;
+        if (!isRoot && Array.Find(shape.Derived, one => shape.Of(one.DerivedType).Declares(gone)).DerivedType is { } subclass)
+        {
+            throw new JsonException(
+                $"an object with {subclass.Name}.{gone} would be read as a {shape.Name}; keep the member that has held it as a {subclass.Name}"
+            );
+        }
+    }
+
+    private bool CanHold(Shape shape, JsonElement json) =>
+        shape.Kind == ShapeKind.Leaf || _definitions.Count == 0
+            ? Declarations.Try(() => json.Deserialize(options.GetTypeInfo(Items.StoredSurrogateOf(shape) ?? shape.Type))) is not null
+            : json.ValueKind is JsonValueKind.Object or JsonValueKind.Array;
+}

@@ -1,0 +1,137 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using Wetware.Client.Serialization.Code;
+
+namespace Wetware.Client.Serialization.Snapshots;
+
+/// <summary>Saves and loads one type of state. Safe for concurrent use.</summary>
+/// <remarks>
+/// A snapshot is one line and the JSON. The line is like <c>#tree 9f3c Status:New,Paid</c>: whether objects have ids, the hash of the
+/// writer's types, and the names of its enums.
+/// </remarks>
+internal sealed class StateJson
+{
+    /// <summary>The first byte of a snapshot. No JSON starts with it.</summary>
+    public const byte Mark = (byte)'#';
+
+    private const string Tree = "tree";
+    private const string Graph = "graph";
+
+    private readonly SnapshotContracts _contracts;
+    private readonly Type _type;
+    private readonly List<Shape> _parts;
+    private readonly string _schema;
+    private readonly string _enums;
+
+    public StateJson(SnapshotContracts contracts, Type type)
+    {
+        _contracts = contracts;
+        _type = type;
+        Shape = contracts.Shapes.Of(type);
+        _parts = Shape.InSnapshots();
+        _schema = TypeReview.SchemaOf(_parts, contracts.SchemaOf).ToString("x", CultureInfo.InvariantCulture);
+        _enums = EnumNames.Describe(EnumNames.Among(_parts));
+    }
+
+    public Shape Shape { get; }
+
+    public void Save(Stream output, object? state)
+    {
+        var layout = SharedReferences.AreIn(Shape, state) ? Graph : Tree;
+        output.Write(Encoding.UTF8.GetBytes($"{(char)Mark}{layout} {_schema} {_enums}\n"));
+        JsonSerializer.Serialize(output, state, OptionsOf(layout).GetTypeInfo(_type));
+    }
+
+    /// <summary>Reads a snapshot whose <see cref="Mark"/> has been read.</summary>
+    /// <exception cref="JsonException">This build would lose or misread a value.</exception>
+    public object? Load(Stream input, LossLog? log)
+    {
+        var line = new List<byte>();
+        while (input.ReadByte() is >= 0 and not '\n' and var next)
+        {
+            line.Add((byte)next);
+        }
+
+        if (Encoding.UTF8.GetString([.. line]).Split(' ', 3) is not [(Tree or Graph) and var layout, var schema, var enums])
+        {
+            throw new InvalidDataException("the format of the state is unknown");
+        }
+
+        return schema == _schema
+            ? JsonSerializer.Deserialize(input, OptionsOf(layout).GetTypeInfo(_type))
+            : Migrate(input, OptionsOf(layout), new(new(enums, _parts), OptionsOf(layout), hasComputed: false), log);
+    }
+
+    /// <summary>Reads a snapshot from below cluster level 9 that a build with other types has written.</summary>
+    /// <inheritdoc cref="Load" path="/exception"/>
+    public object? LoadEarlier(Stream json, LossLog? log) =>
+        Migrate(json, _contracts.Trees, new(new("", _parts), _contracts.Trees, hasComputed: true), log);
+
+    /// <summary>Saves and loads a state, and compares the two.</summary>
+    /// <param name="writer">Saves it, as this or as an earlier cluster level does.</param>
+    /// <param name="state">The state.</param>
+    /// <param name="bytesMax">The size of the largest snapshot that is tried.</param>
+    /// <param name="log">Is told of the differences that do not refuse the snapshot.</param>
+    /// <param name="loss">What a snapshot would lose, and the remedy; null if nothing.</param>
+    /// <returns>False if the state is too large, so that nothing is known.</returns>
+    public bool TryVerify(StateJson writer, object? state, int bytesMax, LossLog? log, out string? loss)
+    {
+        using var saved = new BoundedStream(bytesMax);
+        Loss[] found;
+        try
+        {
+            writer.Save(saved, state);
+            using var input = saved.OpenRead();
+            _ = input.ReadByte();
+            found = [.. new FieldComparison(static _ => false).Compare(Shape, state, Load(input, log: null)), .. FindStoredHashes()];
+        }
+        catch (LossException refused)
+        {
+            found = [refused.Loss];
+        }
+        catch (Exception) when (saved.HasOverflowed)
+        {
+            found = [];
+        }
+        catch (Exception failure)
+        {
+            found = [UnsupportedMembers.InSnapshot(Shape, state) ?? UnsupportedMembers.Unreadable(failure)];
+        }
+
+        // A private field is data here, because Apply may read it.
+        loss = Array.Find(found, static one => one.Kind != LossKind.Doubt)?.In(Shape).ToString();
+        foreach (var doubt in found.Where(static one => one.Kind == LossKind.Doubt))
+        {
+            log?.Warn($"in a snapshot, {doubt.In(Shape)}");
+        }
+
+        return !saved.HasOverflowed;
+    }
+
+    /// <summary>A copy in this process cannot show that a stored hash code is wrong in the next one.</summary>
+    private IEnumerable<Loss> FindStoredHashes() =>
+        from shape in _parts
+        where !shape.Type.IsAbstract
+        from hash in shape.Loaded
+        where hash.IsHash
+        select new Loss(
+            LossKind.Damage,
+            $"can hold {Declarations.PathOf(hash.Field!)}, a hash code that is wrong in another process",
+            "compute it in GetHashCode"
+        );
+
+    private object? Migrate(Stream json, JsonSerializerOptions options, SnapshotMigration migration, LossLog? log)
+    {
+        using var document = JsonDocument.Parse(json, new() { MaxDepth = SnapshotContracts.DepthMax });
+        var state = JsonSerializer.Deserialize(migration.Rewrite(document.RootElement, Shape), options.GetTypeInfo(_type));
+        foreach (var path in migration.Unplaced)
+        {
+            log?.WarnUnplaced(Shape.Name + path);
+        }
+
+        return state;
+    }
+
+    private JsonSerializerOptions OptionsOf(string layout) => layout == Graph ? _contracts.Graphs : _contracts.Trees;
+}

@@ -1,0 +1,107 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using Wetware.Client.Serialization.Code;
+
+namespace Wetware.Client.Serialization;
+
+/// <summary>
+/// The subclasses of a declared type, and their names in JSON. Only these are ever read, so a name in the JSON cannot load any other type.
+/// </summary>
+/// <remarks>
+/// A subclass has the name that the application has given it, or else that of its class. If Orders.Created and Bills.Created would both be
+/// "Created", they are written with their full names. Each is read under all its names, so a new namesake strands nothing that is stored.
+/// </remarks>
+internal sealed class Subclasses
+{
+    private readonly Shape _base;
+
+    public Subclasses(Shape shape, Shapes all)
+    {
+        _base = shape;
+        var declared = shape.Info?.PolymorphismOptions;
+        Discriminator = declared?.TypeDiscriminatorPropertyName ?? "$type";
+        var registered = shape.Kind == ShapeKind.Object ? all.Registered.DerivedFrom(shape.Type) : [];
+        JsonDerivedType[] named = [.. (declared?.DerivedTypes ?? []).Concat(registered).DistinctBy(static one => one.DerivedType)];
+
+        // An application that has chosen a fallback for unlisted subclasses has said how they are written.
+        var isOpen =
+            declared is null or { UnknownDerivedTypeHandling: JsonUnknownDerivedTypeHandling.FailSerialization }
+            && !shape.Type.IsSealed
+            && Declarations.IsOfApplication(shape.Type)
+            && TakesDiscriminator(shape);
+        var found = (isOpen ? all.DerivedFrom(shape.Type) : [])
+            .Where(one => TakesDiscriminator(one) && !Array.Exists(named, known => known.DerivedType == one.Type))
+            .ToLookup(static one => one.Type.Name, static one => one.Type);
+        Namesakes = [.. found.Where(static same => same.Skip(1).Any()).SelectMany(static same => same)];
+        All =
+        [
+            .. named,
+            .. from type in found.SelectMany(static same => same)
+            let isTaken = Namesakes.Contains(type) || Array.Exists(named, one => type.Name.Equals(one.TypeDiscriminator))
+            select new JsonDerivedType(type, isTaken ? type.FullName! : type.Name),
+        ];
+    }
+
+    public JsonDerivedType[] All { get; }
+
+    /// <summary>The subclasses whose class names are not unique.</summary>
+    public Type[] Namesakes { get; }
+
+    /// <summary>The JSON property that has the name.</summary>
+    public string Discriminator { get; }
+
+    public void AddTo(JsonTypeInfo type)
+    {
+        if (All.Length == 0)
+        {
+            return;
+        }
+
+        var options = type.PolymorphismOptions ??= new();
+        if (options.UnknownDerivedTypeHandling == JsonUnknownDerivedTypeHandling.FailSerialization)
+        {
+            // The nearest ancestor is ambiguous among interfaces.
+            options.UnknownDerivedTypeHandling = Array.Exists(All, static one => one.DerivedType.IsInterface)
+                ? JsonUnknownDerivedTypeHandling.FallBackToBaseType
+                : JsonUnknownDerivedTypeHandling.FallBackToNearestAncestor;
+        }
+
+        options.DerivedTypes.Clear();
+        Array.ForEach(All, options.DerivedTypes.Add);
+    }
+
+    /// <summary>Returns the subclass that an object's JSON names by any of its names; null if there is none.</summary>
+    /// <exception cref="JsonException">Several have that name, and the members of the JSON do not tell them apart.</exception>
+    public JsonDerivedType? Find(string name, JsonElement json)
+    {
+        if (Array.Find(All, one => $"{one.TypeDiscriminator}" == name) is { DerivedType: not null } exact)
+        {
+            return exact;
+        }
+
+        // Newtonsoft.Json adds the assembly after a comma.
+        var same = Array.FindAll(All, one => one.TypeDiscriminator is not null && IsNameOf(one.DerivedType, name));
+        var fitting = same.Length > 1 ? Array.FindAll(same, one => HasMembersOf(json, _base.Of(one.DerivedType))) : same;
+        if (same.Length > 1 && fitting.Length != 1)
+        {
+            throw new JsonException(
+                $"'{name}' could be {string.Join(" or ", same.Select(static one => one.DerivedType.FullName))}; "
+                    + $"register the older one with AddJsonSubclass<{_base.Name}, T>(\"{name}\")"
+            );
+        }
+
+        return fitting.Length == 1 ? fitting[0] : null;
+    }
+
+    /// <summary>Whether JSON names a class by its name, by its full name, or like Newtonsoft.Json with its assembly too.</summary>
+    public static bool IsNameOf(Type type, string name) =>
+        name == type.Name || name == type.FullName || name.StartsWith($"{type.FullName},", StringComparison.Ordinal);
+
+    private static bool HasMembersOf(JsonElement json, Shape shape) =>
+        json.EnumerateObject().All(one => one.Name.AsSpan().ContainsAny('$', ':') || shape.Declares(one.Name));
+
+    /// <summary>In a polymorphic type, System.Text.Json reserves the discriminator, and the names that start with a dollar sign.</summary>
+    private bool TakesDiscriminator(Shape shape) =>
+        shape.Kind == ShapeKind.Object && !shape.Info!.Properties.Any(one => one.Name.StartsWith('$') || one.Name == Discriminator);
+}

@@ -1,0 +1,371 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Numerics;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Microsoft.AspNetCore.Mvc;
+using Wetware.Client;
+using Wetware.Core;
+using Wetware.Queue.Applications;
+
+namespace Wetware.Host.Tests.Values;
+
+/// <summary>Each remedy that an error or a warning gives, once as it is given and once after it has been followed.</summary>
+public sealed class RemedyTests
+{
+    [Fact]
+    public void A_converter_for_a_type_of_dotnet()
+    {
+        var big = new Box<BigInteger> { Value = 7 };
+        Assert.Contains("AddJsonConverter for BigInteger", Complaint(big), StringComparison.Ordinal);
+        Assert.Equal(
+            7,
+            Whole(
+                big,
+                With(new AsText<BigInteger>(static text => BigInteger.Parse(text, CultureInfo.InvariantCulture), static one => $"{one}"))
+            ).Value
+        );
+    }
+
+    [Fact]
+    public void A_converter_or_an_auto_property_for_a_private_field()
+    {
+        Assert.Contains(
+            "public auto-property, or register a converter with AddJsonConverter for Cents",
+            Complaint(Cents.Of(5)),
+            StringComparison.Ordinal
+        );
+        var converter = new AsText<Cents>(
+            static text => Cents.Of(int.Parse(text, CultureInfo.InvariantCulture)),
+            static one => $"{(int)(one.Euros * 100)}"
+        );
+        Assert.Equal(0.05m, Whole(Cents.Of(5), With(converter)).Euros);
+        Assert.Equal(0.05m, Whole(new ShownCents { Cents = 5 }).Euros);
+    }
+
+    [Fact]
+    public void An_auto_property_that_no_constructor_changes()
+    {
+        Assert.Contains("that no constructor changes", Complaint(new Refund(5)), StringComparison.Ordinal);
+        Assert.Equal(-5, Whole(PrivateSet.Of(-5)).Amount);
+    }
+
+    [Fact]
+    public void No_refusal_advises_to_ignore_data_and_a_failed_result_needs_no_remedy()
+    {
+        Assert.DoesNotContain("JsonIgnore", Complaint(new Secret(5)), StringComparison.Ordinal);
+        Assert.Equal(42, Whole(Result<int>.Success(42)).Value);
+        Assert.False(Whole(Result<int>.Failure()).IsSuccess);
+    }
+
+    [Fact]
+    public void An_ignored_field_that_holds_no_data()
+    {
+        Assert.Contains("mark _events with [JsonIgnore]", Complaint(new Eventful().Raise()), StringComparison.Ordinal);
+        Whole(new Quiet().Raise());
+    }
+
+    [Fact]
+    public void A_registered_subclass()
+    {
+        var value = new Box<ProblemDetails> { Value = new Retry { Seconds = 5 } };
+        Assert.Contains("AddJsonSubclass<ProblemDetails, Retry>", Complaint(value), StringComparison.Ordinal);
+        Assert.Equal(5, ((Retry)Whole(value, With(typeof(ProblemDetails), typeof(Retry), "retry")).Value!).Seconds);
+        Assert.Equal(new Generic<int>(3), Whole<Notice>(new Generic<int>(3), With(typeof(Notice), typeof(Generic<int>), "generic")));
+    }
+
+    [Fact]
+    public void A_stable_name_for_the_older_of_two_namesakes()
+    {
+        var stored = ("""{"$type":"Created","Id":1}"""u8.ToArray(), default(ReadOnlyMemory<byte>));
+        Assert.Contains(
+            "AddJsonSubclass<Change, T>",
+            Assert.Single(PayloadJson.Default.Review([typeof(Change)]).Warnings),
+            StringComparison.Ordinal
+        );
+        var failure = Assert.Throws<FormatException>(() => Replica.Dequeue<Change>(stored));
+        Assert.Contains("AddJsonSubclass<Change, T>(\"Created\")", failure.Message, StringComparison.Ordinal);
+
+        var json = With(typeof(Change), typeof(Orders.Created), "Created");
+        Assert.Empty(json.Review([typeof(Change)]).Warnings);
+        Assert.Equal(new Orders.Created(1), Replica.Dequeue<Change>(stored, json));
+        Assert.Equal(stored.Item1, Replica.Enqueue<Change>(new Orders.Created(1), json).Payload);
+        Assert.All<Change>([new Orders.Created(1), new Bills.Created(2)], one =>
+            Assert.Equal(one, Replica.Dequeue<Change>(Replica.Enqueue(one), json))
+        );
+    }
+
+    [Fact]
+    public void A_converter_of_property_names_for_a_typed_id()
+    {
+        var value = new Box<Dictionary<Key, int>> { Value = new() { [new(4)] = 1 } };
+        Assert.Contains("overrides WriteAsPropertyName and ReadAsPropertyName", Complaint(value), StringComparison.Ordinal);
+        var converter = new AsText<Key>(static text => new(int.Parse(text, CultureInfo.InvariantCulture)), static one => $"{one.N}");
+        Assert.Equal(1, Whole(value, With(converter)).Value![new(4)]);
+    }
+
+    [Fact]
+    public void A_record_or_a_converter_for_a_static_instance()
+    {
+        Assert.Contains("make Smart a record, or register a converter", Complaint(Smart.One), StringComparison.Ordinal);
+        Assert.Same(Smart.One, Whole(Smart.One, With(new AsText<Smart>(static _ => Smart.One, static _ => "one"))));
+        Assert.Equal(SmartRecord.One, Whole(SmartRecord.One));
+    }
+
+    [Fact]
+    public void A_comparer_in_the_initial_value()
+    {
+        var descending = Comparer<int>.Create(static (a, b) => b.CompareTo(a));
+        Assert.Contains(
+            "give the comparer to the initial value",
+            Complaint(new Box<SortedSet<int>> { Value = new(descending) }),
+            StringComparison.Ordinal
+        );
+        Assert.Equal(2, Whole(new Ranked { Best = { new(1, ""), new(2, "") } }).Best.First().N);
+    }
+
+    [Fact]
+    public void A_class_around_a_collection_and_an_initial_immutable_array()
+    {
+        Assert.Contains("move it to a class that has the collection", Complaint(new Named { Name = "a" }), StringComparison.Ordinal);
+        Assert.Equal("a", Whole(new Basket("a") { Lines = { 1 } }).S);
+        Assert.Contains("the initial value []", Complaint(new Box<ImmutableArray<int>>()), StringComparison.Ordinal);
+        Assert.Empty(Whole(new Box<ImmutableArray<int>> { Value = [] }).Value);
+    }
+
+    [Fact]
+    public void A_converter_that_keeps_all_and_text_that_is_cut_between_characters()
+    {
+        var lossy = With(new AsText<Key>(static _ => new(0), static _ => ""));
+        Assert.Contains(
+            "Box.Value is changed by its converter",
+            Complaint(new Box<Key> { Value = new(1) }, lossy),
+            StringComparison.Ordinal
+        );
+        Assert.Contains("cut text only between characters", Complaint(new Plain(1, "a😀"[..2])), StringComparison.Ordinal);
+        Assert.Equal("a", Whole(new Plain(1, "a😀"[..1])).S);
+    }
+
+    [Fact]
+    public void A_hash_code_that_GetHashCode_computes()
+    {
+        var replica = Replica.Start(static () => new Echo<int, Hashed>(static _ => Hashed.Of("a")));
+        Assert.Contains(
+            "Hashed._hash, a hash code that is wrong in another process; compute it in GetHashCode",
+            replica.Loss,
+            StringComparison.Ordinal
+        );
+        Assert.Contains(new("a"), Whole(new JudgedValueTests.Coupons { Lazy = { new("a") } }).Lazy);
+    }
+
+    [Fact]
+    public void The_old_name_for_a_renamed_field_and_an_ignored_member_for_dropped_data()
+    {
+        var replica = Replica.Start(static () => new Echo<int, Cents>(static _ => Cents.Of(595), publishes: false));
+        ((Echo<int, Cents>)replica.Core.Machine).State.Value = Cents.Of(595);
+        var failure = Assert.Throws<MachineStoppedException>(() => ReloadAs<Renamed>(replica, out _));
+        Assert.Contains("mark _amount with [JsonPropertyName(\"_cents\")]", failure.Message, StringComparison.Ordinal);
+        Assert.Equal(5.95m, ReloadAs<KeepsName>(replica, out var warnings).Euros);
+        Assert.Empty(warnings);
+
+        ReloadAs<Basket>(replica, out warnings);
+        Assert.Contains(
+            "Box.Value._cents, and drops it; add a member of that name, with [JsonIgnore]",
+            Assert.Single(warnings),
+            StringComparison.Ordinal
+        );
+        Assert.Equal(0, ReloadAs<Drops>(replica, out warnings).Amount);
+        Assert.Empty(warnings);
+    }
+
+    [Fact]
+    public void A_private_setter_for_a_getter_that_shows_stored_data()
+    {
+        List<string> warnings = [];
+        var message = ("""{"Euros":5.95}"""u8.ToArray(), default(ReadOnlyMemory<byte>));
+        Replica.Dequeue<Cents>(message, log: new(warnings.Add));
+        Assert.Contains(
+            "Cents.Euros, because its getter reads a private field; give it a private setter",
+            Assert.Single(warnings),
+            StringComparison.Ordinal
+        );
+        Assert.Equal(5.95m, Replica.Dequeue<SetCents>(message).Euros);
+    }
+
+    private static PayloadJson With(JsonConverter converter) => PayloadJson.Default.With(new([converter], []));
+
+    private static PayloadJson With(Type declared, Type subclass, string name) =>
+        PayloadJson.Default.With(new([], [new(declared, subclass, name)]));
+
+    /// <summary>The refusal of a message, or else its first warning.</summary>
+    private static string Complaint<T>(T value, PayloadJson? json = null)
+    {
+        List<string> warnings = [];
+        var refusal = Record.Exception(() => Replica.Enqueue(value, json, new(warnings.Add)));
+        return refusal is null ? warnings[0] : Assert.IsType<WetwareException>(refusal).Message;
+    }
+
+    /// <summary>Passes a value through a message and a snapshot, neither of which may complain.</summary>
+    private static T Whole<T>(T value, PayloadJson? json = null)
+    {
+        var sent = Replica.Dequeue<T>(Replica.Enqueue(value, json, new(Assert.Fail)), json, new(Assert.Fail));
+        var replica = Replica.Start(() =>
+        {
+            var machine = new Echo<int, T>(_ => sent);
+            ((IJsonMachine)machine).Use(json ?? PayloadJson.Default);
+            return machine;
+        });
+        replica.Execute("0"u8.ToArray());
+        Assert.Null(replica.Loss);
+        Assert.Empty(replica.Warnings);
+        return ((Echo<int, T>)replica.Reload().Core.Machine).State.Value!;
+    }
+
+    private static T ReloadAs<T>(Replica replica, out List<string> warnings)
+    {
+        var next = replica.Reload(static () => new Echo<int, T>(static _ => default!));
+        warnings = next.Warnings;
+        return ((Echo<int, T>)next.Core.Machine).State.Value!;
+    }
+
+    public abstract record Change;
+
+    public static class Orders
+    {
+        public sealed record Created(int Id) : Change;
+    }
+
+    public static class Bills
+    {
+        public sealed record Created(int Id) : Change;
+    }
+
+    private sealed class AsText<T>(Func<string, T> parse, Func<T, string> show) : JsonConverter<T>
+    {
+        public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => parse(reader.GetString()!);
+
+        public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) => writer.WriteStringValue(show(value));
+
+        public override T ReadAsPropertyName(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            parse(reader.GetString()!);
+
+        public override void WriteAsPropertyName(Utf8JsonWriter writer, T value, JsonSerializerOptions options) =>
+            writer.WritePropertyName(show(value));
+    }
+
+    private sealed class ShownCents
+    {
+        public int Cents { get; set; }
+
+        public decimal Euros => Cents / 100m;
+    }
+
+    private sealed class SetCents
+    {
+        private int _cents;
+
+        public decimal Euros
+        {
+            get => _cents / 100m;
+            private set => _cents = (int)(value * 100);
+        }
+
+        public void Clear() => Euros = 0;
+    }
+
+    private sealed class Result<T>
+    {
+        private readonly T? _value;
+
+        private Result(T? value, bool isSuccess) => (_value, IsSuccess) = (value, isSuccess);
+
+        public bool IsSuccess { get; }
+
+        public T Value => IsSuccess ? _value! : throw new InvalidOperationException("a failure has no value");
+
+        public static Result<T> Success(T value) => new(value, isSuccess: true);
+
+        public static Result<T> Failure() => new(default, isSuccess: false);
+    }
+
+    private sealed class Eventful
+    {
+        private readonly List<string> _events = [];
+
+        public Eventful Raise()
+        {
+            _events.Add("raised");
+            return this;
+        }
+    }
+
+    private sealed class Quiet
+    {
+        [JsonIgnore]
+        private readonly List<string> _events = [];
+
+        public Quiet Raise()
+        {
+            _events.Add("raised");
+            return this;
+        }
+    }
+
+    private sealed class Retry : ProblemDetails
+    {
+        public int Seconds { get; set; }
+    }
+
+    private sealed record SmartRecord
+    {
+        private SmartRecord(int n) => N = n;
+
+        public static SmartRecord One { get; } = new(1);
+
+        public int N { get; }
+    }
+
+    private sealed class Hashed
+    {
+        private readonly int _hash;
+
+        private Hashed(string text, int hash) => (Text, _hash) = (text, hash);
+
+        public string Text { get; }
+
+        public static Hashed Of(string text) => new(text, HashCode.Combine(text));
+
+        public override bool Equals(object? obj) => obj is Hashed other && other.Text == Text;
+
+        public override int GetHashCode() => _hash;
+    }
+
+    private sealed class Renamed
+    {
+        private int _amount;
+
+        public decimal Euros => _amount / 100m;
+
+        public void Add(int cents) => _amount += cents;
+    }
+
+    private sealed class KeepsName
+    {
+        [JsonPropertyName("_cents")]
+        private int _amount;
+
+        public decimal Euros => _amount / 100m;
+
+        public void Add(int cents) => _amount += cents;
+    }
+
+    private sealed class Drops
+    {
+        [JsonIgnore]
+        private int _cents;
+
+        public int Amount { get; set; }
+
+        public int Next() => _cents++;
+    }
+}
