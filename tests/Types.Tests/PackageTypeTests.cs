@@ -1,0 +1,71 @@
+using Wetware.Tooling.Processes;
+using Wetware.Types.Driver;
+
+namespace Wetware.Types.Tests;
+
+/// <summary>The types of widely used packages, and of F#, work at each entrance, or are refused with a remedy that works.</summary>
+[Long]
+public sealed class PackageTypeTests
+{
+    /// <summary>The cases of <c>tests/Types/Packages</c>.</summary>
+    private static readonly string[] s_cases =
+    [
+        "FunctionalResult",
+        "FunctionalMaybe",
+        "FunctionalValueObject",
+        "FunctionalEntity",
+        "ErrorOrValue",
+        "FluentResult",
+        "OneOfTwo",
+        "VogenIds",
+        "VogenKeys",
+        "NodaInstant",
+        "NodaDateKeys",
+        "NodaZoned",
+        "FSharpRecord",
+        "FSharpStruct",
+        "FSharpUnion",
+        "FSharpClass",
+    ];
+
+    [Fact]
+    public void Each_works_or_is_refused_with_a_converter_as_its_remedy()
+    {
+        var project = Path.Combine(Build.Folder, "Packages", "CSharp");
+        var built = ChildProcess.Run("dotnet", ["build", project, "-c", "Release", "-v", "q", "--disable-build-servers"]);
+        Assert.True(built.Code == 0, built.Output);
+
+        var build = Build.Current(Path.Combine(project, "bin", "Release", "net10.0", "cases.dll"));
+        Passage[] passages =
+        [
+            .. from name in s_cases
+            from number in new[] { 42, 7 }
+            from entrance in Enum.GetValues<Entrance>()
+            select new Passage(name, number, "é", entrance),
+        ];
+        var plain = Outcome.Of(build, build, passages);
+        foreach (var same in plain.GroupBy(static one => one.Sent.Case))
+        {
+            var said = same.Select(static one => one.Said).FirstOrDefault(static text => text.Length > 0);
+            TestContext.Current.TestOutputHelper?.WriteLine(
+                $"{same.Key}: {same.Count(static one => one.IsEqual)} of {same.Count()} arrive. {said}"
+            );
+        }
+
+        // A machine's message is delivered whatever it loses, and a state is saved if only Equals tells its copy from it.
+        var wrong = plain.Where(static one =>
+            !one.IsEqual
+            && !(
+                one.Said.Contains("AddJsonConverter", StringComparison.Ordinal)
+                && (one.Sent.Refusal is not null || one.Sent.Entrance >= Entrance.Publish)
+            )
+        );
+        var remedied = build with { HasRemedies = true };
+        var left = Outcome.Of(remedied, remedied, passages).Where(static one => !one.IsEqual || one.Said.Length > 0);
+        string[] problems =
+        [
+            .. wrong.Concat(left).DistinctBy(static one => (one.Sent.Case, one.Said)).Select(static one => $"{one.Sent.Case}: {one}"),
+        ];
+        Assert.True(problems.Length == 0, string.Join('\n', problems));
+    }
+}
