@@ -20,7 +20,7 @@ from xml.etree import ElementTree
 from sources import WORD, Test, code_files, commands_of, internal_types, is_within, members_of, namespaces_in, possible_types, tests_in
 
 ROOT = Path(__file__).resolve().parents[2]
-COMMITS = {"0.6.3": "bb7d0cee", "0.7.0": "bebc1ca4"}
+COMMITS = {"0.6.3": "bb7d0cee", "0.7.0": "bebc1ca4", "0.8.0": "4c145572"}
 # The first two check the repository and its fuzzers, and the others need PostgreSQL.
 LEFT_OUT = {"Architecture.Tests", "Fuzz.Tests", "WolverineServers.Tests", "Outbox"}
 # These samples end by themselves. Pages and tests run others.

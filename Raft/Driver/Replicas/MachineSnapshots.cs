@@ -105,6 +105,11 @@ internal sealed class MachineSnapshots(
             });
             return roster;
         }
+        catch (LogFormatException damage)
+        {
+            reader.Dispose();
+            throw Unreadable(reader, damage);
+        }
         catch
         {
             reader.Dispose();
@@ -143,6 +148,9 @@ internal sealed class MachineSnapshots(
             host.Warn(failure);
         }
     }
+
+    private static LogDamagedException Unreadable(SnapshotReader reader, Exception damage) =>
+        new($"the snapshot at {reader.Metadata.Index} cannot be read: {damage.Message}");
 
     private static Roster ReadRoster(SnapshotReader reader, out int end)
     {
@@ -209,7 +217,7 @@ internal sealed class MachineSnapshots(
 
         if (input.Failure is { } damage)
         {
-            throw new StorageException($"the snapshot at {reader.Metadata.Index} cannot be read: {damage.Message}", damage);
+            throw Unreadable(reader, damage);
         }
     }
 
