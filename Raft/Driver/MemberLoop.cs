@@ -104,6 +104,8 @@ internal sealed class MemberLoop(
                 {
                     Turn(_replica!);
                 }
+
+                _replica!.Sync();
             }
             catch (Exception failure)
             {

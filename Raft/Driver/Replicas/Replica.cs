@@ -255,6 +255,12 @@ internal sealed class Replica : IDisposable
     /// <inheritdoc cref="MemberPlanner.TryHandOver"/>
     public bool TryHandOver() => _planner.TryHandOver();
 
+    /// <summary>
+    /// Stores the commit index before a stop. Without that, the last write of the log may have acknowledged entries, and damage to it would
+    /// look like a write that a crash has torn.
+    /// </summary>
+    public void Sync() => _folder.Commit();
+
     /// <summary>Ends all requests, as dropped or unknown.</summary>
     public void FailRequests(string reason)
     {

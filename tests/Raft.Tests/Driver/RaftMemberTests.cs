@@ -164,6 +164,24 @@ public class RaftMemberTests
     }
 
     [Fact]
+    public async Task A_flipped_bit_in_the_last_command_before_a_stop_is_corrected()
+    {
+        const long Value = 0x1122_3344_5566_7788;
+        await using var group = new RealGroup(1);
+        await group.StartAsync(0);
+        await group.SwapAsync(0, Value);
+        await group.Members[0].DisposeAsync();
+        var segment = Directory.GetFiles(group.Options(0).Folder, "*.log").Min(StringComparer.Ordinal)!;
+        var bytes = await File.ReadAllBytesAsync(segment, Stop);
+        bytes[bytes.AsSpan().IndexOf(BitConverter.GetBytes(Value))] ^= 1;
+        await File.WriteAllBytesAsync(segment, bytes, Stop);
+
+        await group.StartAsync(0);
+        Assert.Equal(Value, await group.ReadAsync(0));
+        await group.ReportedAsync("a flipped bit was corrected");
+    }
+
+    [Fact]
     public async Task A_folder_and_a_port_serve_one_member()
     {
         await using var group = new RealGroup(1, others: 1);
