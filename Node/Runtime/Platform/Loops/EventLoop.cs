@@ -28,7 +28,7 @@ internal sealed class EventLoop<T> : ILoop, IDisposable
 
     // The id of the thread that runs the current turn, or 0, and the turn's start time. A thread sees its own id here only during its own
     // turn.
-    private int _turnThread;
+    private volatile int _turnThread;
     private long _turnTime;
 
     /// <param name="name">The name of the loop and its thread.</param>
