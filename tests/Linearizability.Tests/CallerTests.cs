@@ -108,6 +108,17 @@ public sealed class CallerTests
     }
 
     [Fact]
+    [Long]
+    public void A_disposal_that_waits_does_not_hang_real_threads()
+    {
+        var summary = Linearizable
+            .Of(() => new Gate())
+            .Operation(gate => gate.TryEnter())
+            .Fuzz(s_real with { ClientsMax = 1 }, TestContext.Current.CancellationToken);
+        Assert.Contains("the disposal", Assert.Single(summary.Unchecked).Name, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Threads_that_spin_for_a_lock_do_not_starve_its_owner() =>
         Passes(
             Linearizable

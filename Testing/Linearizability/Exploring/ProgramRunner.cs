@@ -17,8 +17,8 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
     private const int CreationFactor = 100;
 
     /// <summary>The number of first runs that are checked for missing barriers. After them, one in so many is, unless they fail the test.</summary>
-    private const int BarrierRunsMin = 1_000;
-    private const int BarrierPeriod = 4;
+    private const int BarrierRunsMin = 400;
+    private const int BarrierPeriod = 6;
 
     private static readonly DateTime s_start = new(2025, 1, 1, 0, 0, 0, DateTimeKind.Utc);
 

@@ -9,6 +9,9 @@ internal sealed class SequentialRuns(ResultReader reader, RunAlone<Invocation, C
     /// <summary>The number of runs that look for each cause of a difference.</summary>
     private const int Trials = 16;
 
+    /// <summary>How many waits for background work make a long one.</summary>
+    private const int LongWaits = 40;
+
     private bool _mayHaveBackground;
     private bool _isControlled;
 
@@ -97,6 +100,12 @@ internal sealed class SequentialRuns(ResultReader reader, RunAlone<Invocation, C
                 return;
             }
 
+            if (!_isControlled && (unstable[calls[at].Operation].ShowsProgress || AgreeAfterLongWaits(calls[..(at + 1)])))
+            {
+                unstable[calls[at].Operation].AddProgress(parts[0], other[at]);
+                return;
+            }
+
             throw new InvalidOperationException(
                 $"the class is not deterministic even with one thread, so it cannot be its own model: after [{string.Join("; ", calls.Take(at).TakeLast(Limits.ExplainedOperationsMax))}], "
                     + $"{calls[at]} gave {ValueText.Of(usual[at])} on one instance, and {ValueText.Of(other[at])} on another. "
@@ -104,6 +113,13 @@ internal sealed class SequentialRuns(ResultReader reader, RunAlone<Invocation, C
                     + (_isControlled ? "" : ". If the class starts tasks or threads, use Explore, which schedules them too")
             );
         }
+    }
+
+    /// <summary>On a busy computer, background work can need longer than one wait. A random result differs after any number.</summary>
+    private bool AgreeAfterLongWaits(Invocation[] calls)
+    {
+        Invocation[] patient = [.. calls.SelectMany(static call => Enumerable.Repeat(Invocation.Settle, LongWaits).Append(call))];
+        return Enumerable.Range(0, 3).Select(_ => Run(patient)[^1].Text).Distinct(StringComparer.Ordinal).Count() == 1;
     }
 
     private void FindProgress(Invocation[] calls, CallResult[] usual, CallResult[] other)
