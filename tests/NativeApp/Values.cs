@@ -20,7 +20,8 @@ internal sealed class Values(DirectoryInfo folder, CancellationToken stop)
         await SendAsync(new KeptStamp(), static one => one.Id, mayRefuse: null);
         await SendAsync(new Notice(), static one => one.Channels.Count, mayRefuse: null);
         await SendAsync<Payment>(new Card(7, "visa"), static one => one, mayRefuse: "Card");
-        await SendAsync<Payment>(new Unlisted(7, "iban"), static one => one, mayRefuse: "Unlisted");
+        await SendAsync<Payment>(new Unlisted(7, "iban"), static one => one.Amount, mayRefuse: null);
+        await SendAsync(new Refund(7), static one => one.Amount, mayRefuse: "Amount");
         await SendAsync<Figure>(new Circle(7), static one => one, mayRefuse: "Circle");
     }
 
@@ -102,6 +103,11 @@ internal sealed record Card(int Amount, string Brand) : Payment(Amount);
 
 internal sealed record Unlisted(int Amount, string Account) : Payment(Amount);
 
+internal sealed record Refund(int Amount)
+{
+    public int Amount { get; init; } = -Amount;
+}
+
 internal abstract record Figure;
 
 internal sealed record Circle(int Radius) : Figure;
@@ -115,6 +121,7 @@ internal sealed record Circle(int Radius) : Figure;
 [JsonSerializable(typeof(Notice))]
 [JsonSerializable(typeof(Payment))]
 [JsonSerializable(typeof(Card))]
+[JsonSerializable(typeof(Refund))]
 [JsonSerializable(typeof(Figure))]
 [JsonSerializable(typeof(Circle))]
 internal sealed partial class ValuesJson : JsonSerializerContext;

@@ -1,4 +1,5 @@
 using FsCheck.Fluent;
+using Wetware.Types.Driver;
 
 namespace Wetware.Types.Tests;
 
@@ -106,11 +107,18 @@ public sealed class EditedTypeTests
             return from pair in unedited.Zip(edited)
                 where pair.First.IsEqual
                 let edit = edits[pair.First.Sent.Case].Edit
+                where !LacksEnumNames(pair.First.Sent.Entrance, edits[pair.First.Sent.Case].Type)
                 let problem = FindProblem(pair.Second, edit)
                 where problem is not null
                 select (pair.First.Sent.Case, $"a build that {edit.Name} {problem}. {pair.Second.Sent.Entrance}: {pair.Second.Said}");
         });
     }
+
+    /// <summary>The manual says that a call which is not an object has no room for the names of its enums.</summary>
+    private static bool LacksEnumNames(Entrance entrance, TypeSpec edited) =>
+        entrance is Entrance.Command or Entrance.Query or Entrance.Reply or Entrance.Answer
+        && edited.Container is Container.List or Container.Array or Container.DictionaryValue or Container.Twice
+        && Array.Exists(edited.Members, static one => one.EnumMembers.Contains('Z', StringComparison.Ordinal));
 
     private static TypeSpec Change(TypeSpec type, MemberSpec old, MemberSpec edited) =>
         type with
@@ -150,7 +158,7 @@ public sealed class EditedTypeTests
     private static bool HasStored(Outcome outcome, string path) =>
         outcome.Received.Seen.ContainsKey(path.Split('/')[0])
         || (
-            outcome.Sent.Seen[path] is not ("null" or "0" or "False" or "''" or "0 items")
+            outcome.Sent.Seen[path] is not ("null" or "0" or "False" or "''" or "0 items" or "throws InvalidOperationException")
             && System.Text.Encoding.UTF8.GetString(outcome.Sent.Bytes).Contains($"{path["probe ".Length..]}\":", StringComparison.Ordinal)
         );
 

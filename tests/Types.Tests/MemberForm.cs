@@ -245,6 +245,80 @@ internal sealed record MemberForm(string Name, string Declaration, string Assign
             Only = ValueForm.Number,
             IsWhole = false,
         },
+        new("explicit implementation", "public Explicit P# { get; set; } = new();", "((ISized)P#).Size = $;", "((ISized)v.P#).Size")
+        {
+            Only = ValueForm.Number,
+            IsWhole = false,
+        },
+        new("observed list", "public Observed P# { get; set; } = new();", "P#.Items.Add($);", "v.P#.Add(1)")
+        {
+            Only = ValueForm.Number,
+            IsWhole = false,
+        },
+        new(
+            "shared initial list",
+            "public List<int> P# { get; private set; } = Helper.None; public int Shared#() => Helper.None.Count;",
+            "P# = [$];",
+            "v.Shared#()"
+        )
+        {
+            Only = ValueForm.Number,
+        },
+        new(
+            "validating setter",
+            "private int _p#; public int Max# { get; set; } public int P# { get => _p#; set => _p# = value <= Max# ? value : throw new ArgumentException(); }",
+            "Max# = $; P# = $; Max# -= n % 2;"
+        )
+        {
+            Only = ValueForm.Number,
+            IsWhole = false,
+        },
+        new(
+            "text of a builder",
+            "private readonly StringBuilder _other# = new(); public string P# { get => _other#.ToString(); set => _other#.Clear().Append(value); }",
+            "P# = $;"
+        )
+        {
+            Only = ValueForm.Text,
+        },
+        new(
+            "stale cache",
+            "private int? _other#; public int P# { get; set; } public int First# => _other# ??= P#;",
+            "_ = First#; P# = $;",
+            "v.First#"
+        )
+        {
+            Only = ValueForm.Number,
+            IsWhole = false,
+        },
+        new(
+            "random numbers",
+            "private readonly Random _other# = new(1); public int Next#(int k) => _other#.Next();",
+            "Next#($);",
+            "v.Next#(0)"
+        )
+        {
+            Only = ValueForm.Number,
+            IsWhole = false,
+        },
+        new(
+            "handler",
+            "public event Action? Changed#; public bool Raise#(int k) { Changed#?.Invoke(); return Changed# is null; }",
+            "Changed# += () => { };",
+            "v.Raise#(0)"
+        )
+        {
+            Only = ValueForm.Number,
+        },
+        new(
+            "never sent",
+            "[JsonIgnore(Condition = JsonIgnoreCondition.WhenWriting)] [field: NoData] public @ Skip# { get; set; } = default!;",
+            "Skip# = $;",
+            "0"
+        )
+        {
+            Only = ValueForm.Text,
+        },
         new("initial comparer", "public Dictionary<string, int> P# { get; } = new(new AnyCase());", "P#[$] = n;") { Only = ValueForm.Text },
         new(
             "sorted by a lambda",

@@ -19,7 +19,16 @@ internal sealed class SourceWriter(TypeSpec spec)
         namespace Generated;
         public sealed class NoDataAttribute : Attribute;
         public sealed record Envelope<T>(string To, T Content);
-        public sealed class Helper { public List<int> Items { get; } = []; }
+        public interface ISized { int Size { get; set; } }
+        public sealed class Explicit : ISized { int ISized.Size { get; set; } }
+        public sealed class Observed
+        {
+            private int _changes;
+            public Observed() => Items.CollectionChanged += (_, _) => _changes++;
+            public System.Collections.ObjectModel.ObservableCollection<int> Items { get; } = [];
+            public int Add(int n) { Items.Add(n); return _changes; }
+        }
+        public sealed class Helper { public static readonly List<int> None = []; public List<int> Items { get; } = []; }
         public sealed class Named : List<int> { public string? Name { get; set; } }
         public sealed class Role(string name) { public string Name { get; } = name; }
         public static class Roles { public static readonly Role Admin = new("admin"); }

@@ -173,9 +173,11 @@ internal sealed record TypeSpec(
     public override string ToString() =>
         $"{Kind} {Creation} {Ancestry} {Hashing} {Container}{(IsGeneric ? " generic" : "")}{(HasCallback ? " callback" : "")} [{string.Join<MemberSpec>(", ", Members)}]";
 
-    /// <summary>JSON has no name for a comparer of an item, and cannot make a read-only set that is one.</summary>
+    /// <summary>JSON has no name for a comparer of an item, cannot make a read-only set that is one, and cannot write an unassigned array.</summary>
     private static bool IsSupported(MemberSpec member) =>
-        member.Value.IsSupported && !(member.Form.IsCollection && member.Value.Type.StartsWith("IReadOnlySet", StringComparison.Ordinal));
+        member.Value.IsSupported
+        && !(member.Form.Name == "throwing" && member.Value.Type.StartsWith("ImmutableArray", StringComparison.Ordinal))
+        && !(member.Form.IsCollection && member.Value.Type.StartsWith("IReadOnlySet", StringComparison.Ordinal));
 
     private static Gen<T> Often<T>(T usual, T[] all, int weight) => Gen.Frequency((weight, Gen.Constant(usual)), (1, Gen.Elements(all)));
 

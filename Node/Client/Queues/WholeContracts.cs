@@ -30,8 +30,8 @@ internal sealed class WholeContracts
         _validated = types.WithAddedModifier(validate);
         Shapes = new(plain, registered);
         Messages = new(Shapes, _validated, settings.NumberHandling);
-        Snapshots = new(Shapes, types, static (_, member) => member.StoredName);
-        Level9Snapshots = new(Shapes, types, (shape, member) => Level9.StoredNameOf(shape, member));
+        Snapshots = new(Shapes, types, StoredMembers.Of);
+        Level9Snapshots = new(Shapes, types, shape => Level9States.MembersOf(Level9.ShapeOf(shape.Type)));
     }
 
     public Shapes Shapes { get; }

@@ -36,6 +36,9 @@ internal sealed class Construction
     /// <summary>Makes an object with its initial values.</summary>
     public Func<object> Create => field ??= _shape.Info!.CreateObject ?? FindFactory();
 
+    /// <summary>The hash codes that an object which has been read computes again, in its own process.</summary>
+    public Member[] FreshHashes => field ??= Array.FindAll(_shape.Members, one => one.IsHash && Recomputes(one));
+
     public bool HasEmptyConstructor => _shape.Info!.CreateObject is not null || _constructors.FirstOrDefault()?.GetParameters() is [];
 
     /// <summary>Whether the constructor may change a member's argument, as <c>Amount = -amount</c> does.</summary>
@@ -44,12 +47,6 @@ internal sealed class Construction
         && Instruction.Of(Constructor).Length > 0
         && Declarations.IsOfApplication(_shape.Type)
         && (member.Field is null || Code.Arguments.GetValueOrDefault(member.Field)?.Position != parameter.Position);
-
-    /// <summary>Whether an object that has been read gets a hash code of its own process into a field.</summary>
-    public bool Recomputes(Member hash) =>
-        HashFields.LazyOf(_shape.Type).Contains(hash.Field)
-        || Array.Exists(_shape.Stored, one => new MethodEffects(_shape.Type, one.Setter).Writes.Contains(hash.Field!))
-        || Bind(_shape.Stored, [hash.Field!]) is not null;
 
     /// <summary>Whether the members can be set on an object that the constructor has not made.</summary>
     public bool CanBypass() =>
@@ -68,6 +65,7 @@ internal sealed class Construction
     public void ApplyTo(JsonTypeInfo type, Member[] restored, bool bypasses)
     {
         (ConstructorInfo, Member[])? again = null;
+        FieldInfo[] kept = [.. restored.Select(static one => one.Field).OfType<FieldInfo>()];
         if (type.CreateObject is null && _shape.IsCreatable)
         {
             if (!bypasses || !CanBypass())
@@ -86,12 +84,16 @@ internal sealed class Construction
             // A constructor without parameters is the application's way to make an object for JSON. It only cannot know the hash code.
             var lacking = _shape.Members.Except(restored).Where(one => one.IsHash || !HasEmptyConstructor);
             again = Bind(restored, [.. lacking.Select(static one => one.Field).OfType<FieldInfo>()]);
+
+            // The object has its initial values already, and setters may have changed them.
+            var computed = new ConstructorCode(again?.Item1).Computed;
+            kept = [.. kept.Union(Declarations.FieldsOf(_shape.Type).Except(computed))];
         }
 
         type.CreateObject ??= Create;
         if (again is var (constructor, members))
         {
-            type.OnDeserialized = (value => RunAgain(constructor, members, restored, value)) + type.OnDeserialized;
+            type.OnDeserialized = (value => RunAgain(constructor, members, kept, value)) + type.OnDeserialized;
         }
     }
 
@@ -99,9 +101,9 @@ internal sealed class Construction
     /// Runs a constructor on an object that has been read, and puts back what was read. That computes the other fields, such as
     /// <c>[JsonIgnore] int Count { get; } = Lines.Count</c>, from the real arguments.
     /// </summary>
-    private void RunAgain(ConstructorInfo constructor, Member[] arguments, Member[] restored, object value)
+    private void RunAgain(ConstructorInfo constructor, Member[] arguments, FieldInfo[] kept, object value)
     {
-        var read = restored.Select(static one => one.Field).OfType<FieldInfo>().Select(field => (field, field.GetValue(value))).ToArray();
+        var read = Array.ConvertAll(kept, field => (field, field.GetValue(value)));
         var passed = arguments.Select((one, i) => ArgumentOf(one, constructor.GetParameters()[i], value)).ToArray();
         try
         {
@@ -145,6 +147,11 @@ internal sealed class Construction
                 && member.SourceName.TrimStart('_').Equals(parameter.Name, StringComparison.OrdinalIgnoreCase)
             );
     }
+
+    private bool Recomputes(Member hash) =>
+        HashFields.LazyOf(_shape.Type).Contains(hash.Field)
+        || Array.Exists(_shape.Stored, one => new MethodEffects(_shape.Type, one.Setter).Writes.Contains(hash.Field!))
+        || Bind(_shape.Stored, [hash.Field!]) is not null;
 
     private Func<object> FindFactory()
     {

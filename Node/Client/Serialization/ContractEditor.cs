@@ -68,6 +68,11 @@ internal sealed class ContractEditor(JsonTypeInfo type, Shape shape, bool mayBeO
         {
             property.Set = set;
         }
+
+        if (member is { Role: MemberRole.Settable, IsAutomatic: false } && property.Set is { } own)
+        {
+            property.Set = UnsupportedMembers.Naming($"{shape.Name}.{member.SourceName}", own);
+        }
     }
 
     /// <summary>Adds the property that names the comparers of a member's collection, if they are not those of its initial value.</summary>

@@ -200,22 +200,20 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
             return [loss with { Kind = declared.Kind == ShapeKind.Any && copy is JsonElement ? LossKind.Identity : LossKind.Damage }];
         }
 
-        // A proxy stands for its base, and so does a subclass that has only a constructor.
+        // A proxy stands for its base. A subclass that has only a constructor loses nothing but its name.
         var addsAnything =
-            !actual.Assembly.IsDynamic
-            && (
-                Declarations.FieldsOf(actual).Except(Declarations.FieldsOf(shape.Type)).Any()
-                || Declarations
-                    .MethodsOf(actual)
-                    .Except(Declarations.MethodsOf(shape.Type))
-                    .Any(static one => one.IsVirtual && !Declarations.IsGenerated(one))
-            );
+            Declarations.FieldsOf(actual).Except(Declarations.FieldsOf(shape.Type)).Any()
+            || Declarations
+                .MethodsOf(actual)
+                .Except(Declarations.MethodsOf(shape.Type))
+                .Any(static one => one.IsVirtual && !Declarations.IsGenerated(one));
 
         // An override has its own field, so only its getter can tell.
         var members = Array.ConvertAll(shape.Members, static one =>
             one.Getter is { IsVirtual: true, IsFinal: false } ? one with { Field = null } : one
         );
-        return Join(addsAnything ? [loss] : [], CompareFields(shape, members, value, copy));
+        Loss[] own = actual.Assembly.IsDynamic ? [] : [loss with { Kind = addsAnything ? LossKind.Subclass : LossKind.Identity }];
+        return Join(own, CompareFields(shape, members, value, copy));
     }
 
     private Loss[] CompareFields(Shape shape, Member[] members, object value, object copy)
@@ -272,7 +270,7 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
     /// <summary>Finds out what it means that some private fields differ.</summary>
     private Loss[] Explain(Shape shape, List<Member> members, object value, object copy)
     {
-        members.RemoveAll(one => one.IsHash && shape.Construction.Recomputes(one));
+        members.RemoveAll(shape.Construction.FreshHashes.Contains);
         if (members.Count == 0 || questionsLeft == 0)
         {
             return [];

@@ -136,6 +136,7 @@ internal sealed class Layout(Shape shape)
 
         private static bool IsOptional(Shape owner, Member member) =>
             member.Property is { IsGetNullable: true } or { ShouldSerialize: not null }
+            || (!member.IsAutomatic && new MethodEffects(owner.Type, member.Getter).Throws)
             || owner.Info!.Options.DefaultIgnoreCondition == JsonIgnoreCondition.WhenWritingDefault
             || (
                 member.Property!.AssociatedParameter is { IsMemberInitializer: false } parameter

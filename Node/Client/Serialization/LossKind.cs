@@ -24,6 +24,6 @@ internal enum LossKind
     /// <summary>A collection compares or orders its items in another way.</summary>
     Comparer,
 
-    /// <summary>One object has become two, or a member of the type <see cref="object"/> holds a <c>JsonElement</c>.</summary>
+    /// <summary>All data is there, but in other objects: two in the place of one, or a <c>JsonElement</c>, or one of a base class.</summary>
     Identity,
 }

@@ -1,5 +1,4 @@
 using System.Reflection;
-using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Wetware.Client.Serialization.Code;
 
@@ -34,10 +33,7 @@ internal sealed record Member(string Name, string SourceName, Type Type, MemberR
     public bool HasConverter => Property?.CustomConverter is not null;
 
     /// <summary>Whether the application has said that a message does not write it, or does not read it.</summary>
-    public bool IsOneWay =>
-        (Property?.AttributeProvider as MemberInfo)?.GetCustomAttribute<JsonIgnoreAttribute>()?.Condition
-            is JsonIgnoreCondition.WhenWriting
-                or JsonIgnoreCondition.WhenReading;
+    public bool IsOneWay { get; init; }
 
     /// <summary>The type in which a snapshot stores it.</summary>
     public Type StoredType => IsStoredAsField ? Field!.FieldType : Type;

@@ -79,6 +79,10 @@ internal sealed class MemberFinder(Shape shape)
         {
             Property = property,
             Field = field,
+            IsOneWay =
+                (property.AttributeProvider as MemberInfo)?.GetCustomAttribute<JsonIgnoreAttribute>()?.Condition
+                    is JsonIgnoreCondition.WhenWriting
+                        or JsonIgnoreCondition.WhenReading,
             IsAutomatic =
                 property.AttributeProvider is not PropertyInfo declared
                 || (Declarations.IsGenerated(declared.GetMethod) && Declarations.IsGenerated(declared.SetMethod))

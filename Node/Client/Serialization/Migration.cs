@@ -106,7 +106,10 @@ internal abstract class Migration(EnumNames enums)
                 Output.WriteString(subclasses.Discriminator, (string?)found.TypeDiscriminator);
                 return declared.Of(found.DerivedType);
             default:
-                return Subclasses.IsNameOf(declared.Type, name) || IsForeign(name)
+                return
+                    Subclasses.IsNameOf(declared.Type, name)
+                    || IsForeign(name)
+                    || declared.Info!.PolymorphismOptions is { IgnoreUnrecognizedTypeDiscriminators: true }
                     ? declared
                     : throw new JsonException(
                         $"this build has no subclass '{name}' of {declared.Name}; keep it, or give that name to AddJsonSubclass or [JsonDerivedType]"

@@ -13,7 +13,7 @@ internal sealed class PublicMembers(Shape shape, Shapes all)
     private readonly ConcurrentDictionary<FieldInfo, MethodInfo[]> _fillers = new();
 
     /// <summary>
-    /// The members that can be asked without an effect: the getters that JSON calls anyway, those that a subclass hides, a hand-written
+    /// The members that can be asked without an effect: the getters that JSON calls anyway, those that a subclass hides, those that guard a value, a hand-written
     /// <c>ToString</c>, and methods that only compute a single value from fields.
     /// </summary>
     public (string Name, Type Type, Func<object, object?> Ask)[] Questions =>
@@ -101,6 +101,18 @@ internal sealed class PublicMembers(Shape shape, Shapes all)
         }
 
         var property = Array.Find(method.DeclaringType!.GetProperties(Declarations.Declared), one => one.GetMethod == method);
+        if (Declarations.IsIgnored(property))
+        {
+            // Such a getter is ignored because it throws, and not because its field holds no data.
+            var effects = new MethodEffects(shape.Type, method);
+            return effects.Throws
+                && Array.Exists(shape.Members, one =>
+                    one is { Role: MemberRole.Transient, Field.IsInitOnly: true }
+                    && effects.Reads.Contains(one.Field)
+                    && shape.Of(one.Type).IsReadable
+                );
+        }
+
         if (property is not null)
         {
             var isHidden = Array.Exists(shape.Members, one =>

@@ -16,6 +16,7 @@ internal sealed class Shape
 {
     private readonly Shapes _all;
     private readonly Lazy<Member[]> _members;
+    private readonly Lazy<PublicMembers> _public;
     private bool? _isCreatable;
 
     public Shape(Type type, Shapes all)
@@ -25,6 +26,7 @@ internal sealed class Shape
         Info = Declarations.Try(() => all.Options.TryGetTypeInfo(type, out var info) ? info : null);
         Kind = FindKind();
         ComparerProperty = HasItems ? Items.ComparerPropertyOf(type) : null;
+        _public = new(() => new(this, all), LazyThreadSafetyMode.PublicationOnly);
         _members = new(() => HasMembers ? new MemberFinder(this).Find() : [], LazyThreadSafetyMode.PublicationOnly);
     }
 
@@ -64,7 +66,7 @@ internal sealed class Shape
     public Member[] Stored => field ??= Array.FindAll(Members, one => Kind == ShapeKind.Object && CanRestore(one, one.StoredType));
 
     /// <summary>Those that are read from it. A hash code is read only if nothing can compute it.</summary>
-    public Member[] Loaded => field ??= Array.FindAll(Stored, one => !one.IsHash || !Construction.Recomputes(one));
+    public Member[] Loaded => field ??= Array.FindAll(Stored, one => !Construction.FreshHashes.Contains(one));
 
     /// <inheritdoc cref="HandWrittenMembers.ShadowedOf"/>
     public Member[] Shadowed => field ??= HandWrittenMembers.ShadowedOf(this);
@@ -80,7 +82,7 @@ internal sealed class Shape
 
     public InitialValues Initial => field ??= new(this);
 
-    public PublicMembers Public => field ??= new(this, _all);
+    public PublicMembers Public => _public.Value;
 
     /// <summary>The properties of an object in a message.</summary>
     public Layout Layout => field ??= new(this);
@@ -113,9 +115,19 @@ internal sealed class Shape
     /// <summary>Whether it is a class or a struct of the application, whose members JSON has one by one.</summary>
     public bool IsApplicationObject => Kind == ShapeKind.Object && Declarations.IsOfApplication(Type);
 
+    public bool HasExtensionData => Array.Exists(Members, static one => one.Property is { IsExtensionData: true });
+
     private bool IsOption => Type is { Namespace: "Microsoft.FSharp.Core", Name: "FSharpOption`1" or "FSharpValueOption`1" };
 
     private bool HasMembers => (Info?.Kind == JsonTypeInfoKind.Object && !IsOption) || (HasItems && Type.Name[0] != '<');
+
+    private HashSet<string> IgnoredNames =>
+        field ??= Declarations
+            .FieldsOf(Type)
+            .Where(static one => Declarations.IsIgnored(Declarations.DeclarationOf(one)))
+            .Select(Declarations.NameOf)
+            .Concat(Info!.Properties.Where(static one => one.Get is null).Select(static one => one.Name))
+            .ToHashSet(StringComparer.OrdinalIgnoreCase);
 
     private MethodEffects Callback => field ??= new(Type, Declarations.CallbackOf(Type));
 
@@ -170,11 +182,7 @@ internal sealed class Shape
         Ignores(name) || Array.Exists(Members, one => IsSame(name, one.Name) || IsSame(name, one.StoredName));
 
     /// <summary>Whether the application drops the JSON of a name on purpose, or takes each name as extension data.</summary>
-    public bool Ignores(string name) =>
-        Info!.Properties.Any(one => one.IsExtensionData || (one.Get is null && IsSame(name, one.Name)))
-        || Declarations
-            .FieldsOf(Type)
-            .Any(one => IsSame(name, Declarations.NameOf(one)) && Declarations.IsIgnored(Declarations.DeclarationOf(one)));
+    public bool Ignores(string name) => HasExtensionData || IgnoredNames.Contains(name);
 
     private static bool IsSame(string name, string other) => name.Equals(other, StringComparison.OrdinalIgnoreCase);
 

@@ -13,7 +13,7 @@ internal static class SharedReferences
     public static object? IdentityOf(object value) =>
         Items.Unwrap(value) is { } inner and not (Array or ValueType or string) && !Items.IsImmutable(inner.GetType()) ? inner : null;
 
-    public static bool AreIn(Shape root, object? state)
+    public static bool AreIn(Shape root, object? state, Func<Shape, StoredMembers> membersOf)
     {
         var seen = new HashSet<object>(ReferenceEqualityComparer.Instance);
         var open = new Stack<(Shape Shape, object? Value)>([(root, state)]);
@@ -34,7 +34,7 @@ internal static class SharedReferences
                 return true;
             }
 
-            foreach (var part in PartsOf(next.Shape, next.Value))
+            foreach (var part in PartsOf(next.Shape, next.Value, membersOf))
             {
                 open.Push(part);
             }
@@ -44,9 +44,9 @@ internal static class SharedReferences
     }
 
     /// <summary>A hand-written property and its field are both stored, so they count as two references.</summary>
-    private static IEnumerable<(Shape, object?)> MembersOf(Shape shape, object owner)
+    private static IEnumerable<(Shape, object?)> MembersOf(Shape shape, StoredMembers stored, object owner)
     {
-        foreach (var member in shape.Stored)
+        foreach (var (member, _) in stored.Members)
         {
             var type = shape.Of(member.StoredType);
             if (type is { Kind: ShapeKind.Leaf, Optional: null } || member.HasConverter)
@@ -55,17 +55,17 @@ internal static class SharedReferences
             }
 
             yield return (type, member.Role == MemberRole.Filled ? member.GetKept(owner) : Declarations.Try(() => member.GetStored(owner)));
-            if (shape.Shadowed.Contains(member))
+            if (stored.Shadowed.Contains(member))
             {
                 yield return (shape.Of(member.Field!.FieldType), member.Field.GetValue(owner));
             }
         }
     }
 
-    private static IEnumerable<(Shape, object?)> PartsOf(Shape shape, object value) =>
+    private static IEnumerable<(Shape, object?)> PartsOf(Shape shape, object value, Func<Shape, StoredMembers> membersOf) =>
         shape.Kind switch
         {
-            ShapeKind.Object => MembersOf(shape.Of(value.GetType()), value),
+            ShapeKind.Object => MembersOf(shape, membersOf(shape.Of(value.GetType())), value),
             _ when shape.SnapshotParts().All(static one => one is { Kind: ShapeKind.Leaf, Optional: null }) => [],
             ShapeKind.Dictionary => Items
                 .EntriesOf(value)

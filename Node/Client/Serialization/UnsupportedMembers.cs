@@ -14,6 +14,7 @@ internal sealed class UnsupportedMembers(
 )
 {
     private const int DepthMax = 64;
+    private const string SetterKey = "Wetware.Setter";
 
     private readonly HashSet<object> _seen = new(ReferenceEqualityComparer.Instance);
 
@@ -37,20 +38,28 @@ internal sealed class UnsupportedMembers(
     /// <summary>The loss for any other exception.</summary>
     public static Loss Unreadable(Exception failure)
     {
-        var source = new StackTrace(failure)
-            .GetFrames()
-            .Select(DiagnosticMethodInfo.Create)
-            .FirstOrDefault(static one => one?.DeclaringTypeName?.StartsWith("System.", StringComparison.Ordinal) == false);
-        var place =
-            source?.DeclaringTypeName?.StartsWith(typeof(Loss).Namespace!, StringComparison.Ordinal) == false
-                ? $"{source.DeclaringTypeName}.{source.Name} throws: "
-                : "";
+        var place = (failure.Data[SetterKey] as string ?? ThrowerOf(failure)) is { } name ? $"{name} throws: " : "";
         return new(
             LossKind.Damage,
             $"cannot be read from its own JSON ({place}{failure.Message})",
             $"{Loss.AddConverter} for the type that fails"
         );
     }
+
+    /// <summary>Wraps a setter so that its exceptions have its name. A stack trace lacks a setter that was inlined.</summary>
+    public static Action<object, object?> Naming(string name, Action<object, object?> set) =>
+        (owner, value) =>
+        {
+            try
+            {
+                set(owner, value);
+            }
+            catch (Exception failure)
+            {
+                failure.Data[SetterKey] ??= name;
+                throw;
+            }
+        };
 
     /// <summary>Describes keys that can be neither the names of JSON properties, nor the first halves of pairs; null for other shapes.</summary>
     public static Loss? OfKeys(Shape shape, Type? surrogate) =>
@@ -62,6 +71,15 @@ internal sealed class UnsupportedMembers(
             $"has keys of the type {keys.Name}, which JSON cannot write",
             $"{Loss.AddConverter} that overrides WriteAsPropertyName and ReadAsPropertyName"
         );
+
+    /// <summary>The application's innermost method in the stack trace; null if there is none.</summary>
+    private static string? ThrowerOf(Exception failure) =>
+        new StackTrace(failure)
+            .GetFrames()
+            .Select(DiagnosticMethodInfo.Create)
+            .Where(static one => one?.DeclaringTypeName?.Split('.') is not (null or ["System", ..] or ["Wetware", "Client", ..]))
+            .Select(static one => $"{one!.DeclaringTypeName}.{one.Name}")
+            .FirstOrDefault();
 
     private static bool CanWrite(Shape shape, object value) =>
         Declarations.Try(() => JsonSerializer.Serialize(value, shape.Info!)) is not null;

@@ -54,6 +54,7 @@ public sealed class RemedyTests
     public void No_refusal_advises_to_ignore_data_and_a_failed_result_needs_no_remedy()
     {
         Assert.DoesNotContain("JsonIgnore", Complaint(new Secret(5)), StringComparison.Ordinal);
+        Assert.StartsWith("Guarded.Value would answer differently", Complaint(new Guarded(42)), StringComparison.Ordinal);
         Assert.Equal(42, Whole(Result<int>.Success(42)).Value);
         Assert.False(Whole(Result<int>.Failure()).IsSuccess);
     }
@@ -286,6 +287,16 @@ public sealed class RemedyTests
         public static Result<T> Success(T value) => new(value, isSuccess: true);
 
         public static Result<T> Failure() => new(default, isSuccess: false);
+    }
+
+    private sealed class Guarded(int result)
+    {
+        private readonly int _value = result;
+
+        public bool IsSuccess { get; } = result > 0;
+
+        [JsonIgnore]
+        public int Value => IsSuccess ? _value : throw new InvalidOperationException("a failure has no value");
     }
 
     private sealed class Eventful

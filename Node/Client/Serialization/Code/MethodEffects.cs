@@ -23,6 +23,7 @@ internal sealed class MethodEffects
         var open = new Queue<Instruction>(code);
         while (open.TryDequeue(out var next))
         {
+            Throws |= next.Code == OpCodes.Throw;
             if (next.Operand is FieldInfo field)
             {
                 (next.Code == OpCodes.Stfld || next.Code == OpCodes.Stsfld ? Writes : Reads).Add(field);
@@ -48,6 +49,8 @@ internal sealed class MethodEffects
 
     /// <summary>Whether it computes a hash code that differs between processes, like that of a string.</summary>
     public bool Hashes { get; }
+
+    public bool Throws { get; }
 
     /// <summary>The methods of .NET that it calls, whose effects are unknown.</summary>
     public HashSet<MethodBase> Calls { get; } = [];

@@ -249,13 +249,18 @@ internal sealed class MessageJson
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
-            // The consumer of a queue may declare the real type in the place of an abstract one. The receiver of a call cannot.
             var loss = UnsupportedMembers.InMessage(_shape, value) ?? UnsupportedMembers.Unreadable(failure);
-            losses = [isCall ? loss with { Kind = LossKind.Damage } : loss];
+            if (isCall && loss.Kind == LossKind.Subclass)
+            {
+                // The consumer of a queue may declare the real type in the place of an abstract one. The receiver of a call cannot.
+                return [(loss with { Kind = LossKind.Damage }).In(_shape)];
+            }
+
+            losses = [loss];
         }
 
         // In plain data, only a converter can be the cause, and it may be meant for another program.
-        var trusts = _isPlain && !isCall && RuntimeFeature.IsDynamicCodeSupported;
+        var trusts = _isPlain && RuntimeFeature.IsDynamicCodeSupported;
         return
         [
             .. from loss in losses

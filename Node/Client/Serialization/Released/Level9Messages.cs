@@ -1,10 +1,7 @@
 using System.Buffers;
 using System.Collections.Concurrent;
-using System.Reflection;
 using System.Text.Json;
-using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
-using Wetware.Client.Serialization.Code;
 using Wetware.Client.Serialization.Messages;
 using Wetware.Protocol;
 
@@ -33,17 +30,6 @@ internal sealed class Level9Messages
     public JsonRegistrations Registered => _shapes.Registered;
 
     public Level9Shape ShapeOf(Type type) => _all.GetOrAdd(_shapes.Of(type), static (shape, all) => new(shape, all), this);
-
-    /// <summary>
-    /// The name under which release 0.8 looks for a member in a snapshot. It pairs <c>Lines =&gt; _all</c> with its field only if a sample
-    /// object has that collection, and otherwise stores the field under its own name.
-    /// </summary>
-    public string StoredNameOf(Shape shape, Member member) =>
-        member is { Role: MemberRole.Backed, IsAutomatic: false, Field: { } field }
-        && member.StoredName == member.Name
-        && Array.Exists(ShapeOf(shape.Type).Members, one => one.Role == MemberRole.Hidden && one.Field == field)
-            ? Declarations.DeclarationOf(field)?.GetCustomAttribute<JsonPropertyNameAttribute>()?.Name ?? Declarations.NameOf(field)
-            : member.StoredName;
 
     /// <inheritdoc cref="MessageJson.Write" path="/exception"/>
     public void Write<T>(T value, MessageJson current, IBufferWriter<byte> output, bool isCall)

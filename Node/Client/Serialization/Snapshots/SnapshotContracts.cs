@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -16,13 +17,15 @@ namespace Wetware.Client.Serialization.Snapshots;
 /// </remarks>
 /// <param name="shapes">The types, under the application's settings.</param>
 /// <param name="types">Makes the contracts.</param>
-/// <param name="nameOf">The name under which a member is stored.</param>
-internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver types, Func<Shape, Member, string> nameOf)
+/// <param name="membersOf">What is stored of a type.</param>
+internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver types, Func<Shape, StoredMembers> membersOf)
 {
     /// <summary>The deepest nesting of a state. It leaves room on a stack of 1 MiB.</summary>
     public const int DepthMax = 512;
 
     public const string FieldSuffix = ":field";
+
+    private readonly ConcurrentDictionary<Shape, StoredMembers> _members = new();
 
     public Shapes Shapes => shapes;
 
@@ -32,14 +35,16 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
     /// <summary>For a state with shared references.</summary>
     public JsonSerializerOptions Graphs => field ??= OptionsWith(ReferenceHandler.Preserve);
 
+    public StoredMembers MembersOf(Shape shape) => _members.GetOrAdd(shape, membersOf);
+
     /// <summary>
     /// The names and types that decide how a snapshot is read. A subclass counts if it is not stored under the name of its class, because
     /// an older snapshot may have it under that.
     /// </summary>
     public IEnumerable<(string, Type)> SchemaOf(Shape shape) =>
         [
-            .. shape.Stored.Select(one => (nameOf(shape, one), one.StoredType)),
-            .. shape.Shadowed.Select(static one => (one.StoredName + FieldSuffix, one.Field!.FieldType)),
+            .. MembersOf(shape).Members.Select(static one => (one.Name, one.Member.StoredType)),
+            .. MembersOf(shape).Shadowed.Select(static one => (one.StoredName + FieldSuffix, one.Field!.FieldType)),
             .. from one in shape.Derived
             where one.TypeDiscriminator is string name && name != one.DerivedType.Name
             select ($"{one.TypeDiscriminator}", one.DerivedType),
@@ -133,14 +138,17 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
         construction.ApplyTo(type, restored, bypasses);
 
         var editor = new ContractEditor(type, shape, hasOtherFields);
-        foreach (var computed in shape.Members.Except(shape.Stored).Select(editor.Find).OfType<JsonPropertyInfo>())
+        var (stored, shadowed) = MembersOf(shape);
+        foreach (
+            var computed in shape.Members.Except(stored.Select(static one => one.Member)).Select(editor.Find).OfType<JsonPropertyInfo>()
+        )
         {
             type.Properties.Remove(computed);
         }
 
-        foreach (var member in shape.Stored)
+        foreach (var (member, name) in stored)
         {
-            var property = Store(editor, shape, member);
+            var property = Store(editor, shape, member, name);
             if (!restored.Contains(member))
             {
                 // A replica of release 0.8 needs the hash code that a constructor has computed.
@@ -150,21 +158,21 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
                     property.ShouldSerialize = static (_, _) => false;
                 }
             }
-            else if (shape.Shadowed.Contains(member))
+            else if (shadowed.Contains(member))
             {
                 Shadow(editor, shape, member, property);
             }
         }
     }
 
-    private JsonPropertyInfo Store(ContractEditor editor, Shape shape, Member member)
+    private static JsonPropertyInfo Store(ContractEditor editor, Shape shape, Member member, string name)
     {
         var property = editor.Find(member);
         var isArgument = editor.IsArgument(member);
         var written = (member.HasConverter ? null : Items.StoredSurrogateOf(shape.Of(member.StoredType))) ?? member.StoredType;
         var isReplaced = property is null || (!isArgument && written != property.PropertyType);
         property = isReplaced ? editor.Replace(property, written, member.Name) : property!;
-        property.Name = nameOf(shape, member);
+        property.Name = name;
         if (isReplaced || !member.IsAutomatic || member.Role == MemberRole.Backed)
         {
             property.Get = member.GetStored;
@@ -193,7 +201,7 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
             editor.AddSetter(member, property);
         }
 
-        editor.AddComparerName(member, property.Name);
+        editor.AddComparerName(member, name);
         return property;
     }
 

@@ -171,7 +171,7 @@ internal sealed class SnapshotMigration(EnumNames enums, JsonSerializerOptions o
         if (shape.Ignores(gone.Name))
         {
             // Extension data takes it.
-            if (shape.Info!.Properties.Any(static one => one.IsExtensionData))
+            if (shape.HasExtensionData)
             {
                 WriteProperty(gone.Name, gone.Value);
             }

@@ -38,7 +38,7 @@ internal sealed class StateJson
 
     public void Save(Stream output, object? state)
     {
-        var layout = SharedReferences.AreIn(Shape, state) ? Graph : Tree;
+        var layout = SharedReferences.AreIn(Shape, state, _contracts.MembersOf) ? Graph : Tree;
         output.Write(Encoding.UTF8.GetBytes($"{(char)Mark}{layout} {_schema} {_enums}\n"));
         JsonSerializer.Serialize(output, state, OptionsOf(layout).GetTypeInfo(_type));
     }
