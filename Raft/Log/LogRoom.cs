@@ -345,6 +345,26 @@ public sealed class LogRoom
         return moved > 0;
     }
 
+    /// <summary>
+    /// Writes the state file without freeing anything. It then names the last durable batch, so that a start notices if the log has lost
+    /// that batch. Call it between flushes.
+    /// </summary>
+    /// <exception cref="LogFailedException">The disk failed.</exception>
+    internal void SaveState()
+    {
+        _health.ThrowIfFailed();
+        Invariant.Check(!_tail.IsFlushing && !IsReclaiming);
+        _checkpoint.Prepare(_groups, _tail.Durable, _segments.Oldest.Number, _segments.Oldest.Number);
+        try
+        {
+            _checkpoint.Write();
+        }
+        catch (IOException failure)
+        {
+            throw _health.Fail(failure);
+        }
+    }
+
     /// <summary>Makes a plan from the present state of the disk.</summary>
     internal void Replan()
     {

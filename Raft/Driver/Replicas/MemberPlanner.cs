@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text;
 using Wetware.Core;
 
@@ -5,17 +6,27 @@ namespace Wetware.Raft.Driver.Replicas;
 
 /// <summary>
 /// On the leader: brings the Raft configuration to what the <see cref="Roster"/> wants, one change at a time. A new process becomes a
-/// learner, and a voter once it has caught up. A voter leaves only if a majority of the others is up. So no change costs the quorum.
+/// learner, and a voter once it has caught up. A voter leaves only if a majority of the others is up. So only a failure during a change can cost the quorum.
 /// </summary>
 internal sealed class MemberPlanner(RawNode node, Peers peers)
 {
     // A learner has caught up if it has what was committed a tick ago. Under load, it never has the very last entry.
     private LogIndex _commitAtLastTick;
 
+    // The wanted addresses, and the tick at which they last changed. Only answers after that tick count for a removal. Otherwise, a script
+    // that stops member 2 and then removes member 3 would leave two voters, of which one is down.
+    private ImmutableArray<string> _wanted;
+    private long _wantedAt;
+
     private Roster Roster => peers.Roster;
 
     public void Tick()
     {
+        if (_wanted != Roster.Wanted)
+        {
+            (_wanted, _wantedAt) = (Roster.Wanted, peers.Ticks);
+        }
+
         if (node.SoftState.Role == Role.Leader && !node.IsChangingMembers && node.Transferee == NodeId.None)
         {
             _ = TrySeat() || TryPromote() || TryRemove();
@@ -105,7 +116,8 @@ internal sealed class MemberPlanner(RawNode node, Peers peers)
     private bool HasQuorumWithout(NodeId leaving)
     {
         var remaining = node.ConfState.Voters.Remove(leaving);
-        return 2 * remaining.Count(peers.IsUp) > remaining.Length && (!node.ConfState.Voters.Contains(leaving) || HasWantedSuccessor());
+        return 2 * remaining.Count(id => peers.IsUpSince(id, _wantedAt)) > remaining.Length
+            && (!node.ConfState.Voters.Contains(leaving) || HasWantedSuccessor());
     }
 
     private bool Propose(ConfChangeType type, NodeId id) => node.ProposeConfChange(new ConfChange(type, id, default)) == StepResult.Ok;

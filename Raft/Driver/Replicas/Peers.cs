@@ -17,6 +17,8 @@ internal sealed class Peers(NodeId self, ReplicaSettings settings, IReplicaHost 
 
     public Roster Roster { get; set; } = Roster.None;
 
+    public long Ticks => _ticks;
+
     /// <summary>The processes that have greeted or answered lately.</summary>
     public IReadOnlyList<Peer> Heard => _heard;
 
@@ -36,6 +38,9 @@ internal sealed class Peers(NodeId self, ReplicaSettings settings, IReplicaHost 
 
     /// <summary>Whether a member has answered one of the last two greetings.</summary>
     public bool IsUp(NodeId id) => id == self || (Find(id) is { } peer && _ticks - peer.HeardAt <= 2 * DriverLimits.RetryTicks);
+
+    /// <summary>Whether a member is up, and has answered after a tick.</summary>
+    public bool IsUpSince(NodeId id, long tick) => id == self || (IsUp(id) && Find(id)!.HeardAt > tick);
 
     public string? AddressOf(NodeId id) => Roster.AddressOf(id) ?? Find(id)?.Address;
 

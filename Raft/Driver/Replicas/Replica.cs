@@ -20,6 +20,8 @@ namespace Wetware.Raft.Driver.Replicas;
 /// </remarks>
 internal sealed class Replica : IDisposable
 {
+    private const string Removed = "this member has been removed from its group";
+
     private readonly IStateMachine _machine;
     private readonly IReplicaHost _host;
     private readonly ReplicaFolder _folder;
@@ -42,7 +44,6 @@ internal sealed class Replica : IDisposable
     private LogIndex _applied;
     private Term _appliedTerm;
     private LogIndex _configuredAt;
-    private bool _hasSyncedSinceTick;
     private bool _campaignsAtOnce;
 
     private Replica(
@@ -120,21 +121,21 @@ internal sealed class Replica : IDisposable
                 return $"this member has no group yet: {_founding.Obstacle()}";
             }
 
-            if (!_node.ConfState.Contains(_node.Id))
+            if (IsRemoved)
             {
-                return "this member has been removed from its group";
+                return Removed;
             }
 
             if (_node.SoftState.Leader == NodeId.None)
             {
-                var up = _node.ConfState.Voters.Count(_peers.IsUp);
-                var damage = _node.IsRepairing ? ", and its log lacks entries that only a leader can send" : "";
-                return $"this member knows no leader; {up} of {_node.ConfState.Voters.Length} voters are up{damage}";
+                return DescribeElection();
             }
 
             return _snapshots.IsBusy ? "the state machine is in Save or Load" : _changes.Obstacle;
         }
     }
+
+    private bool IsRemoved => _peers.Roster.Group != 0 && !_node.ConfState.Contains(_node.Id);
 
     /// <summary>Opens the folder, and loads the machine from its snapshot.</summary>
     /// <param name="machine">The user's state.</param>
@@ -159,7 +160,11 @@ internal sealed class Replica : IDisposable
 
     public void Submit(IRequest request)
     {
-        if (request.Kind == RequestKind.Read)
+        if (IsRemoved)
+        {
+            request.Fail(FailureReason.Unavailable, $"the request was dropped: {Removed}");
+        }
+        else if (request.Kind == RequestKind.Read)
         {
             _reads.Add(request);
         }
@@ -213,13 +218,7 @@ internal sealed class Replica : IDisposable
         _snapshots.Tick();
         _uploads.Tick();
         _download.Tick();
-        if (!_hasSyncedSinceTick)
-        {
-            // A new commit index needs no sync for safety. But after a restart, it lets this member apply its entries without a leader.
-            _folder.Commit();
-        }
-
-        _hasSyncedSinceTick = false;
+        _folder.Tick();
     }
 
     /// <summary>Does one round of work: sends, applies, and writes to the log.</summary>
@@ -255,11 +254,12 @@ internal sealed class Replica : IDisposable
     /// <inheritdoc cref="MemberPlanner.TryHandOver"/>
     public bool TryHandOver() => _planner.TryHandOver();
 
-    /// <summary>
-    /// Stores the commit index before a stop. Without that, the last write of the log may have acknowledged entries, and damage to it would
-    /// look like a write that a crash has torn.
-    /// </summary>
-    public void Sync() => _folder.Commit();
+    /// <summary>Prepares the folder for a stop, so that the next start notices any loss of acknowledged entries.</summary>
+    public void Sync()
+    {
+        _folder.MarkEnd();
+        _folder.Commit();
+    }
 
     /// <summary>Ends all requests, as dropped or unknown.</summary>
     public void FailRequests(string reason)
@@ -281,6 +281,26 @@ internal sealed class Replica : IDisposable
         {
             _folder.Dispose();
         }
+    }
+
+    private string DescribeElection()
+    {
+        var voters = _node.ConfState.Voters;
+        List<string> parts = ["this member knows no leader", $"{voters.Count(_peers.IsUp)} of {voters.Length} voters are up"];
+        foreach (var (id, address) in _peers.Roster.Seats)
+        {
+            if (_peers.At(address) is { } peer && peer.Id != id)
+            {
+                parts.Add($"{address} has a new folder, and votes only once a leader has added it");
+            }
+        }
+
+        if (_node.IsRepairing)
+        {
+            parts.Add("this member's log lacks entries that only a leader can send");
+        }
+
+        return string.Join("; ", parts);
     }
 
     /// <summary>The core assumes that its entries stay readable. So after any step that may have read one, it goes on only if they are.</summary>
@@ -311,8 +331,8 @@ internal sealed class Replica : IDisposable
         if (result == StepResult.Forked)
         {
             throw new StorageException(
-                "the leader's log contradicts entries that this member has committed, because a member has voted with an old copy of its "
-                    + "folder; this folder may have the only copy of those entries"
+                "the leader's log contradicts entries that this member has committed, because another member has voted with an old or "
+                    + "truncated folder; keep this folder, which may have the only copy of those entries, and start with an empty one"
             );
         }
 
@@ -379,8 +399,7 @@ internal sealed class Replica : IDisposable
         {
             // The followers write while this member does.
             _host.Flush();
-            _folder.Commit();
-            _hasSyncedSinceTick = true;
+            _folder.CommitPromises();
         }
 
         if (_ready.Snapshot is { } snapshot)

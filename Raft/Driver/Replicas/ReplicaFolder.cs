@@ -11,10 +11,16 @@ internal sealed class ReplicaFolder : IDisposable
     private const ulong Mark = 0x5757_2D52_4146_5401;
 
     private const string Remedy =
-        "if a majority of the group is up, move the folder away and start again, and the member gets its data from the others; "
-        + "otherwise restore a copy of the folder";
+        "move the folder away and start again, and the member gets its data as soon as a majority of the others is up; "
+        + "an old copy of the folder is only a last resort, because it can lose commands";
+
+    /// <summary>The least time between two marks of the log's end. Each takes three syncs.</summary>
+    private const int MarkTicks = 2 * DriverLimits.ElectionTicks;
 
     private readonly int _batchOverheadBytes;
+    private bool _hasSyncedSinceTick;
+    private bool _hasUnmarkedPromises;
+    private int _ticksSinceMark;
 
     private ReplicaFolder(WriteAheadLog disk, ReplicaSettings settings)
     {
@@ -67,7 +73,7 @@ internal sealed class ReplicaFolder : IDisposable
         catch (WrongStorageException failure)
         {
             throw new StorageException(
-                $"{files.Name} is not the folder of the member {settings.Address}; a folder keeps its first address",
+                $"{files.Name} is not the folder of the member {settings.Address}; start it with the Address with which it was created, or use an empty folder",
                 failure
             );
         }
@@ -90,6 +96,51 @@ internal sealed class ReplicaFolder : IDisposable
         }
 
         Disk.Commit();
+    }
+
+    /// <summary>Like <see cref="Commit"/>, for entries or a vote on which other members will rely.</summary>
+    public void CommitPromises()
+    {
+        Commit();
+        _hasSyncedSinceTick = true;
+        _hasUnmarkedPromises = true;
+    }
+
+    public void Tick()
+    {
+        _ticksSinceMark = Math.Min(_ticksSinceMark + 1, MarkTicks);
+        if (_ticksSinceMark == MarkTicks)
+        {
+            MarkEnd();
+        }
+
+        if (!_hasSyncedSinceTick)
+        {
+            // A new commit index needs no sync for safety. But after a restart, it lets this member apply its entries without a leader.
+            Commit();
+        }
+
+        _hasSyncedSinceTick = false;
+    }
+
+    /// <summary>Records in another file how far the log is synced.</summary>
+    /// <remarks>
+    /// Members 1 and 2 acknowledge entry 20, and the disk of 2 later zeroes the end of its log. The log alone would look as if a crash had
+    /// torn that write before it was acknowledged. Member 2 would start, and could elect member 3, which lacks the entry.
+    /// </remarks>
+    public void MarkEnd()
+    {
+        if (!_hasUnmarkedPromises)
+        {
+            return;
+        }
+
+        Disk.Room.SaveState();
+        _hasUnmarkedPromises = false;
+        _ticksSinceMark = 0;
+
+        // Damage to the very last write makes all of that write count as lost. So one follows that nobody needs.
+        Log.SetHardState(Log.HardState);
     }
 
     public void Dispose() => Disk.Dispose();

@@ -190,7 +190,7 @@ public class RaftMemberTests
         await RefusedAsync(other, "in use by another process");
         await RefusedAsync(group.Options(0) with { Folder = group.Options(1).Folder }, "cannot listen at");
         await group.Members[0].DisposeAsync();
-        await RefusedAsync(other, "a folder keeps its first address");
+        await RefusedAsync(other, "the Address with which it was created");
         await RefusedAsync(other with { Folder = Path.Combine(other.Folder, "identity") }, "cannot use the folder");
     }
 

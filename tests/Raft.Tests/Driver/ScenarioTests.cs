@@ -1,4 +1,5 @@
 using Wetware.Linearizability;
+using Wetware.Raft.Driver;
 using Wetware.Raft.Driver.Wire;
 
 namespace Wetware.Raft.Tests.Driver;
@@ -88,7 +89,7 @@ public class ScenarioTests
         Array.ForEach(_group.Hosts[..2], host => host.Wipe());
         Array.ForEach(_group.Hosts[..2], host => host.Start());
         Assert.Equal(CallOutcome.Failed, _group.Await(_group.Propose(_group.Hosts[0])));
-        Assert.EndsWith("m2 does not answer", _group.Hosts[0].Replica!.Obstacle, StringComparison.Ordinal);
+        Assert.Contains("m2 does not answer", _group.Hosts[0].Replica!.Obstacle, StringComparison.Ordinal);
         _group.Settle();
         Assert.Equal(3, _group.Voters.Length);
     }
@@ -108,6 +109,7 @@ public class ScenarioTests
         behind.Start();
         _group.Run(300, load: 0.1);
         Assert.Null(_group.Leader);
+        Assert.Contains($"m{wiped} has a new folder", behind.Replica!.Obstacle, StringComparison.Ordinal);
 
         _group.Settle();
         Assert.Equal(3, _group.Voters.Length);
@@ -150,14 +152,46 @@ public class ScenarioTests
         var down = _group.Voters.Single(host => host != leader && host != up);
         down.Kill(losesPower: false);
         _group.Hosts[3].Kill(losesPower: false);
-        _group.Run(20);
-        Assert.Equal(CallOutcome.Unknown, _group.Await(_group.Change(leader, _group.Hosts[3], adds: true)));
         Assert.Equal(CallOutcome.Unknown, _group.Await(_group.Change(leader, up, adds: false)));
+        Assert.Equal(CallOutcome.Unknown, _group.Await(_group.Change(leader, _group.Hosts[3], adds: true)));
         Assert.Equal(CallOutcome.Known, _group.Await(_group.Propose(leader)));
         Assert.Equal(3, _group.Voters.Length);
 
         _group.Settle();
         Assert.Equal(_group.Hosts[..4].Where(host => host != up), _group.Voters);
+        Assert.Equal(CallOutcome.Failed, _group.Propose(up)!.Outcome);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_member_whose_disk_has_zeroed_the_end_of_its_log_does_not_start(bool stopsGracefully)
+    {
+        var group = new SimGroup(new(Testing.Property.Seed(), SnapshotEntries: ulong.MaxValue));
+        group.Settle();
+        var host = group.Hosts[1];
+        var command = group.Propose(host, extraBytes: 20)!;
+        Assert.Equal(CallOutcome.Known, group.Await(command));
+        if (stopsGracefully)
+        {
+            host.Use(replica => replica.Sync());
+        }
+        else
+        {
+            group.Run(2 * DriverLimits.ElectionTicks);
+        }
+
+        host.Kill(losesPower: true);
+        var payload = Ledger.Command(0, command.Value, 20);
+        var name = host.Disk.List().Last(name => host.Disk.Contents(name).AsSpan().IndexOf(payload) >= 0);
+        var bytes = host.Disk.Contents(name);
+        bytes.AsSpan(bytes.AsSpan().IndexOf(payload) / 512 * 512).Clear();
+        host.Disk.Replace(name, bytes);
+        Assert.Contains("move the folder away", Assert.Throws<Core.StorageException>(host.Start).Message, StringComparison.Ordinal);
+
+        host.Wipe();
+        group.Settle();
+        Assert.Equal(3, group.Voters.Length);
     }
 
     [Fact]
