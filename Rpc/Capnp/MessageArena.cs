@@ -11,6 +11,8 @@ public abstract class MessageArena : IDisposable
 {
     private readonly CapabilityTable _capabilities = new();
     private Segment?[] _segments = new Segment?[4];
+
+    // Threads that read one message share this without a barrier. A lost update only makes the traversal limit less exact.
     private long _budgetWords;
 
     private protected MessageArena() { }

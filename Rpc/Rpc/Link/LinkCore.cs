@@ -99,7 +99,11 @@ internal sealed class LinkCore : IVatLink
     public long HeapBytes => Budget.Bytes + Tables.HeapBytes + Calls.Building.Bytes + FailedStreams.HeapBytes + PartialBytes;
 
     /// <summary>The memory of a message that has partly arrived, in bytes. Written by the receiving thread.</summary>
-    public int PartialBytes { get; set; }
+    public int PartialBytes
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
 
     /// <summary>The number of reads that have returned bytes. Written by the receiving thread.</summary>
     public long Received { get; set; }

@@ -15,8 +15,12 @@ internal sealed class SlotTable<T>
     private int _freeCount;
     private uint _next;
 
-    /// <summary>How many items there are.</summary>
-    public int Count { get; private set; }
+    /// <summary>How many items there are. Any thread can read it.</summary>
+    public int Count
+    {
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
+    }
 
     /// <summary>One more than the highest id used so far.</summary>
     public uint End => _next;
