@@ -1,3 +1,5 @@
+using System.Text;
+using System.Text.RegularExpressions;
 using FsCheck.Fluent;
 using Wetware.Types.Driver;
 
@@ -155,12 +157,13 @@ public sealed class EditedTypeTests
     }
 
     /// <summary>A dropped member need not be reported if it was empty, or if the JSON never had it.</summary>
-    private static bool HasStored(Outcome outcome, string path) =>
-        outcome.Received.Seen.ContainsKey(path.Split('/')[0])
-        || (
-            outcome.Sent.Seen[path] is not ("null" or "0" or "False" or "''" or "0 items" or "throws InvalidOperationException")
-            && System.Text.Encoding.UTF8.GetString(outcome.Sent.Bytes).Contains($"{path["probe ".Length..]}\":", StringComparison.Ordinal)
-        );
+    private static bool HasStored(Outcome outcome, string path)
+    {
+        var probe = path.Split('/')[0];
+        var stored = probe["probe ".Length..] + """\x22:(?!null|0[,}]|false|""|\[]|\{}|\{"\$id":"\d+"(,"\$values":\[])?})""";
+        return outcome.Received.Seen.ContainsKey(probe)
+            || Regex.IsMatch(Encoding.UTF8.GetString(outcome.Sent.Bytes), stored, RegexOptions.ExplicitCapture, TimeSpan.FromSeconds(10));
+    }
 
     /// <param name="Name">Completes "a build that".</param>
     /// <param name="Apply">Edits a type, or one of its members. It returns the same type if it does not apply.</param>

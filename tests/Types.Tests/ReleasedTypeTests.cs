@@ -26,6 +26,11 @@ public sealed class ReleasedTypeTests
             var now = Outcome.Of(current, current, passages);
             var upgraded = Outcome.Of(before.ConvertAll(static one => one.Sent), current);
             batches.Count("delivered rightly by the release", before.Count(static one => one.IsEqual));
+            foreach (var outcome in before.Where(static one => one.IsEqual))
+            {
+                batches.Count($"{outcome.Sent.Entrance}");
+            }
+
             batches.Count("by this build", now.Count(static one => one.IsEqual));
             return from i in Enumerable.Range(0, passages.Length)
                 where before[i].IsEqual
@@ -33,6 +38,11 @@ public sealed class ReleasedTypeTests
                 where !next.Outcome.IsEqual
                 select (passages[i].Case, $"sent by {next.By}, {next.Outcome}");
         });
+
+        // Release 0.7.0 takes no state with a cycle.
+        Assert.All(Enum.GetValues<Entrance>()[..^1], entrance =>
+            Assert.True(batches.CountOf($"{entrance}") > 0, $"the release has passed no {entrance}")
+        );
     }
 
     [Fact]

@@ -99,6 +99,19 @@ internal sealed record TypeSpec(
     MemberSpec[] Members
 )
 {
+    /// <summary>Forms that each release has delivered. They are drawn more often, so that many types can be compared with the releases.</summary>
+    private static readonly string[] s_usual =
+    [
+        "auto",
+        "public field",
+        "renamed",
+        "init",
+        "get-only",
+        "accessors",
+        "computed",
+        "filled list",
+    ];
+
     /// <summary>Whether the type of its first member is a type argument.</summary>
     public bool IsGeneric { get; init; }
 
@@ -182,9 +195,10 @@ internal sealed record TypeSpec(
     private static Gen<T> Often<T>(T usual, T[] all, int weight) => Gen.Frequency((weight, Gen.Constant(usual)), (1, Gen.Elements(all)));
 
     private static Gen<MemberSpec> GenerateMember(int id, bool isNested) =>
-        from form in Gen.Frequency(
-            (1, Gen.Elements(MemberForm.All)),
-            (1, Gen.Elements(MemberForm.All.Where(static one => one.Only is null)))
+        from form in Gen.OneOf(
+            Gen.Elements(MemberForm.All),
+            Gen.Elements(MemberForm.All.Where(static one => one.Only is null)),
+            Gen.Elements(MemberForm.All.Where(static one => s_usual.Contains(one.Name)))
         )
         from value in Gen.Elements(ValueForm.All)
         from nests in Often(false, [!isNested && form.Only is null], 4)

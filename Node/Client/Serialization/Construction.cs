@@ -77,6 +77,15 @@ internal sealed class Construction
             if (Constructor is not null && _shape.HasFieldsBeside(restored))
             {
                 again = (Constructor, [.. arguments.OrderBy(static one => one.Property!.AssociatedParameter!.Position)]);
+
+                // The constructor must not reset a field that an accessor has filled.
+                var used =
+                    from member in restored
+                    where member.Field is null
+                    from field in new MethodEffects(_shape.Type, member.Getter).Reads
+                    where !field.IsStatic && _shape.Type.IsAssignableTo(field.DeclaringType)
+                    select field;
+                kept = [.. kept.Union(used.Except(Code.Computed))];
             }
         }
         else

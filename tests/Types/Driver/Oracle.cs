@@ -63,7 +63,7 @@ internal sealed class Oracle(Dictionary<string, string> seen)
     private void AddParts(string path, object value)
     {
         var type = value.GetType();
-        if (value is IEnumerable items && type.Namespace?.StartsWith("System", StringComparison.Ordinal) != false)
+        if (value is IEnumerable items && (type.IsArray || type.Namespace?.StartsWith("System", StringComparison.Ordinal) != false))
         {
             AddItems(path, items);
             return;

@@ -209,14 +209,13 @@ internal sealed class SnapshotMigration(EnumNames enums, JsonSerializerOptions o
             throw new Rename(shape, gone.Name, added).ToException();
         }
 
-        // An empty value is data too if a new member starts with something else, as with null in the place of an empty list.
-        if (
-            !isEmpty
-            || (
-                added is not null
-                && (shape.Initial.Has(added) || gone.Value.ValueKind is JsonValueKind.Object or JsonValueKind.Array or JsonValueKind.String)
-            )
-        )
+        // An empty value is data too if a new member starts with something else, as with null in the place of 0 or of an empty list.
+        var startsOtherwise =
+            added is not null
+            && (
+                shape.Initial.Has(added) || (gone.Value.ValueKind != JsonValueKind.Null && Declarations.DefaultOf(added.StoredType) is null)
+            );
+        if (!isEmpty || startsOtherwise)
         {
             _unplaced.TryAdd((shape, gone.Name), $"{Path}.{gone.Name}");
         }
