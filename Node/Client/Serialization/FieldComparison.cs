@@ -136,7 +136,7 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
             ?
             [
                 new(
-                    shape.IsCreatable ? LossKind.Doubt : LossKind.Damage,
+                    shape.IsCreatable || shape.Public.HasOwnEquals ? LossKind.Doubt : LossKind.Damage,
                     $"is the static instance {Declarations.PathOf(field)}, and would come back as an unequal copy",
                     $"make {shape.Name} a record, or {Loss.AddConverter} that returns the instance"
                 ),
@@ -330,7 +330,8 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
             kind = LossKind.PrivateValue;
         }
 
-        var exemption = member.Property is null ? $". If it holds no data, mark {Declarations.MemberOf(field)} with [JsonIgnore]" : "";
+        var ignore = Declarations.IsEvent(field) ? "[field: JsonIgnore]" : "[JsonIgnore]";
+        var exemption = member.Property is null ? $". If it holds no data, mark {Declarations.MemberOf(field)} with {ignore}" : "";
         return (
             isWithin
                 ? found with
@@ -385,9 +386,10 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
 
         // A list in the place of a set would take duplicates, and a dictionary in the place of a sorted one would not stay sorted.
         var canChange = Declarations.Is(declared.Type, typeof(ICollection<>), typeof(ISet<>), typeof(IDictionary<,>));
-        if (!Comparers.AreAlike(Comparers.Of(declared, value), Comparers.Of(declared, copy)))
+        if (!Comparers.AreAlike(Comparers.Of(declared, Items.Unwrap(value)), Comparers.Of(declared, Items.Unwrap(copy))))
         {
-            const string Remedy = "give the comparer to the initial value of a member that holds the collection";
+            const string Remedy =
+                "declare the member as a set or a dictionary, without a read-only wrapper, and give the comparer to the initial value";
             losses = Join(losses, [new(LossKind.Comparer, "would come back with another comparer", Remedy)]);
         }
         else if (canChange && actual.ComparerProperty?.PropertyType != declared.Of(copy.GetType()).ComparerProperty?.PropertyType)
@@ -395,7 +397,17 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
             losses = Join(losses, [Loss.OfSubclass(actual.Type, declared) with { Kind = LossKind.Comparer }]);
         }
 
-        return actual.Type == copy.GetType() ? Join(losses, CompareOwnFields(actual, value, copy)) : losses;
+        if (actual.Type == copy.GetType())
+        {
+            return Join(losses, CompareOwnFields(actual, value, copy));
+        }
+
+        // Only a cast would show the loss, so it may be harmless.
+        const string Move = "move it to a class that has the collection";
+        return Join(
+            losses,
+            [.. actual.OwnValues.Select(static own => new Loss(LossKind.Doubt, "is not among the items of its collection", Move).In(own))]
+        );
     }
 
     /// <summary>The JSON of a collection class has only its items. The private fields that hold those are not compared again.</summary>

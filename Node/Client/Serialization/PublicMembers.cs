@@ -37,24 +37,42 @@ internal sealed class PublicMembers(Shape shape, Shapes all)
     /// <summary>Whether a message has had such an object, or a comparer without a name. Its type is then no longer plain data.</summary>
     public bool HasSurprised { get; private set; }
 
-    /// <summary>The fields like <c>Roles.Admin</c>, if objects are compared by reference.</summary>
+    /// <summary>The fields like <c>Roles.Admin</c>, if <c>==</c> compares objects by reference.</summary>
     private FieldInfo[] StaticFields =>
         field ??=
             shape.Type.IsValueType
             || shape.Type.IsAbstract
-            || Declarations.MethodsOf(shape.Type).Any(static one => one.Name == nameof(Equals))
+            || Declarations.MethodsOf(shape.Type).Any(static one => one.Name == "op_Equality")
                 ? []
                 : [.. all.StaticsOf(shape.Type)];
 
     private object?[] StaticValues => field ??= Array.ConvertAll(StaticFields, static one => Declarations.Try(() => one.GetValue(null)));
 
     /// <summary>Returns the static field that holds an object; null if there is none.</summary>
-    public FieldInfo? FindStatic(object value) => Array.IndexOf(StaticValues, value) is >= 0 and var at ? StaticFields[at] : null;
+    public FieldInfo? FindStatic(object value) => IndexOfStatic(value) is >= 0 and var at ? StaticFields[at] : null;
 
     /// <summary>Called for each object that is written as this type.</summary>
     public void Observe(object value)
     {
         if (!HasSurprised && (value.GetType() != shape.Type || FindStatic(value) is not null))
+        {
+            NoteSurprise();
+        }
+    }
+
+    /// <summary>Called for each collection that is written as this type. JSON has only its items, whatever else its own class has.</summary>
+    public void ObserveCollection(object items)
+    {
+        if (HasSurprised || (items.GetType() == shape.Type && !Items.IsView(shape.Type)) || Items.IsQuery(items))
+        {
+            return;
+        }
+
+        // A comparer travels by its name only if the member's type can have one, and no view hides it.
+        var inner = Items.Unwrap(items)!;
+        var actual = shape.Of(inner.GetType());
+        var isNamed = ReferenceEquals(inner, items) && Comparers.CanHave(shape);
+        if (actual.OwnValues.Length > 0 || actual.IsSorted || (!isNamed && Comparers.Of(shape, inner) is not null))
         {
             NoteSurprise();
         }
@@ -127,5 +145,16 @@ internal sealed class PublicMembers(Shape shape, Shapes all)
             && shape.Of(method.ReturnType).Kind == ShapeKind.Leaf
             && !Array.Exists(code, static one => one.Code == OpCodes.Callvirt || one.Code == OpCodes.Newobj)
             && new MethodEffects(shape.Type, code) is { Writes.Count: 0, Calls.Count: 0 };
+    }
+
+    private int IndexOfStatic(object value)
+    {
+        var at = StaticValues.Length - 1;
+        while (at >= 0 && !ReferenceEquals(StaticValues[at], value))
+        {
+            at--;
+        }
+
+        return at;
     }
 }

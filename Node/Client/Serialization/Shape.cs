@@ -58,6 +58,18 @@ internal sealed class Shape
 
     public Member[] Members => _members.Value;
 
+    /// <summary>Whether it is a collection that keeps its items in the order of a comparer.</summary>
+    public bool IsSorted => ComparerProperty?.PropertyType.Name == typeof(IComparer<>).Name;
+
+    /// <summary>The public single values that a collection class of the application has beside its items.</summary>
+    public Member[] OwnValues =>
+        field ??=
+            HasItems && Declarations.IsOfApplication(Type)
+                ? Array.FindAll(Members, one =>
+                    one.Field is { } own && (own.IsPublic || Declarations.IsBacking(own)) && Of(one.Type).Kind == ShapeKind.Leaf
+                )
+                : [];
+
     /// <summary>The members that a message restores.</summary>
     public Member[] Sent =>
         field ??= Array.FindAll(Members, one => one is { Property: not null, IsOneWay: false } && CanRestore(one, one.Type));

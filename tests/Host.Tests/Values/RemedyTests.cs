@@ -126,6 +126,44 @@ public sealed class RemedyTests
     }
 
     [Fact]
+    public void A_member_of_the_collections_own_kind_for_what_an_interface_or_a_wrapper_hides()
+    {
+        var headers = new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase) { ["A"] = 1 };
+        var names = new HashSet<string>(StringComparer.OrdinalIgnoreCase) { "A" };
+        const string Remedy = "declare the member as a set or a dictionary, without a read-only wrapper";
+        Assert.Contains(
+            Remedy,
+            Complaint(new Box<IReadOnlyDictionary<string, int>> { Value = headers.AsReadOnly() }),
+            StringComparison.Ordinal
+        );
+        Assert.Contains(Remedy, Complaint(new Box<IReadOnlyCollection<string>> { Value = names }), StringComparison.Ordinal);
+        Assert.Equal(1, Whole(new Box<IReadOnlyDictionary<string, int>> { Value = headers }).Value!["a"]);
+        Assert.Contains("a", Whole(new Box<IReadOnlySet<string>> { Value = names }).Value!);
+        Assert.Equal([1], Whole(new Box<IReadOnlyCollection<int>> { Value = new List<int> { 1 }.AsReadOnly() }).Value!);
+
+        var sorted = new SortedDictionary<int, int> { [1] = 1 };
+        Assert.Contains(
+            "declare the member with its own type",
+            Complaint(new Box<IDictionary<int, int>> { Value = sorted }),
+            StringComparison.Ordinal
+        );
+        Assert.Equal(sorted, Whole(new Box<SortedDictionary<int, int>> { Value = sorted }).Value);
+        Assert.StartsWith(
+            "Box.Value.Total is not among the items",
+            Complaint(new Box<IReadOnlyList<int>> { Value = new Page { Total = 7 } }),
+            StringComparison.Ordinal
+        );
+    }
+
+    [Fact]
+    public void A_converter_for_a_static_instance_that_has_Equals_but_no_operator()
+    {
+        Assert.Contains("is the static instance Card.Visa", Complaint(Card.Visa), StringComparison.Ordinal);
+        Assert.Same(Card.Visa, Whole(Card.Visa, With(new AsText<Card>(static _ => Card.Visa, static _ => "visa"))));
+        Assert.Equal(Card.Visa, Whole(new Card { Id = 1 }));
+    }
+
+    [Fact]
     public void A_class_around_a_collection_and_an_initial_immutable_array()
     {
         Assert.Contains("move it to a class that has the collection", Complaint(new Named { Name = "a" }), StringComparison.Ordinal);
@@ -378,5 +416,21 @@ public sealed class RemedyTests
         public int Amount { get; set; }
 
         public int Next() => _cents++;
+    }
+
+    public sealed class Page : List<int>
+    {
+        public int Total { get; set; }
+    }
+
+    public sealed class Card
+    {
+        public static readonly Card Visa = new() { Id = 1 };
+
+        public int Id { get; init; }
+
+        public override bool Equals(object? obj) => obj is Card other && other.Id == Id;
+
+        public override int GetHashCode() => Id;
     }
 }

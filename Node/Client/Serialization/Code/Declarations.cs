@@ -88,6 +88,9 @@ internal static class Declarations
     /// <summary>The name of the property of a backing field, or else that of the field.</summary>
     public static string MemberOf(FieldInfo field) => IsBacking(field) ? NameOf(field) : field.Name;
 
+    /// <summary>Whether a field holds the handlers of an event.</summary>
+    public static bool IsEvent(FieldInfo field) => field.DeclaringType!.GetEvent(field.Name, Declared) is not null;
+
     public static string PathOf(FieldInfo field) => $"{field.DeclaringType!.Name.Split('`')[0]}.{MemberOf(field)}";
 
     /// <summary>Whether a field is named like <c>_lines</c>, <c>m_lines</c> or <c>lines</c> for a property <c>Lines</c>.</summary>

@@ -51,6 +51,11 @@ internal sealed class MessageContracts
     private void Modify(JsonTypeInfo type, bool isTolerant)
     {
         ContractEditor.KeepOrder(type);
+        if (type is { Kind: JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary, Type.IsSealed: false })
+        {
+            type.OnSerializing = Shapes.Of(type.Type).Public.ObserveCollection + type.OnSerializing;
+        }
+
         if (Nullable.GetUnderlyingType(type.Type) is not null || Shapes.Of(type.Type) is not { IsApplicationObject: true } shape)
         {
             return;
