@@ -77,7 +77,7 @@ public sealed record ExploreOptions
     /// <summary>
     /// How far virtual time may jump ahead to a timer while some thread is ready to run. Such a jump simulates a stall, and lets a distant
     /// timer or timeout race with that thread. No limit by default. With zero, only timers that are due within 100 ms race. It also limits the
-    /// time that passes between calls. A failure that needs a jump to a timer and no race is only listed, unless this option is set.
+    /// time that passes between calls, and so hides the races that need more. See also <see cref="GapKinds.TimeAssumption"/>.
     /// </summary>
     public TimeSpan TimeJumpMax
     {

@@ -72,6 +72,7 @@ public enum GapKinds
     /// <summary>
     /// Some runs failed only because much time had passed, without a race: a session expired, or the timeout of a lock. This fails a strict
     /// test. If the time has passed by jumps to timers, it also fails a test that sets <see cref="ExploreOptions.TimeJumpMax"/>.
+    /// It is only listed if a call has stood still for long, or for a wrong result or a hang in a test without a model.
     /// </summary>
     TimeAssumption = 1 << 10,
 

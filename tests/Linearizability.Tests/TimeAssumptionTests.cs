@@ -98,7 +98,11 @@ public sealed class TimeAssumptionTests
     private static void IsListed(Func<Task> scenario)
     {
         Assert.Contains(Passes(scenario, s_options).Unchecked, static gap => gap.Kind == GapKinds.TimeAssumption);
-        Fails(scenario, s_options with { Strict = true });
+        Assert.Matches(
+            @"^the passing of time causes .* Strict fails .*\n.*Accepts = GapKinds\.TimeAssumption",
+            Fails(scenario, s_options with { Strict = true })
+        );
+        Passes(scenario, s_options with { Strict = true, Accepts = GapKinds.TimeAssumption });
     }
 
     private sealed class Session

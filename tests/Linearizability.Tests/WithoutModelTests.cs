@@ -83,9 +83,10 @@ public sealed class WithoutModelTests
     public void A_class_that_is_not_deterministic_is_refused()
     {
         var test = Linearizable.Of(static () => new object()).Operation(static _ => Guid.NewGuid());
+        var coin = Linearizable.Of(static () => new object()).Operation(static _ => Random.Shared.Next(2) == 0 ? null : "heads");
         Assert.Contains(
             "not deterministic",
-            Assert.Throws<InvalidOperationException>(() => test.Explore(s_brief, Stop)).Message,
+            Assert.Throws<InvalidOperationException>(() => coin.Explore(s_brief, Stop)).Message,
             StringComparison.Ordinal
         );
         Assert.Contains(

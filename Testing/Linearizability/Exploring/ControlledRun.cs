@@ -30,6 +30,7 @@ internal sealed class ControlledRun<TInput, TOutput>(
     private readonly ObjectCopier _outward = new(sandbox.Outward, twins);
     private object? _system;
     private long _clock;
+    private int _switchesSeen;
 
     /// <summary>The calls in the order of their invocation. A call in progress has the return time <see cref="long.MaxValue"/>.</summary>
     public List<Operation<TInput, TOutput>> History { get; } = [];
@@ -39,6 +40,12 @@ internal sealed class ControlledRun<TInput, TOutput>(
     /// <see cref="DiscardedTasks.FirstBug"/>.
     /// </summary>
     public Exception? Unawaited { get; set; }
+
+    /// <summary>The idle times up to the last return.</summary>
+    public List<Wait> Waits { get; } = [];
+
+    /// <summary>The time that passes between the creation of the object and the first call.</summary>
+    public TimeSpan FirstWait { get; init; }
 
     public bool IsCreated { get; private set; }
 
@@ -73,6 +80,12 @@ internal sealed class ControlledRun<TInput, TOutput>(
         var thread = ControlledThread.Current!;
         _system = subject.Create();
         IsCreated = true;
+        if (FirstWait > TimeSpan.Zero)
+        {
+            scheduler.Host.Paused += FirstWait;
+            Waits.Add(new(Tick(), FirstWait));
+        }
+
         Perform(0, program.Before);
         scheduler.Memory?.OnSynchronized(thread);
         var others = program
@@ -138,13 +151,27 @@ internal sealed class ControlledRun<TInput, TOutput>(
             }
 
             var (input, at) = (Atomically(() => _inward.Copy(call.Input)), History.Count);
-            History.Add(new(client, call.Input, default, ++_clock, long.MaxValue, CallOutcome.Unknown));
+            History.Add(new(client, call.Input, default, Tick(), long.MaxValue, CallOutcome.Unknown));
             scheduler.Note(thread, StepKind.Invoke, at);
             var (output, outcome) = Execute(input, at);
             var copy = Atomically(() => outcome == CallOutcome.Known ? (TOutput?)_outward.Copy(output) : default);
-            History[at] = History[at] with { Output = copy, Returned = ++_clock, Outcome = outcome };
+            History[at] = History[at] with { Output = copy, Returned = Tick(), Outcome = outcome };
             scheduler.Note(thread, StepKind.Return, at);
         }
+    }
+
+    /// <summary>The next time of the history. The idle times since the last one come before it.</summary>
+    private long Tick()
+    {
+        for (; _switchesSeen < scheduler.Switches.Count; _switchesSeen++)
+        {
+            if (scheduler.Switches[_switchesSeen].Idle is { Ticks: > 0 } idle)
+            {
+                Waits.Add(new(++_clock, idle));
+            }
+        }
+
+        return ++_clock;
     }
 
     private (object? Output, CallOutcome Outcome) Execute(object? input, int at)

@@ -16,7 +16,7 @@ internal sealed class Exploration<TInput, TOutput>(ProgramRunner<TInput, TOutput
     /// <summary>If this many schedules of a variant all fail, its failure is no race. See <see cref="Weaving.CapturedCounters"/>.</summary>
     private const int VariantSchedules = 40;
 
-    private readonly TimeAssumptions _time = new(options, runner.Scheduler, runner.Sandbox, runner.Coverage.TestClass);
+    private readonly TimeAssumptions _time = new(options, runner.Scheduler, runner.Sandbox, runner.Coverage.TestClass, runner.IsOwnModel);
 
     /// <summary>Null if the test has set the number of its programs.</summary>
     private readonly StepBudget? _budget = options.ExplicitPrograms is null ? new() : null;
@@ -118,7 +118,7 @@ internal sealed class Exploration<TInput, TOutput>(ProgramRunner<TInput, TOutput
             return failure;
         }
 
-        if (TimeAssumptions.Shortened(failure.Switches) is { } shorter && Try(program, new ReplayStrategy(shorter), seed) is { } race)
+        if (WithShortStalls(failure) is { } race)
         {
             return race;
         }
@@ -127,6 +127,37 @@ internal sealed class Exploration<TInput, TOutput>(ProgramRunner<TInput, TOutput
         runner.Scheduler.AllowsIdleTime &= failure.Kind.Type != typeof(Hang) || _shrunk is not null;
         runner.Coverage.Add(GapKinds.TimeAssumption, failure.Kind.ToString());
         return null;
+    }
+
+    /// <summary>The failure that remains if no call stands still for long; null for none.</summary>
+    private Failure<TInput>? WithShortStalls(Failure<TInput> failure)
+    {
+        var race = Replay(SkippedTime.Moment);
+
+        // Only a class that is its own model says what is right in a new second.
+        var mayCross = runner.IsOwnModel && options.ExplicitTimeJumpMax is null && failure.Kind.Type == typeof(CheckResult);
+        return race is null && mayCross && Replay(SkippedTime.Crossing) is { } crossed && crossed.Kind == failure.Kind ? crossed : race;
+
+        Failure<TInput>? Replay(TimeSpan stall) =>
+            TimeAssumptions.Shortened(failure.Switches, stall) is { } shorter
+                ? Try(failure.Program, new ReplayStrategy(shorter), failure.Seed)
+                : null;
+    }
+
+    /// <summary>The first lines of a report whose failure needs nothing but time; otherwise empty.</summary>
+    private string DescribeTimeGap(Failure<TInput> failure)
+    {
+        var skipsTime = Array.Exists(failure.Switches, static one => one.Idle > TimeSpan.Zero || one.Target == Switch.Jump);
+        return
+            skipsTime
+            && Run(new ReplayStrategy(failure.Switches)) == failure.Kind
+            && _time.RejectingOption(failure.Kind) is { } option
+            && _time.NeedsOnlyTime(failure.Kind, failure.Seed, Run)
+            ? $"the passing of time causes {failure.Kind} even without a race, and {option} fails the test on the gap {GapKinds.TimeAssumption}\n"
+                + $"{Gap.Remedy(GapKinds.TimeAssumption)}; the search for races then goes on\n"
+            : "";
+
+        FailureKind? Run(IStrategy strategy) => runner.Execute(failure.Program, strategy, failure.Seed)?.Kind;
     }
 
     /// <summary>False if a failure is due only to the value of a captured counter. That value is then not used again.</summary>
@@ -164,7 +195,10 @@ internal sealed class Exploration<TInput, TOutput>(ProgramRunner<TInput, TOutput
         var text = runner.IsScenario
             ? $"schedule {runs}, shrunk from {first.Switches.Length} switches to {least.Switches.Length}"
             : $"schedule {runs}, shrunk from {first.Program.Count} calls and {first.Switches.Length} switches to {least.Program.Count} and {least.Switches.Length}:\n{least.Program}";
-        return new(finding.Report(text, IsSilent ? null : runner.Summary.Seed, options.ReportFolder), finding.Exception)
+        return new(
+            DescribeTimeGap(least) + finding.Report(text, IsSilent ? null : runner.Summary.Seed, options.ReportFolder),
+            finding.Exception
+        )
         {
             Result = finding.Result,
             Seed = runner.Summary.Seed,

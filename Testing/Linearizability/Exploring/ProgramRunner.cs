@@ -160,7 +160,8 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
         _races.Reset();
         _barriers.BeginRun();
         Scheduler.Memory = RejectsBarriers || Summary.Runs < BarrierRunsMin || seed % BarrierPeriod == 0 ? _barriers : null;
-        var run = Start(Scheduler, program);
+        var isCrossing = strategy is ReplayStrategy { HasCrossing: true };
+        var run = Start(Scheduler, program, isCrossing ? SkippedTime.BeforeCrossing : TimeSpan.Zero);
         var hang = Drive(Scheduler, run);
         ReadsClock |= Scheduler.Host.HasClockBeenRead;
         WasConcurrent |= Scheduler.WasConcurrent;
@@ -188,7 +189,10 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
             run.Disposal == Disposal.Threw
                 ? IsOwnModel && thrown == Scheduler.Failure
                 : run.Disposal == Disposal.Unfinished && thrown is null;
-        var wrong = thrown is null || isOfDisposal ? _judge.FindWrong(history) : null;
+
+        // If the calls themselves take time, the new second may begin at another call than with one thread.
+        var isComparable = !isCrossing || Scheduler.Host.Elapsed - Scheduler.Skipped.BetweenCalls < SkippedTime.Moment;
+        var wrong = (thrown is null || isOfDisposal) && isComparable ? _judge.FindWrong(history, run.Waits, isCrossing) : null;
         if (isOfDisposal && (wrong is not null || FailsAlone(run.Disposal, history)))
         {
             Coverage.Add(Gap.OfDisposal.Kind, Gap.OfDisposal.Name);
@@ -300,7 +304,11 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
         return Start(_alone, new([.. calls.Select(static (call, id) => new PlannedCall<TInput>(call, id, 0))], [], []));
     }
 
-    private ControlledRun<TInput, TOutput> Start(Scheduler scheduler, ConcurrentProgram<PlannedCall<TInput>> program)
+    private ControlledRun<TInput, TOutput> Start(
+        Scheduler scheduler,
+        ConcurrentProgram<PlannedCall<TInput>> program,
+        TimeSpan firstWait = default
+    )
     {
         _cancellation.ThrowIfCancellationRequested();
         _overheadSteps += StepBudget.RunSteps + (program.Count * StepBudget.CallSteps);
@@ -315,7 +323,10 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
             new(_twins),
             scheduler == _alone ? _subject with { Check = null } : _subject,
             _options
-        );
+        )
+        {
+            FirstWait = firstWait,
+        };
         run.Start(program);
         return run;
     }
@@ -327,7 +338,7 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
         if (jumped > TimeSpan.Zero)
         {
             lines.Add(
-                $"{ValueText.Of(jumped.TotalMilliseconds)} ms passed while threads could run; if the test may assume that they do not, lower TimeJumpMax\n"
+                $"{ValueText.Of(jumped.TotalMilliseconds)} ms passed while threads could run; a lower TimeJumpMax rules that out, but also hides each race that needs it\n"
             );
         }
 

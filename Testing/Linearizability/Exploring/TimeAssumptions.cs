@@ -12,7 +12,7 @@ namespace Wetware.Linearizability.Exploring;
 /// A timeout can expire only in the middle of a call. Its failure is excused if it also occurs while no two threads use the same field.
 /// A failure is also excused if a call has stood still for long. See <see cref="Shortened"/>.
 /// </remarks>
-internal sealed class TimeAssumptions(ExploreOptions options, Scheduler scheduler, Sandbox sandbox, string testClass)
+internal sealed class TimeAssumptions(ExploreOptions options, Scheduler scheduler, Sandbox sandbox, string testClass, bool isOwnModel)
 {
     /// <summary>How many schedules look for the same failure without a race.</summary>
     private const int Trials = 500;
@@ -20,33 +20,49 @@ internal sealed class TimeAssumptions(ExploreOptions options, Scheduler schedule
     private readonly Dictionary<(FailureKind Kind, bool HasTimedOut, bool IsBrief), bool> _isExcused = [];
 
     /// <summary>
-    /// The same schedule in which calls stand still only for a moment; null if none did for longer. A clock that is read before a lock is
+    /// The same schedule in which calls stand still only for the given time; null if none did for longer. A clock that is read before a lock is
     /// stale after a millisecond, while a session expires only after the long stall.
     /// </summary>
-    public static Switch[]? Shortened(Switch[] switches) =>
-        Array.Exists(switches, static one => one.StallsCall && one.Idle > SkippedTime.Moment)
-            ? Array.ConvertAll(switches, static one => one.StallsCall ? one with { Idle = SkippedTime.Moment } : one)
+    public static Switch[]? Shortened(Switch[] switches, TimeSpan stall) =>
+        Array.Exists(switches, static one => one.StallsCall && one.Idle > SkippedTime.Crossing)
+            ? Array.ConvertAll(switches, one => one.StallsCall ? one with { Idle = stall } : one)
             : null;
+
+    /// <summary>The option that makes a failure of the last run fail the test even if it needs nothing but time; null for none.</summary>
+    public string? RejectingOption(FailureKind kind)
+    {
+        // Without a model, whatever one thread alone gives is right.
+        var isOfJudge = isOwnModel && (kind.Type == typeof(CheckResult) || kind.Type == typeof(Hang));
+        if (isOfJudge || scheduler.Skipped.HasStalledCall || options.Accepts.HasFlag(GapKinds.TimeAssumption))
+        {
+            return null;
+        }
+
+        if (options.Strict)
+        {
+            return nameof(options.Strict);
+        }
+
+        return options.ExplicitTimeJumpMax is not null && scheduler.Skipped.BetweenCalls == TimeSpan.Zero
+            ? nameof(options.TimeJumpMax)
+            : null;
+    }
+
+    /// <summary>Whether the failure of the run that has just ended is only listed. See <see cref="NeedsOnlyTime"/>.</summary>
+    public bool Excuses(FailureKind kind, ulong seed, Func<IStrategy, FailureKind?> run) =>
+        IsAssertionAfterPause(kind) || (RejectingOption(kind) is null && NeedsOnlyTime(kind, seed, run));
 
     /// <summary>Whether the failure of the run that has just ended needs nothing but time.</summary>
     /// <param name="kind">That failure.</param>
     /// <param name="seed">Decides the trials.</param>
     /// <param name="run">Runs the same program under another schedule, and returns its failure, if any.</param>
-    public bool Excuses(FailureKind kind, ulong seed, Func<IStrategy, FailureKind?> run)
+    public bool NeedsOnlyTime(FailureKind kind, ulong seed, Func<IStrategy, FailureKind?> run)
     {
-        // A pause of the program also passes with one thread, so results and hangs after it are judged. An assertion may not expect it.
-        if (scheduler.Host.Paused > TimeSpan.Zero && !kind.IsCrash && kind.Type.IsAssignableTo(typeof(Exception)))
-        {
-            return true;
-        }
-
         var skipped = scheduler.Skipped;
-        var isAskedFor = options.Strict || (options.ExplicitTimeJumpMax is not null && skipped.BetweenCalls == TimeSpan.Zero);
         if (
             skipped.Total == TimeSpan.Zero
             || (skipped.IsBrief && skipped.BetweenCalls == TimeSpan.Zero)
             || (kind.IsCrash && !(kind.MayFollowExpiry && skipped.BetweenCalls > TimeSpan.Zero))
-            || (isAskedFor && !skipped.HasStalledCall && !options.Accepts.HasFlag(GapKinds.TimeAssumption))
         )
         {
             return false;
@@ -86,6 +102,10 @@ internal sealed class TimeAssumptions(ExploreOptions options, Scheduler schedule
 
         return isExcused;
     }
+
+    /// <summary>A pause also passes with one thread, so results and hangs after it are judged. An assertion may not expect it.</summary>
+    private bool IsAssertionAfterPause(FailureKind kind) =>
+        scheduler.Host.Paused > TimeSpan.Zero && !kind.IsCrash && kind.Type.IsAssignableTo(typeof(Exception));
 
     private bool IsTimeoutWithoutRace() => scheduler.Skipped.HasTimedOut && !HasConflict(static _ => true);
 

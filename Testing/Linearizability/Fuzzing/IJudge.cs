@@ -15,6 +15,9 @@ internal interface IJudge<TInput, TOutput>
     /// <summary>Returns the result of a history that fails, and null for one that passes.</summary>
     CheckResult? FindWrong(Operation<TInput, TOutput>[] history);
 
+    /// <summary>The same for a judge that can repeat the run's waits. See <see cref="Scheduling.SkippedTime.Crossing"/>.</summary>
+    CheckResult? FindWrong(Operation<TInput, TOutput>[] history, IReadOnlyList<Wait> waits, bool isCrossing) => FindWrong(history);
+
     /// <summary>Whether the calls in progress may wait for ever. It is asked while their run goes on.</summary>
     bool MayWait(Operation<TInput, TOutput>[] history) => false;
 

@@ -660,7 +660,7 @@ internal sealed class Scheduler : IDisposable
         );
         var wanted = _strategy.IdleTime(thread);
         var time = TimeSpan.FromTicks(Math.Min(wanted.Ticks, room));
-        if (time <= s_slackMax && (time != SkippedTime.Moment || time != wanted))
+        if (time <= s_slackMax && (time != wanted || (time != SkippedTime.Moment && time != SkippedTime.Crossing)))
         {
             return;
         }

@@ -10,6 +10,14 @@ internal readonly record struct SkippedTime(TimeSpan ToTimers, TimeSpan BetweenC
     /// <summary>A stall that any real thread can have, and that changes a clock which counts milliseconds.</summary>
     public static TimeSpan Moment => TimeSpan.FromMilliseconds(1);
 
+    /// <summary>
+    /// A stall that is also short, but during which a new second, minute, hour and day begin. A run that replays one lets
+    /// <see cref="BeforeCrossing"/> pass before its first call.
+    /// </summary>
+    public static TimeSpan Crossing => TimeSpan.FromMilliseconds(4);
+
+    public static TimeSpan BeforeCrossing => TimeSpan.FromDays(1) - (Crossing / 2);
+
     public TimeSpan Total => ToTimers + BetweenCalls;
 
     /// <summary>Whether so little was skipped that no test may assume less.</summary>

@@ -12,6 +12,9 @@ internal sealed record CallResult(Content Content)
 
     public string Text => Content.Text;
 
+    /// <summary>False for an exception and for null.</summary>
+    public bool HasValue => Thrown is null && Text != "null";
+
     /// <summary>The returned value, if it can change later.</summary>
     public object? Value { get; init; }
 

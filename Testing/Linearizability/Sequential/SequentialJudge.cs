@@ -66,9 +66,18 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
     public bool ShowsProgress => Array.Exists(_unstable, static one => one.ShowsProgress);
 
     /// <exception cref="InvalidOperationException">The class gives different results for the same calls of one thread.</exception>
-    public CheckResult? FindWrong(Call[] history)
+    public CheckResult? FindWrong(Call[] history) => FindWrong(history, [], isCrossing: false);
+
+    /// <summary>Each wait is one more call. So a call that was in progress during a wait may take effect before or after it.</summary>
+    public CheckResult? FindWrong(Call[] history, IReadOnlyList<Wait> waits, bool isCrossing)
     {
-        if (!Array.TrueForAll(history, static one => one.IsKnown) || Refute(history) is not { } search)
+        if (!Array.TrueForAll(history, static one => one.IsKnown))
+        {
+            return null;
+        }
+
+        var search = isCrossing ? RefuteCrossing(history, waits) : Refute(history, waits);
+        if (search is null)
         {
             return null;
         }
@@ -105,6 +114,37 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
                         .Count()
                 ),
             ];
+
+    private static Call[] WithWaits(Call[] history, IReadOnlyList<Wait> waits) =>
+        [
+            .. waits
+                .Select(static wait => new Call(0, Invocation.PauseOf(wait.Time), CallResult.Done, wait.At, wait.At, CallOutcome.Known))
+                .Concat(history)
+                .OrderBy(static one => one.Invoked),
+        ];
+
+    private OrderSearch? Refute(Call[] history, IReadOnlyList<Wait> waits)
+    {
+        var timeless = Refute(history);
+        if (timeless is null || waits.Count == 0)
+        {
+            return timeless;
+        }
+
+        // If one thread cannot repeat its own results after a pause, only other schedules can tell whether time explains these.
+        var timed = Refute(WithWaits(history, waits));
+        return _runs.PauseGap is null ? timed : timeless;
+    }
+
+    /// <summary>
+    /// No other run starts at the same distance from the new second, so nothing is investigated. Results that show the clock are not judged:
+    /// a class may draw an invoice's number before midnight, and add the date after it.
+    /// </summary>
+    private OrderSearch? RefuteCrossing(Call[] history, IReadOnlyList<Wait> waits)
+    {
+        var search = new OrderSearch(this, WithWaits(history, waits));
+        return _runs.PauseGap is not null || search.Run() || _runs.ShowClock([.. history.Select(static one => one.Input)]) ? null : search;
+    }
 
     /// <summary>Returns the search that has found no order; null if the history passes.</summary>
     private OrderSearch? Refute(Call[] history)

@@ -41,10 +41,18 @@ internal sealed class SequentialRuns(ResultReader reader, RunAlone<Invocation, C
         }
     }
 
+    /// <summary>Whether the results differ at another date, hour, minute and second.</summary>
+    public bool ShowClock(Invocation[] calls)
+    {
+        Invocation[] early = [Invocation.PauseOf(TimeSpan.FromDays(1)), .. calls];
+        Invocation[] late = [Invocation.PauseOf(new(days: 400, hours: 1, minutes: 1, seconds: 1)), .. calls];
+        return FirstDifference(early, Run(early), Run(late)) is not null;
+    }
+
     /// <summary>Looks for other causes than a race, for calls whose results no order has explained.</summary>
     /// <param name="calls">The closest order.</param>
     /// <param name="lengthMin">The number of calls up to the one that does not fit.</param>
-    /// <exception cref="InvalidOperationException">A whole result is random.</exception>
+    /// <exception cref="InvalidOperationException">A whole result is random, and cannot be left out.</exception>
     public void Investigate(Invocation[] calls, int lengthMin)
     {
         var usual = Run(calls, _ => _mayHaveBackground);
@@ -100,6 +108,13 @@ internal sealed class SequentialRuns(ResultReader reader, RunAlone<Invocation, C
                 return;
             }
 
+            // On real threads, the cause may be a race with background work.
+            if (_isControlled && usual[at].HasValue && other[at].HasValue)
+            {
+                unstable[calls[at].Operation].AddRandomValue();
+                continue;
+            }
+
             if (!_isControlled && (unstable[calls[at].Operation].ShowsProgress || AgreeAfterLongWaits(calls[..(at + 1)])))
             {
                 unstable[calls[at].Operation].AddProgress(parts[0], other[at]);
@@ -109,7 +124,7 @@ internal sealed class SequentialRuns(ResultReader reader, RunAlone<Invocation, C
             throw new InvalidOperationException(
                 $"the class is not deterministic even with one thread, so it cannot be its own model: after [{string.Join("; ", calls.Take(at).TakeLast(Limits.ExplainedOperationsMax))}], "
                     + $"{calls[at]} gave {ValueText.Of(usual[at])} on one instance, and {ValueText.Of(other[at])} on another. "
-                    + "Return no time or random value as a whole result, share no state between instances, or write a Model"
+                    + "Discard that result, as in x => { x.Next(); }, share no state between instances, or write a Model"
                     + (_isControlled ? "" : ". If the class starts tasks or threads, use Explore, which schedules them too")
             );
         }

@@ -14,6 +14,7 @@ internal sealed class UnstableParts(bool acceptsProgress)
     private readonly HashSet<string> _live = [];
     private readonly HashSet<string> _random = [];
     private readonly HashSet<string> _progress = [];
+    private bool _hasRandomValue;
 
     public enum Match
     {
@@ -24,7 +25,7 @@ internal sealed class UnstableParts(bool acceptsProgress)
         Diverged,
     }
 
-    public int Count => _live.Count + _random.Count + _progress.Count;
+    public int Count => _live.Count + _random.Count + _progress.Count + (_hasRandomValue ? 1 : 0);
 
     public bool ShowsProgress => _progress.Count > 0;
 
@@ -41,6 +42,9 @@ internal sealed class UnstableParts(bool acceptsProgress)
 
     public void AddRandom(Content.Difference part) => _random.Add(part.Path);
 
+    /// <summary>Notes that the whole value is random, as a new id is. Whether a call gives a value, null or an exception is still compared.</summary>
+    public void AddRandomValue() => _hasRandomValue = true;
+
     /// <summary>Notes a part that depends on when background work runs, unless that work had ended.</summary>
     public void AddProgress(Content.Difference part, CallResult result)
     {
@@ -52,7 +56,9 @@ internal sealed class UnstableParts(bool acceptsProgress)
 
     /// <summary>The differences of two results with one thread that nothing known explains.</summary>
     public List<Content.Difference> Unexplained(CallResult one, CallResult other) =>
-        one.Content.DifferencesFrom(other.Content).FindAll(part => !Has(_random, part) && !IsPrivateState(part));
+        AreRandomValues(one, other)
+            ? []
+            : one.Content.DifferencesFrom(other.Content).FindAll(part => !Has(_random, part) && !IsPrivateState(part));
 
     /// <param name="expected">The result with one thread.</param>
     /// <param name="actual">The result that is judged.</param>
@@ -60,6 +66,12 @@ internal sealed class UnstableParts(bool acceptsProgress)
     /// <param name="leftOut">Receives each difference that is excused, with the reason.</param>
     public Match Compare(CallResult expected, CallResult actual, bool isAlone, List<string> leftOut)
     {
+        if (AreRandomValues(expected, actual))
+        {
+            leftOut.Add("the value, which differs between runs");
+            return Match.Same;
+        }
+
         var match = Match.Same;
         foreach (var part in expected.Content.DifferencesFrom(actual.Content))
         {
@@ -90,6 +102,8 @@ internal sealed class UnstableParts(bool acceptsProgress)
     }
 
     private static bool Has(HashSet<string> paths, Content.Difference part) => paths.Count > 0 && paths.Any(part.IsWithin);
+
+    private bool AreRandomValues(CallResult one, CallResult other) => _hasRandomValue && one.HasValue && other.HasValue;
 
     /// <summary>A handle leads to the private state of its owner, such as a count of spins, which no order of calls explains.</summary>
     private bool IsPrivateState(Content.Difference part) => part.IsPrivate && HasLiveParts;
