@@ -456,7 +456,10 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
         Span<byte> header = stackalloc byte[SegmentHeader.SizedBytes];
         var named = length == _sizes.Full ? 0 : SegmentHeader.ReadSize(header[..file.ReadAt(header, 0)]);
         // If the header is damaged, the file's length is accepted as long as it is a valid size of a segment.
-        if (length == _sizes.Full || (!_sizes.Pads && _sizes.IsSmall(length) && (named ?? length) == length))
+        // A small segment can also outlast its format: the sync of a raised format fails, the next start reads that format from the
+        // kernel's cache and makes a small segment, and a power failure brings the old format back.
+        var isWholeSmall = _sizes.IsSmall(length) && (named is null ? !_sizes.Pads : named == length);
+        if (length == _sizes.Full || isWholeSmall)
         {
             return file;
         }

@@ -39,6 +39,25 @@ public sealed class SegmentGrowthTests : IDisposable
     }
 
     [Fact]
+    public void Small_segments_open_after_a_power_failure_has_undone_the_raise_of_the_format()
+    {
+        var disk = new SimulatedDisk(seed: 1);
+        byte[] identity;
+        using (var log = WriteAheadLog.Open(disk, s_options))
+        {
+            identity = disk.Contents(FileNames.Identity);
+            log.RaiseFormat(4);
+            log.Room.Look();
+            log.Group(s_group).Append(1, 1, 200, 500);
+            log.Commit();
+        }
+
+        disk.Replace(FileNames.Identity, identity);
+        using var again = WriteAheadLog.Open(disk, s_options);
+        Assert.Equal((3, 200), (again.Format, Logs.Dump(again.Group(s_group)).Count));
+    }
+
+    [Fact]
     public void A_start_does_not_grow_a_log_and_a_damaged_header_loses_nothing()
     {
         WriteSmall();
