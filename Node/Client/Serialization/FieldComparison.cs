@@ -94,6 +94,8 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
 
     private static bool IsDamage(Loss loss) => loss.Kind == LossKind.Damage;
 
+    private static bool IsSplit(Loss loss) => loss.Kind == LossKind.Identity;
+
     private static string? TextOf(Shape shape, object? value) => Declarations.Try(() => JsonSerializer.Serialize(value, shape.Info!));
 
     private Loss[] CompareLeaves(Shape shape, object value, object copy)
@@ -234,7 +236,9 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
                 continue;
             }
 
-            var isStamped = shape.IsStamped(member.Field);
+            // OnDeserialized fills a collection for each object, even if two copies of a struct have shared one.
+            var isStamped =
+                shape.IsStamped(member.Field) || (member.Field is { } field && shape.IsRebuilt(field) && Array.TrueForAll(found, IsSplit));
             losses = Join(losses, Array.ConvertAll(found, loss => (isStamped ? Stamped(loss) : loss).In(member)));
         }
 

@@ -218,6 +218,14 @@ public sealed class RemedyTests
     }
 
     [Fact]
+    public void The_old_name_for_a_renamed_member_on_whose_absence_a_constructor_fails()
+    {
+        var message = ("""{"Title":" a "}"""u8.ToArray(), default(ReadOnlyMemory<byte>));
+        var failure = Assert.Throws<FormatException>(() => Replica.Dequeue<Trimmed>(message));
+        Assert.Contains("mark Name with [JsonPropertyName(\"Title\")]", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_private_setter_for_a_getter_that_shows_stored_data()
     {
         List<string> warnings = [];
@@ -416,6 +424,11 @@ public sealed class RemedyTests
         public int Amount { get; set; }
 
         public int Next() => _cents++;
+    }
+
+    public sealed class Trimmed(string? name = null)
+    {
+        public string Name { get; } = name!.Trim();
     }
 
     public sealed class Page : List<int>

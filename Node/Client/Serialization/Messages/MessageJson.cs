@@ -144,6 +144,16 @@ internal sealed class MessageJson
             json = MessageMigration.Rewrite(json, _shape, new("", []));
             value = JsonSerializer.Deserialize(json, (JsonTypeInfo<T>)Tolerant);
         }
+        catch (Exception failure) when (failure is not (JsonException or OutOfMemoryException))
+        {
+            // The application's constructor may have failed on the empty argument of a renamed member.
+            if (UnplacedData.Find(json, _shape).Renames is [var cause, ..])
+            {
+                throw cause.ToException();
+            }
+
+            throw;
+        }
 
         var unplaced = UnplacedData.Find(json, _shape);
         if (refusesRenames && unplaced.Renames is [var rename, ..])
