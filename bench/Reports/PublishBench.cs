@@ -23,7 +23,7 @@ internal static class PublishBench
         "idle",
         "cold ww",
         "rpc compare 2",
-        "machine --rounds 3 --seconds 7",
+        "machine --rounds 2",
         "records",
         "http --rounds 2",
         "crawl --pages 5000 --runs 3",

@@ -8,6 +8,9 @@ namespace Wetware.Bench.StateMachines;
 /// <summary>A member on the driver of Wetware.Raft, with mutual TLS and otherwise the default options. Its machine counts commands.</summary>
 internal sealed class DriverMember(RaftMember member, DriverMember.Counter counter, string address) : IMember
 {
+    /// <summary>The index of the log takes 24 bytes for each entry, until the second snapshot frees entries for reuse.</summary>
+    public int CommandsUntilSteady => 400_000;
+
     public static async Task<IMember> StartAsync(string folder, int[] ports, int index)
     {
         var addresses = Array.ConvertAll(ports, static port => $"127.0.0.1:{port}");

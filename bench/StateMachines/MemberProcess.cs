@@ -55,6 +55,11 @@ internal static class MemberProcess
         // Fill the log's cache first. Until it is full, a node keeps every entry in memory, which would count as allocation.
         const int FillBytes = 256;
         await DriveAsync(member, GateCallers, static own => own * GateCallers * FillBytes < LogLimits.CacheBytesDefault, FillBytes);
+        if (!isSmoke && member.CommandsUntilSteady > 0)
+        {
+            await DriveAsync(member, GateCallers, own => own * GateCallers < member.CommandsUntilSteady);
+        }
+
         var windows = isSmoke ? AllocationMeter.SmokeWindows(GateCommands, GateCallers) : 1;
         return await AllocationMeter.MeasureRoundsAsync(GateCommands, windows, RunAsync, default);
 
