@@ -222,7 +222,8 @@ public sealed class RemedyTests
     {
         var message = ("""{"Title":" a "}"""u8.ToArray(), default(ReadOnlyMemory<byte>));
         var failure = Assert.Throws<FormatException>(() => Replica.Dequeue<Trimmed>(message));
-        Assert.Contains("mark Name with [JsonPropertyName(\"Title\")]", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("Trimmed.Title; after a rename, keep the old name", failure.Message, StringComparison.Ordinal);
+        Assert.Equal("a", Replica.Dequeue<Titled>(message).Name);
     }
 
     [Fact]
@@ -428,6 +429,12 @@ public sealed class RemedyTests
 
     public sealed class Trimmed(string? name = null)
     {
+        public string Name { get; } = name!.Trim();
+    }
+
+    public sealed class Titled(string? name = null)
+    {
+        [JsonPropertyName("Title")]
         public string Name { get; } = name!.Trim();
     }
 

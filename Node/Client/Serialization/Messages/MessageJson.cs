@@ -144,12 +144,16 @@ internal sealed class MessageJson
             json = MessageMigration.Rewrite(json, _shape, new("", []));
             value = JsonSerializer.Deserialize(json, (JsonTypeInfo<T>)Tolerant);
         }
-        catch (Exception failure) when (failure is not (JsonException or OutOfMemoryException))
+        catch (Exception failure) when (failure is NullReferenceException or ArgumentNullException)
         {
             // The application's constructor may have failed on the empty argument of a renamed member.
-            if (UnplacedData.Find(json, _shape).Renames is [var cause, ..])
+            if (UnplacedData.Find(json, _shape).Paths is [var path, ..])
             {
-                throw cause.ToException();
+                throw new JsonException(
+                    $"{_shape.Name} lacks a value, and this build has no place for the stored {_shape.Name}{path}; "
+                        + "after a rename, keep the old name with [JsonPropertyName]",
+                    failure
+                );
             }
 
             throw;
