@@ -176,7 +176,12 @@ internal static class Catalogue
             "while (records.Length >= RecordHeader.Bytes)",
             "while (records.Length > int.MaxValue - 1)"
         ),
-        new("segments-freed-without-slots", "Raft/Log/LogRoom.cs", "            _checkpoint.Write();\n", ""),
+        new(
+            "segments-freed-without-slots",
+            "Raft/Log/LogRoom.cs",
+            "            _checkpoint.Write();\n            foreach",
+            "            foreach"
+        ),
         new(
             "snapshot-name-not-synced",
             "Raft/Log/SnapshotWriter.cs",
