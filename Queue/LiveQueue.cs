@@ -172,6 +172,9 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
 
     public ulong BytesMax => Options.BytesMax == 0 ? ulong.MaxValue : Options.BytesMax;
 
+    /// <summary>Whether it has reached half of its limit on messages or on bytes.</summary>
+    public bool IsHalfFull => 2 * Live >= MessagesMax || 2 * Bytes >= BytesMax;
+
     /// <summary>Whether the queue removes messages or forgets dedupe keys by itself.</summary>
     public bool IsRetaining => Options.DropsOldest || Options.RetentionMilliseconds > 0 || Options.DedupeMilliseconds > 0;
 

@@ -183,14 +183,28 @@ internal sealed class MessageLifecycle(QueueState owner)
         return fate;
     }
 
-    /// <summary>Undoes the lease of a message that no handler has seen. It is the next of its priority, unless it is a suspect.</summary>
-    public void Return(LiveQueue queue, int slot)
+    /// <summary>Ends the lease of a message that was not handled. It counts as neither an attempt nor a nack.</summary>
+    /// <param name="queue">Its queue.</param>
+    /// <param name="slot">The message.</param>
+    /// <param name="keepsPlace">Whether it becomes the next of its priority, unless it is a suspect.</param>
+    /// <param name="isUnseen">Whether the lease's number is taken back too, so that the lease counts as no delivery.</param>
+    public void Return(LiveQueue queue, int slot, bool keepsPlace, bool isUnseen)
     {
         var tries = _messages.TriesOf(slot);
         Invariant.Check(_messages.Read(slot).State == MessageState.Leased && tries.Attempts > 0 && queue.Lanes is null);
         _timers.Remove(queue, slot);
         _messages.Unseal(slot);
-        _messages.SetTries(slot, tries with { Mark = tries.Mark == LeaseMark.Suspect ? tries.Mark : LeaseMark.Returned });
+        if (tries.Mark != LeaseMark.Suspect)
+        {
+            tries = tries with { Mark = keepsPlace ? LeaseMark.Returned : LeaseMark.None };
+        }
+
+        if (isUnseen)
+        {
+            tries = tries with { Lease = tries.Lease - 1 };
+        }
+
+        _messages.SetTries(slot, tries);
         EndLease(queue, slot, delay: 0, givesBack: true, failure: default);
     }
 

@@ -164,4 +164,10 @@ internal static class FeatureLevel
 
     /// <summary>A JSON machine judges its replies by their fields, and refuses no message for what it loses.</summary>
     public const int JudgedFields = ClusterLevel.Tenth;
+
+    /// <summary>A lease tells for each message whether its ack can wait for the consumer's next batch.</summary>
+    public const int DeferredAcks = ClusterLevel.Tenth;
+
+    /// <summary>The lease of a message that no handler saw can be undone, so that it counts as no delivery.</summary>
+    public const int UnseenReturns = ClusterLevel.Tenth;
 }

@@ -22,6 +22,9 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
 
     private LeaseHint _hint;
 
+    /// <summary>Whether the last command asked which acks can wait, and its queue lets them.</summary>
+    private bool _acksCanWait;
+
     /// <summary>
     /// Leases ready messages, up to the command's limits on their number and bytes, and within the fixed limits for one lease command.
     /// </summary>
@@ -87,6 +90,8 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
         var hasWindows = state.Level >= FeatureLevel.PrefetchWindows;
         var left = queue is { Ready: > 0, IsPaused: false } ? LeaseHint.Backlog : LeaseHint.Drained;
         _hint = hasWindows && command.LeaseReportsBacklog ? left : LeaseHint.None;
+        _acksCanWait =
+            state.Level >= FeatureLevel.DeferredAcks && command.LeaseReportsBacklog && queue is { Lanes: null, IsHalfFull: false };
         if (count == 1 && (sharing == LeaseSharing.Batch || (hasWindows && sharing == LeaseSharing.Window && queue.Ready == 0)))
         {
             state.Lifecycle.MarkOnly(_leased[0]);
@@ -136,7 +141,7 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
             var content = default(Content);
             var isInline = length <= Math.Min(room, QueueLimits.InlineBytesMax) && TryRead(slot, out content);
             room -= isInline ? length : 0;
-            reply.Message(i, message.Token.Offset, delivery, content, message.Priority, isLarge: !isInline);
+            reply.Message(i, message.Token.Offset, delivery, content, message.Priority, isLarge: !isInline, message.AckCanWait);
         }
 
         reply.Finish();
@@ -163,7 +168,8 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
                 delivery = delivery with { At = state.Dates.DateOf(delivery.At) };
             }
 
-            reply.Message(i, state.Messages.OffsetOf(slot), delivery, content, priority, isLarge: !isInline);
+            var ackCanWait = _acksCanWait && delivery is { Group: 0, Tries.Mark: not LeaseMark.Suspect };
+            reply.Message(i, state.Messages.OffsetOf(slot), delivery, content, priority, isLarge: !isInline, ackCanWait);
         }
 
         reply.Finish();

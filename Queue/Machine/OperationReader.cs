@@ -81,6 +81,8 @@ internal readonly struct OperationReader(Wire.Operation.Reader raw)
 
     public bool KeepsPlace => raw.Nack.KeepsPlace && GivesBack && NackDelay == 0;
 
+    public bool IsUnseen => raw.Nack.IsUnseen && GivesBack && NackDelay == 0;
+
     /// <summary>The error text of a nack (a negative acknowledgement, which gives a leased message back).</summary>
     public ReadOnlySpan<byte> Error => raw.Nack.Error.Utf8;
 

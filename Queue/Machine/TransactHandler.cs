@@ -313,8 +313,11 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
             case OperationKind.Ack:
                 state.Lifecycle.Ack(queue, slot);
                 break;
+            case OperationKind.Nack when operation.IsUnseen && state.Level >= FeatureLevel.UnseenReturns && queue.Lanes is null:
+                state.Lifecycle.Return(queue, slot, operation.KeepsPlace, isUnseen: true);
+                break;
             case OperationKind.Nack when operation.KeepsPlace && state.Level >= FeatureLevel.PrefetchWindows && queue.Lanes is null:
-                state.Lifecycle.Return(queue, slot);
+                state.Lifecycle.Return(queue, slot, keepsPlace: true, isUnseen: false);
                 break;
             case OperationKind.Nack:
                 var fate = state.Lifecycle.Nack(queue, slot, operation.NackDelay, operation.GivesBack, ErrorOf(operation));

@@ -21,9 +21,12 @@ internal readonly record struct DeliveryCount(uint Lease, uint Attempts, LeaseMa
 
     /// <summary>
     /// The value that marks a new message as delayed until a date, so that a change of the date moves its deadline. It is unambiguous,
-    /// because no other message has a mark without a lease.
+    /// because the only other mark without a lease is that of <see cref="Unseen"/>.
     /// </summary>
     public static DeliveryCount Dated => new(Lease: 0, Attempts: 0, LeaseMark.Only);
+
+    /// <summary>The value of a message whose only lease was undone, and that has kept its place. From cluster level 10 on.</summary>
+    public static DeliveryCount Unseen => new(Lease: 0, Attempts: 0, LeaseMark.Returned);
 
     /// <summary>The attempts, with the mark in the highest bits, in the form that snapshots and the state hash use.</summary>
     public uint Packed => Attempts | (HasExpired && CanRecordExpiry ? ExpiredBit : 0) | ((uint)Mark << (32 - MarkBits));

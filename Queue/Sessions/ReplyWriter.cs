@@ -119,7 +119,7 @@ internal sealed class ReplyWriter : IDisposable
     /// </summary>
     public void MarkIncomplete() => _leased.Failed = 1;
 
-    public void Message(int index, ulong offset, in Delivery delivery, in Content content, int priority, bool isLarge)
+    public void Message(int index, ulong offset, in Delivery delivery, in Content content, int priority, bool isLarge, bool ackCanWait)
     {
         var entry = _messages[index];
         entry.Offset = offset;
@@ -129,6 +129,7 @@ internal sealed class ReplyWriter : IDisposable
         entry.Priority = (byte)priority;
         entry.Large = isLarge;
         entry.Alone = delivery.Tries.Mark == LeaseMark.Suspect;
+        entry.AckCanWait = ackCanWait;
         entry.SetPayload(content.Payload);
         if (!content.Headers.IsEmpty)
         {

@@ -33,13 +33,16 @@ internal readonly record struct SavedMessage(
 )
 {
     /// <summary>
-    /// Whether the message has any of the optional <see cref="Delivery"/> fields: a lease, a deadline, an expiry or a group.
+    /// Whether the message has any of the optional <see cref="Delivery"/> fields: a lease, a mark, a deadline, an expiry or a group.
     /// </summary>
-    public bool IsDelivered => Lease > 0 || At > 0 || Expires > 0 || Group > 0;
+    public bool IsDelivered => Lease > 0 || Attempts > 0 || At > 0 || Expires > 0 || Group > 0;
 
     public DeliveryCount Tries => DeliveryCount.Unpack(Lease, Attempts);
 
     public bool HasState => State != MessageState.None && Enum.IsDefined(State);
+
+    private bool HasMarkWithoutLease =>
+        (State == MessageState.Delayed && Tries == DeliveryCount.Dated) || (State == MessageState.Ready && Tries == DeliveryCount.Unseen);
 
     public static SavedMessage Of(ulong offset, in Message message, in Delivery delivery) =>
         new(
@@ -61,7 +64,7 @@ internal readonly record struct SavedMessage(
 
     /// <summary>Whether the fields fit together, and the message fits in its queue.</summary>
     public bool IsConsistent(LiveQueue queue, ulong clock, bool canBeOverdue) =>
-        (Lease > 0 || Attempts == 0 || (State == MessageState.Delayed && Tries == DeliveryCount.Dated))
+        (Lease > 0 || Attempts == 0 || HasMarkWithoutLease)
         && Expires <= clock + QueueLimits.TimeToLiveMillisecondsMax
         && State switch
         {

@@ -241,13 +241,16 @@ internal class Model
             message.Attempts++;
         }
 
-        return new QueueReply { Clock = Clock, Messages = [.. taken.Select(m => Leased(m))] };
+        var hasRoom = (ulong)queue.Messages.Count * 2 < queue.MessagesMax && queue.Bytes * 2 < queue.BytesMax;
+        var acksCanWait = _level >= 10 && command.ReportsBacklog && hasRoom;
+        return new QueueReply { Clock = Clock, Messages = [.. taken.Select(m => Leased(m, acksCanWait))] };
     }
 
-    private static LeasedMessage Leased(ModelMessage message) =>
+    private static LeasedMessage Leased(ModelMessage message, bool acksCanWait) =>
         new(new LeaseToken(message.Offset, message.Lease), message.Attempts, message.At, message.Payload, message.Headers, message.Priority)
         {
             IsAlone = message.IsSuspect,
+            AckCanWait = acksCanWait && message is { Group: 0, IsSuspect: false },
         };
 
     private QueueStatus Update(QueueCommand command)
@@ -455,6 +458,11 @@ internal class Model
             case OperationKind.Ack:
                 queue.Acked++;
                 Remove(queue, message);
+                break;
+            case OperationKind.Nack when _level >= 10 && operation is { IsUnseen: true, GivesBack: true, Milliseconds: 0 }:
+                message.IsReturned = operation.KeepsPlace && !message.IsSuspect;
+                message.Lease--;
+                End(queue, message, 0, givesBack: true, "");
                 break;
             case OperationKind.Nack when _level >= 9 && operation is { KeepsPlace: true, GivesBack: true, Milliseconds: 0 }:
                 message.IsReturned = !message.IsSuspect;

@@ -12,6 +12,7 @@ internal static class FailureCodec
         (wire.Delay, wire.DelayHigh) = ((uint)operation.NackDelay, (uint)(operation.NackDelay >> 32));
         wire.GivesBack = operation.GivesBack;
         wire.KeepsPlace = operation.KeepsPlace;
+        wire.IsUnseen = operation.IsUnseen;
         wire.ReportsFate = operation.ReportsFate;
         if (operation.Error is { Length: > 0 } error)
         {

@@ -29,4 +29,10 @@ public readonly record struct LeasedMessage(
     /// may have crashed its consumer.
     /// </summary>
     internal bool IsAlone { get; init; }
+
+    /// <summary>
+    /// Whether nothing waits for the ack: the message has no message group and is no suspect, and its queue has no lanes and is less than
+    /// half full. Set only for a lease with <see cref="QueueCommand.ReportsBacklog"/>, from cluster level 10 on.
+    /// </summary>
+    internal bool AckCanWait { get; init; }
 }

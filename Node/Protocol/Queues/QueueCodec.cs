@@ -517,6 +517,7 @@ public static class QueueCodec
         {
             IsLeftOut = wire.Large,
             IsAlone = wire.Alone,
+            AckCanWait = wire.AckCanWait,
         };
 
     private static ScannedMessage[] Decode(StructListReader<Generated.Answer.Entry.Reader> list)

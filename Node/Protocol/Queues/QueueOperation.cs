@@ -68,6 +68,12 @@ public readonly record struct QueueOperation
     internal bool KeepsPlace { get; init; }
 
     /// <summary>
+    /// Whether no handler saw the message of a nack that <see cref="GivesBack"/> without a delay. From cluster level 10 on, the lease then
+    /// counts as no delivery, and the message's next lease gets the same token. So send nothing with the token after this operation.
+    /// </summary>
+    internal bool IsUnseen { get; init; }
+
+    /// <summary>
     /// Whether the whole transaction fails if the queue has reached its limit of accepted messages, instead of only this message being
     /// skipped. From cluster level 5 (the version of the replicated behaviour) on.
     /// </summary>

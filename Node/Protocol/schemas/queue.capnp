@@ -400,6 +400,10 @@ struct Operation {
 
       reportsFate @45 :Bool;
       # From cluster level 9 on, the offset of the outcome is 1 if the message gets another attempt, and 2 if it has died.
+
+      isUnseen @47 :Bool;
+      # With `givesBack` and no delay, from cluster level 10 on: no handler saw the message. It does not count as nacked, and its next
+      # lease gets this lease's number. So the consumer must send nothing more with that number. Queues with lanes ignore it.
     }
 
     extend :group {
@@ -577,6 +581,10 @@ struct Reply {
 
     alone @8 :Bool;
     # An earlier lease has expired. The consumer should take no other message while it holds this one.
+
+    ackCanWait @9 :Bool;
+    # With `reportsBacklog`, from cluster level 10 on: nothing waits for the ack. The message has no group and is not `alone`, and its
+    # queue has no lanes and is less than half full.
   }
 }
 

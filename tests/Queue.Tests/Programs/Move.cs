@@ -81,7 +81,8 @@ internal sealed record Enqueue(
 /// <param name="Back">The lease, counted back from the newest.</param>
 /// <param name="Milliseconds">The delay of a nack, the visibility of an extension.</param>
 /// <param name="GivesBack">Whether a nack gives the attempt back.</param>
-internal sealed record OnLease(OperationKind Kind, int Back, int Milliseconds, bool GivesBack) : Move
+/// <param name="IsUnseen">Whether a nack says that no handler saw the message.</param>
+internal sealed record OnLease(OperationKind Kind, int Back, int Milliseconds, bool GivesBack, bool IsUnseen = false) : Move
 {
     public override IEnumerable<Move> Simpler => Shrinking.Number(Back).Select(less => this with { Back = less });
 
@@ -97,6 +98,7 @@ internal sealed record OnLease(OperationKind Kind, int Back, int Milliseconds, b
             {
                 Error = Back == 1 ? null : $"{token}",
                 KeepsPlace = Back != 2,
+                IsUnseen = IsUnseen,
             },
             OperationKind.Extend => QueueOperation.Extend(queue, token, (uint)Milliseconds),
             OperationKind.Revive => QueueOperation.Revive(queue, token.Offset),
@@ -107,7 +109,8 @@ internal sealed record OnLease(OperationKind Kind, int Back, int Milliseconds, b
     public override string ToString() =>
         $"{Kind} {(Back == 0 ? "the last lease" : $"the lease {Back} before the last")}"
         + (Milliseconds == 0 ? "" : $" for {Milliseconds} ms")
-        + (GivesBack ? " without counting the attempt" : "");
+        + (GivesBack ? " without counting the attempt" : "")
+        + (IsUnseen ? ", unseen" : "");
 }
 
 /// <param name="Kind">What to do with the key.</param>

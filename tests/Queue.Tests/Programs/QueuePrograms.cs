@@ -74,12 +74,14 @@ internal sealed class QueuePrograms(Func<Model> model, int level = 1) : ModelMac
         from milliseconds in Gen.Choose(1, 500)
         from isAtOnce in Gen.Elements(true, false)
         from givesBack in Gen.Frequency((2, Gen.Constant(false)), (1, Gen.Constant(true)))
+        from isUnseen in Gen.Elements(true, false)
         select (Move)
             new OnLease(
                 kind,
                 back,
                 kind == OperationKind.Extend || (kind == OperationKind.Nack && !isAtOnce) ? milliseconds : 0,
-                kind == OperationKind.Nack && givesBack
+                kind == OperationKind.Nack && givesBack,
+                kind == OperationKind.Nack && isUnseen
             );
 
     private static readonly Gen<Move> s_onKey =
@@ -109,7 +111,8 @@ internal sealed class QueuePrograms(Func<Model> model, int level = 1) : ModelMac
             from count in Gen.Choose(1, 4)
             from milliseconds in Gen.Choose(1, 400)
             from sharing in Gen.Elements(Enum.GetValues<LeaseSharing>())
-            select (Request)new Lease(queue, count, milliseconds, sharing)
+            from reportsBacklog in Gen.Elements(true, false)
+            select (Request)new Lease(queue, count, milliseconds, sharing, reportsBacklog)
         ),
         (
             12,

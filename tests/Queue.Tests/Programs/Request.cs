@@ -29,7 +29,7 @@ internal sealed record Plain(QueueCommand Asked) : Request
         };
 }
 
-internal sealed record Lease(uint Queue, int Count, int Milliseconds, LeaseSharing Sharing = default) : Request
+internal sealed record Lease(uint Queue, int Count, int Milliseconds, LeaseSharing Sharing = default, bool ReportsBacklog = false) : Request
 {
     public override IEnumerable<Request> Simpler =>
         [
@@ -41,9 +41,11 @@ internal sealed record Lease(uint Queue, int Count, int Milliseconds, LeaseShari
         QueueCommand.Lease(new QueueId(Queue), Count, (uint)Milliseconds) with
         {
             Sharing = Sharing,
+            ReportsBacklog = ReportsBacklog,
         };
 
-    public override string ToString() => $"lease {Count} of queue {Queue} for {Milliseconds} ms ({Sharing})";
+    public override string ToString() =>
+        $"lease {Count} of queue {Queue} for {Milliseconds} ms ({Sharing})" + (ReportsBacklog ? " with hints" : "");
 }
 
 /// <summary>Gives a queue some of the options of another one.</summary>

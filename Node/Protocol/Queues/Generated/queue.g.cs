@@ -3490,6 +3490,7 @@ internal static class Operation
             _raw.SetBool(80, false);
             _raw.SetBool(81, false);
             _raw.SetBool(82, false);
+            _raw.SetBool(83, false);
             _raw.SetUInt32(1, 0);
             _raw.SetUInt32(3, 0);
             _raw.SetUInt32(6, 0);
@@ -4067,6 +4068,12 @@ internal static class Operation
             /// <summary>From cluster level 9 on, the offset of the outcome is 1 if the message gets another attempt, and 2 if it has died.</summary>
             public bool ReportsFate => _raw.GetBool(82);
 
+            /// <summary>
+            /// With `givesBack` and no delay, from cluster level 10 on: no handler saw the message. It does not count as nacked, and its next
+            /// lease gets this lease's number. So the consumer must send nothing more with that number. Queues with lanes ignore it.
+            /// </summary>
+            public bool IsUnseen => _raw.GetBool(83);
+
             /// <summary>The content, for logs and debuggers.</summary>
             public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
 
@@ -4081,6 +4088,7 @@ internal static class Operation
                 print("keepsPlace", this.KeepsPlace);
                 if (HasStack) print("stack", this.Stack);
                 print("reportsFate", this.ReportsFate);
+                print("isUnseen", this.IsUnseen);
             }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
@@ -4182,6 +4190,16 @@ internal static class Operation
             {
                 get => _raw.GetBool(82);
                 set => _raw.SetBool(82, value);
+            }
+
+            /// <summary>
+            /// With `givesBack` and no delay, from cluster level 10 on: no handler saw the message. It does not count as nacked, and its next
+            /// lease gets this lease's number. So the consumer must send nothing more with that number. Queues with lanes ignore it.
+            /// </summary>
+            public bool IsUnseen
+            {
+                get => _raw.GetBool(83);
+                set => _raw.SetBool(83, value);
             }
 
             /// <summary>A reader of the current content.</summary>
@@ -5413,6 +5431,12 @@ internal static class Reply
             /// <summary>An earlier lease has expired. The consumer should take no other message while it holds this one.</summary>
             public bool Alone => _raw.GetBool(201);
 
+            /// <summary>
+            /// With `reportsBacklog`, from cluster level 10 on: nothing waits for the ack. The message has no group and is not `alone`, and its
+            /// queue has no lanes and is less than half full.
+            /// </summary>
+            public bool AckCanWait => _raw.GetBool(202);
+
             /// <summary>The content, for logs and debuggers.</summary>
             public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
 
@@ -5427,6 +5451,7 @@ internal static class Reply
                 print("priority", this.Priority);
                 print("large", this.Large);
                 print("alone", this.Alone);
+                print("ackCanWait", this.AckCanWait);
             }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
@@ -5528,6 +5553,16 @@ internal static class Reply
             {
                 get => _raw.GetBool(201);
                 set => _raw.SetBool(201, value);
+            }
+
+            /// <summary>
+            /// With `reportsBacklog`, from cluster level 10 on: nothing waits for the ack. The message has no group and is not `alone`, and its
+            /// queue has no lanes and is less than half full.
+            /// </summary>
+            public bool AckCanWait
+            {
+                get => _raw.GetBool(202);
+                set => _raw.SetBool(202, value);
             }
 
             /// <summary>A reader of the current content.</summary>
