@@ -96,7 +96,14 @@ public sealed class BackgroundWorkTests
             _ = Task.Run(async () =>
             {
                 await Task.Delay(milliseconds);
-                _ = isAtomic ? Interlocked.Increment(ref _count) : _count++;
+                if (isAtomic)
+                {
+                    Interlocked.Increment(ref _count);
+                }
+                else
+                {
+                    _count++;
+                }
             });
     }
 

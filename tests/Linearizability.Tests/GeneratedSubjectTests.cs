@@ -70,7 +70,7 @@ public sealed class GeneratedSubjectTests
             // checker lists a run instead if it has a live result, or if time has passed in it.
             var mayGoOn = subject.IsLive || subject.Entry == Entry.Fuzz || subject.Show == Show.StampedEntity;
             Assert.True(wrongRuns < 2 || mayGoOn, $"a wrong run of {subject} has passed: {report}");
-            Write($"{racy}: {subject}");
+            Write(racy == Outcome.Found ? $"{racy}: {subject}" : $"{racy}: {subject}\n{report}");
             outcomes.Add((subject, racy));
         }
 

@@ -34,6 +34,13 @@ public sealed class PropertyTests
     }
 
     [Fact]
+    public void The_last_case_shows_the_summary_of_Explore() =>
+        Assert.Matches(
+            @"seed \d+: \d+ runs, \d+ of them with overlap; .*\ncompared: Interlocked.*: \d+ distinct results in \d+ calls",
+            Check(s_shelf.Operation(sold => Interlocked.Increment(ref sold[0])))
+        );
+
+    [Fact]
     public void Its_calls_must_overlap() =>
         Assert.Contains("calls never overlapped", Check(s_shelf.Operation(sold => sold[0]++).SingleCaller()), StringComparison.Ordinal);
 

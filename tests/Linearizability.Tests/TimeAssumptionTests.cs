@@ -95,6 +95,22 @@ public sealed class TimeAssumptionTests
             Linearizable.Of(() => new Stamps(readsEarly)).Operation(stamps => stamps.TryNext());
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void A_timer_that_explains_one_wrong_result_does_not_hide_the_race_of_another(ulong seed)
+    {
+        var options = Classes.Brief with { Seed = seed, Programs = 400, ShrinkSchedules = 0 };
+        Assert.StartsWith("not linearizable", Classes.Fails(TestOf(isAtomic: false), options), StringComparison.Ordinal);
+        Assert.Contains(Classes.Passes(TestOf(isAtomic: true), options with { Programs = 40 }).Unchecked, static gap =>
+            gap.Kind == GapKinds.TimeAssumption
+        );
+
+        static Linearizable<Shop> TestOf(bool isAtomic) =>
+            Linearizable.Of(() => new Shop(isAtomic)).Operation(shop => shop.Visit()).Operation(shop => shop.Sell());
+    }
+
     private static void IsListed(Func<Task> scenario)
     {
         Assert.Contains(Passes(scenario, s_options).Unchecked, static gap => gap.Kind == GapKinds.TimeAssumption);
@@ -103,6 +119,55 @@ public sealed class TimeAssumptionTests
             Fails(scenario, s_options with { Strict = true })
         );
         Passes(scenario, s_options with { Strict = true, Accepts = GapKinds.TimeAssumption });
+    }
+
+    /// <summary>One timer forgets the visits, which is meant. From the third sale on, another one books the open sales.</summary>
+    private sealed class Shop(bool isAtomic) : IDisposable
+    {
+        private readonly Lock _gate = new();
+        private Timer? _expiry;
+        private Timer? _flush;
+        private int _visits;
+        private int _open;
+        private int _booked;
+
+        public int Visit()
+        {
+            lock (_gate)
+            {
+                _expiry ??= new(_ => Interlocked.Exchange(ref _visits, 0), null, 20_000, Timeout.Infinite);
+                return Interlocked.Increment(ref _visits);
+            }
+        }
+
+        public int Sell()
+        {
+            lock (_gate)
+            {
+                if (++_open == 3)
+                {
+                    _flush ??= new(_ => Book(), null, 5_000, Timeout.Infinite);
+                }
+
+                return _open + _booked;
+            }
+        }
+
+        public void Dispose()
+        {
+            _expiry?.Dispose();
+            _flush?.Dispose();
+        }
+
+        private void Book()
+        {
+            var early = Volatile.Read(ref _open);
+            lock (_gate)
+            {
+                _booked += isAtomic ? _open : early;
+                _open = 0;
+            }
+        }
     }
 
     private sealed class Session

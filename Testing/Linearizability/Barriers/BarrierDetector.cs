@@ -225,7 +225,10 @@ internal sealed class BarrierDetector(Func<SiteId, IAccessSite?> findSite) : IMe
         }
         else if (write.IsRelease)
         {
-            view.Unacquired = isAtomic || bytes == OfReference ? view.Unacquired : (write, site);
+            if (!isAtomic && bytes != OfReference)
+            {
+                view.Unacquired = (write, site);
+            }
         }
         else if (
             view.Unacquired is var (flag, read)

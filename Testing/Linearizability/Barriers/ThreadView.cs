@@ -94,7 +94,11 @@ internal sealed class ThreadView(int slot)
 
     public void Release(ref VectorClock released)
     {
-        _clock = LastWrite > _clock[slot] ? _clock.With(slot, LastWrite) : _clock;
+        if (LastWrite > _clock[slot])
+        {
+            _clock = _clock.With(slot, LastWrite);
+        }
+
         released = released.Join(_clock);
     }
 

@@ -16,6 +16,9 @@ internal sealed class Exploration<TInput, TOutput>(ProgramRunner<TInput, TOutput
     /// <summary>If this many schedules of a variant all fail, its failure is no race. See <see cref="Weaving.CapturedCounters"/>.</summary>
     private const int VariantSchedules = 40;
 
+    /// <summary>With so many other random numbers, a schedule must fail again if its failure may be chance.</summary>
+    private const int ChanceReplays = 8;
+
     private readonly TimeAssumptions _time = new(options, runner.Scheduler, runner.Sandbox, runner.Coverage.TestClass, runner.IsOwnModel);
 
     /// <summary>Null if the test has set the number of its programs.</summary>
@@ -115,7 +118,7 @@ internal sealed class Exploration<TInput, TOutput>(ProgramRunner<TInput, TOutput
 
         if (!_time.Excuses(failure.Kind, seed, other => runner.Execute(program, other, seed)?.Kind))
         {
-            return failure;
+            return IsChance(failure) ? null : failure;
         }
 
         if (WithShortStalls(failure) is { } race)
@@ -127,6 +130,21 @@ internal sealed class Exploration<TInput, TOutput>(ProgramRunner<TInput, TOutput
         runner.Scheduler.AllowsIdleTime &= failure.Kind.Type != typeof(Hang) || _shrunk is not null;
         runner.Coverage.Add(GapKinds.TimeAssumption, failure.Kind.ToString());
         return null;
+    }
+
+    /// <summary>Two codes of four digits are equal in some run. Only a race makes them equal whatever is drawn.</summary>
+    private bool IsChance(Failure<TInput> failure)
+    {
+        var seeds = new Prng(failure.Seed);
+        for (var replay = 0; replay < ChanceReplays && failure.MayBeChance; replay++)
+        {
+            if (runner.Execute(failure.Program, new ReplayStrategy(failure.Switches), seeds.Next())?.Kind != failure.Kind)
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     /// <summary>The failure that remains if no call stands still for long; null for none.</summary>

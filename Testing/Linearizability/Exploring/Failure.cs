@@ -15,4 +15,8 @@ internal sealed record Failure<TInput>(
     ulong Seed,
     FailureKind Kind,
     Func<Finding> Describe
-);
+)
+{
+    /// <inheritdoc cref="IJudge{TInput, TOutput}.MayBeChance"/>
+    public bool MayBeChance { get; init; }
+}

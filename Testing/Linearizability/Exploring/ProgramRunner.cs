@@ -234,7 +234,10 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
             {
                 Advice = AdviceOn(jumped),
             }
-        );
+        )
+        {
+            MayBeChance = wrong is not null && _judge.MayBeChance,
+        };
 
         Finding Describe() =>
             thrown switch
@@ -300,7 +303,8 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
     private ControlledRun<TInput, TOutput> StartAlone(TInput[] calls, int variant, bool preempts)
     {
         IStrategy strategy = preempts ? new RandomStrategy((ulong)variant).Next() : new ReplayStrategy([]);
-        _alone.Reset(strategy, new(s_start.AddMilliseconds(variant * 7), (ulong)variant) { TicksPerRead = variant });
+        var shift = Math.Max(0, variant);
+        _alone.Reset(strategy, new(s_start.AddMilliseconds(shift * 7), (ulong)variant) { TicksPerRead = shift });
         return Start(_alone, new([.. calls.Select(static (call, id) => new PlannedCall<TInput>(call, id, 0))], [], []));
     }
 

@@ -17,7 +17,11 @@ internal sealed class TimeAssumptions(ExploreOptions options, Scheduler schedule
     /// <summary>How many schedules look for the same failure without a race.</summary>
     private const int Trials = 500;
 
-    private readonly Dictionary<(FailureKind Kind, bool HasTimedOut, bool IsBrief), bool> _isExcused = [];
+    /// <summary>
+    /// The verdicts so far. Each holds only for the same timers: that the expiry of a session explains one wrong result says nothing about
+    /// another, in whose run only a flush has fired.
+    /// </summary>
+    private readonly Dictionary<(FailureKind Kind, bool HasTimedOut, bool IsBrief, string Timers), bool> _isExcused = [];
 
     /// <summary>
     /// The same schedule in which calls stand still only for the given time; null if none did for longer. A clock that is read before a lock is
@@ -73,7 +77,9 @@ internal sealed class TimeAssumptions(ExploreOptions options, Scheduler schedule
             return true;
         }
 
-        if (!_isExcused.TryGetValue((kind, skipped.HasTimedOut, skipped.IsBrief), out var isExcused))
+        HashSet<SiteId> fired = [.. scheduler.FiredSites];
+        var key = (kind, skipped.HasTimedOut, skipped.IsBrief, string.Join(' ', fired.Select(static site => site.Number).Order()));
+        if (!_isExcused.TryGetValue(key, out var isExcused))
         {
             TimeSpan[] idleTimes = [.. scheduler.Switches.Select(static one => one.Idle).Where(static idle => idle > TimeSpan.Zero)];
             var random = new Prng(seed);
@@ -97,7 +103,11 @@ internal sealed class TimeAssumptions(ExploreOptions options, Scheduler schedule
                 isExcused = isExcused || (skipped.HasTimedOut && !kind.IsCrash && run(any.Next()) == kind && IsTimeoutWithoutRace());
             }
 
-            _isExcused[(kind, skipped.HasTimedOut, skipped.IsBrief)] = isExcused;
+            // A trial that has needed a further timer explains only this program, because others may not set that timer.
+            if (!isExcused || fired.IsSupersetOf(scheduler.FiredSites))
+            {
+                _isExcused[key] = isExcused;
+            }
         }
 
         return isExcused;

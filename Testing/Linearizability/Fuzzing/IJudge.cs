@@ -12,6 +12,9 @@ internal interface IJudge<TInput, TOutput>
     /// <inheritdoc cref="FuzzSummary.Operations"/>
     IReadOnlyList<OperationSummary> Operations => ValueList<OperationSummary>.None;
 
+    /// <summary>Whether the last history may have failed only because random values were equal.</summary>
+    bool MayBeChance => false;
+
     /// <summary>Returns the result of a history that fails, and null for one that passes.</summary>
     CheckResult? FindWrong(Operation<TInput, TOutput>[] history);
 

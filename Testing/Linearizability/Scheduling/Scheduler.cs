@@ -127,6 +127,9 @@ internal sealed class Scheduler : IDisposable
     /// <summary>The armed timers, the earliest first.</summary>
     public List<VirtualTimer> Timers { get; } = [];
 
+    /// <summary>The places that have set the timers which have fired in this run, without timeouts.</summary>
+    public HashSet<SiteId> FiredSites { get; } = [];
+
     public List<Switch> Switches { get; } = [];
 
     /// <summary>The first <see cref="Limits.TraceStepsMax"/> steps of the run.</summary>
@@ -190,6 +193,7 @@ internal sealed class Scheduler : IDisposable
         IsFinished = IsAborting = false;
         Threads.Clear();
         Timers.Clear();
+        FiredSites.Clear();
         Switches.Clear();
         Trace.Clear();
         Attached.Clear();
@@ -729,7 +733,11 @@ internal sealed class Scheduler : IDisposable
         while (Timers.Count > 0 && Timers[0].Due <= Host.Elapsed)
         {
             _firing = Timers[0];
-            Skipped = Skipped.Total > TimeSpan.Zero && _firing.IsTimeout ? Skipped with { HasTimedOut = true } : Skipped;
+            if (Skipped.Total > TimeSpan.Zero && _firing.IsTimeout)
+            {
+                Skipped = Skipped with { HasTimedOut = true };
+            }
+
             _firing.Fire();
         }
 

@@ -73,6 +73,11 @@ internal sealed class VirtualTimer(Scheduler scheduler, Action fire, TimerRole r
     {
         FiredAt = scheduler.Host.Elapsed;
         Arm(_period > TimeSpan.Zero ? _period : Timeout.InfiniteTimeSpan);
+        if (!IsTimeout)
+        {
+            scheduler.FiredSites.Add(_site);
+        }
+
         scheduler.Observer?.OnTimerFired(_site);
         fire();
     }

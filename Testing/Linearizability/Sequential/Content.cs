@@ -29,6 +29,25 @@ internal sealed class Content(string label, Content.Member[]? members = null, Co
         return found;
     }
 
+    /// <summary>The part at a path of members; null if there is none.</summary>
+    public Content? Find(ReadOnlySpan<char> path)
+    {
+        if (path.IsEmpty)
+        {
+            return this;
+        }
+
+        foreach (var member in Members)
+        {
+            if (path[1..].StartsWith(member.Name) && path[(1 + member.Name.Length)..] is ([] or ['.', ..]) and var rest)
+            {
+                return member.Value.Find(rest);
+            }
+        }
+
+        return null;
+    }
+
     private static void Compare(Content one, Content other, Difference place, List<Difference> found)
     {
         if (one.Text == other.Text)

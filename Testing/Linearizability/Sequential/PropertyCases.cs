@@ -10,12 +10,20 @@ internal static class PropertyCases
 {
     private const BindingFlags Hidden = BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic;
 
+    /// <summary>
+    /// The size of the last case, unless the configuration sets another. That case shows the summary that <c>Explore</c> prints. There is no
+    /// sum of all cases, because FsCheck tells a property nothing else about the end of its test.
+    /// </summary>
+    private const int LastSize = 100;
+
     /// <param name="runCase">Runs one case with the generators of FsCheck's configuration, and a seed.</param>
     public static Property Of(Func<IArbMap, ulong, FuzzSummary> runCase) =>
         WithGenerators(map =>
-            Prop.ForAll(Gen.Choose(0, int.MaxValue - 1).ToArbitrary(), seed =>
-                true.ToProperty().Classify(true, LabelOf(runCase(map, (ulong)seed)))
-            )
+            Prop.ForAll(Gen.Sized(static size => Gen.Choose(0, int.MaxValue - 1).Select(seed => new Case(seed, size))).ToArbitrary(), one =>
+            {
+                var summary = runCase(map, (ulong)one.Seed);
+                return true.ToProperty().Classify(true, one.Size == LastSize ? $"of the cases, in full: {summary}" : LabelOf(summary));
+            })
         );
 
     /// <summary>FsCheck prints each distinct label with its share of the cases. So a label has no count that differs in each case.</summary>
@@ -42,6 +50,11 @@ internal static class PropertyCases
 
         Func<IArbMap, object?> body = map => unwrap.Invoke(null, [map, create(map)]);
         return (Property)wrap.Invoke(null, [Activator.CreateInstance(typeof(Function<>).MakeGenericType(unwrap.ReturnType), body)])!;
+    }
+
+    private sealed record Case(int Seed, int Size)
+    {
+        public override string ToString() => $"{Seed}";
     }
 
     private sealed class Function<TResult>(Func<IArbMap, object?> body) : FSharpFunc<IArbMap, TResult>

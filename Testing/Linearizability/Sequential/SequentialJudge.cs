@@ -30,6 +30,7 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
     private readonly bool _hasInvariant;
     private Node _root = new(null, []);
     private bool _rootSettles;
+    private int _rootKnowledge;
     private int _nodes;
     private int _undecided;
 
@@ -59,6 +60,8 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
 
     public IReadOnlyList<OperationSummary> Operations => new ValueList<OperationSummary>(_tallies.Select(static one => one.Summary));
 
+    public bool MayBeChance { get; private set; }
+
     /// <summary>Whether each operation has ended without an exception at least once.</summary>
     public bool HasEachReturned => Array.TrueForAll(_tallies, static one => one.HasReturned);
 
@@ -82,6 +85,7 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
             return null;
         }
 
+        MayBeChance = search.HasRejectedIds;
         const string Headline = "not linearizable: no order of these calls gives these results with one thread";
         return CheckResult.Of(Verdict.NotLinearizable, history, () =>
             new(Headline, $"{Headline}\n{search.Explain()}", [.. Enumerable.Range(0, history.Length)], [])
@@ -179,11 +183,16 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
 
     private void Learn(Invocation[] calls)
     {
-        var (results, node) = (_runs.Run(calls), _root);
+        var (results, node, ids) = (_runs.Run(calls), _root, new SharedIds());
         for (var at = 0; at < calls.Length && at <= results.Length; at++)
         {
             var next =
-                at < results.Length ? new Node(results[at], FirstSame(calls.Zip(results).Take(at), calls[at], results[at])) : new(null, []);
+                at < results.Length
+                    ? new Node(results[at], FirstSame(calls.Zip(results).Take(at), calls[at], results[at]))
+                    {
+                        Ids = ids.Push(_runs.IdsOf(calls[at], results[at])),
+                    }
+                    : new(null, []);
             _nodes += node.Next.TryAdd(calls[at], next) ? 1 : 0;
             node = node.Next[calls[at]];
         }
@@ -194,6 +203,8 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
     /// <param name="Instances">See <see cref="FirstSame"/>.</param>
     private sealed record Node(CallResult? Result, (string Path, int First)[] Instances)
     {
+        public SharedIds.Origin[] Ids { get; init; } = [];
+
         public Dictionary<Invocation, Node> Next { get; } = new(ReferenceEqualityComparer.Instance);
     }
 
@@ -202,19 +213,25 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
     {
         private readonly List<Call> _order = [];
         private readonly List<Call> _left = [.. history.Where(static one => one.IsKnown)];
+        private readonly SharedIds _ids = new();
         private Node? _expected;
+        private SharedIds.Origin[] _expectedIds = [];
         private int _runs;
 
         /// <summary>The longest order that fits, and then the call that does not.</summary>
         public Call[] Closest { get; private set; } = [];
 
+        /// <summary>Whether some order has failed only in which calls share an id.</summary>
+        public bool HasRejectedIds { get; private set; }
+
         /// <summary>Returns false only if no order fits.</summary>
         public bool Run()
         {
-            if (judge._nodes > NodesMax || judge._rootSettles != judge._runs.SettlesEachCall)
+            if (judge._nodes > NodesMax || judge._rootKnowledge != judge._runs.Knowledge)
             {
                 judge._root = new(null, []);
                 judge._rootSettles = judge._runs.SettlesEachCall;
+                judge._rootKnowledge = judge._runs.Knowledge;
                 judge._nodes = 0;
             }
 
@@ -239,6 +256,9 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
                 { Result: { } result } when Compare(last, result, []) == UnstableParts.Match.Different => Describe(result, last),
                 not null when OtherInstance(Closest[..^1], last, _expected) is var (path, first) => (
                     first < at ? $"the same object as call {first + 1}" : "an object that no earlier call has given"
+                ) + (path.Length > 0 ? $" in {path[1..]}" : ""),
+                _ when _expectedIds is [var (path, first), ..] => (
+                    first < at ? $"the same random value as call {first + 1}" : "a random value that no earlier call has given"
                 ) + (path.Length > 0 ? $" in {path[1..]}" : ""),
                 _ => "none, because it blocks",
             };
@@ -297,6 +317,13 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
                 var (next, leftOut) = (Step(node, call), new List<string>());
                 var match = next.Result is { } result ? Compare(call, result, leftOut) : UnstableParts.Match.Different;
                 var fits = match == UnstableParts.Match.Same && OtherInstance(_order, call, next) is null;
+                var otherIds = SharedIds.Disagreements(next.Ids, _ids.Push(judge._runs.IdsOf(call.Input, call.Output!)));
+                if (fits && otherIds.Length > 0)
+                {
+                    fits = false;
+                    HasRejectedIds = true;
+                }
+
                 _order.Add(call);
                 if (match == UnstableParts.Match.Diverged || (fits && Extend(next)))
                 {
@@ -308,8 +335,10 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
                 {
                     Closest = [.. _order];
                     _expected = next;
+                    _expectedIds = otherIds;
                 }
 
+                _ids.Pop();
                 _order.RemoveAt(_order.Count - 1);
                 _left.Insert(at, call);
             }

@@ -56,10 +56,24 @@ internal sealed class SequentialRuns(ResultReader reader, RunAlone<Invocation, C
     public void Investigate(Invocation[] calls, int lengthMin)
     {
         var usual = Run(calls, _ => _mayHaveBackground);
+        var others = new List<CallResult[]>();
         for (var trial = 1; trial <= Trials; trial++)
         {
             // The runs end after different calls, so that a returned part also shows a change that a later call undoes.
-            FindRandom(calls, usual, Run(calls[..Math.Min(calls.Length, lengthMin + trial - 1)], _ => _mayHaveBackground, trial));
+            others.Add(Run(calls[..Math.Min(calls.Length, lengthMin + trial - 1)], _ => _mayHaveBackground, trial));
+            FindRandom(calls, usual, others[^1]);
+        }
+
+        // On real threads, no run can be repeated to tell a race from chance.
+        if (_isControlled)
+        {
+            foreach (var (call, one, other) in calls.Zip(usual, Run(calls, _ => _mayHaveBackground, variant: -1)))
+            {
+                if (call.IsOperation)
+                {
+                    unstable[call.Operation].AddDrawn(one, other);
+                }
+            }
         }
 
         // A call that starts work may return an object which that work changes even before the call returns.
@@ -72,8 +86,11 @@ internal sealed class SequentialRuns(ResultReader reader, RunAlone<Invocation, C
         for (var trial = 0; trial < Trials && _mayHaveBackground; trial++)
         {
             var chance = trial % 4 / 4.0;
-            FindProgress(calls, usual, Run(calls, _ => random.Chance(chance)));
+            others.Add(Run(calls, _ => random.Chance(chance)));
+            FindProgress(calls, usual, others[^1]);
         }
+
+        others.ForEach(other => FindSharedByChance(calls, usual, other));
 
         for (var trial = 1; trial <= Trials && PauseGap is null && HasPause(calls, calls.Length); trial++)
         {
@@ -87,9 +104,24 @@ internal sealed class SequentialRuns(ResultReader reader, RunAlone<Invocation, C
         }
     }
 
+    /// <inheritdoc cref="UnstableParts.IdsOf"/>
+    public SharedIds.Id[] IdsOf(Invocation call, CallResult result) => call.IsOperation ? unstable[call.Operation].IdsOf(result) : [];
+
     private static bool HasPause(Invocation[] calls, int length) => calls.Take(length).Any(static call => call.Pause is not null);
 
     private void GiveUpPauses() => PauseGap = new(GapKinds.TimeAssumption, "a wrong result");
+
+    private void FindSharedByChance(Invocation[] calls, CallResult[] usual, CallResult[] other)
+    {
+        var (usualIds, otherIds) = (new SharedIds(), new SharedIds());
+        foreach (var (call, one, another) in calls.Zip(usual, other))
+        {
+            foreach (var origin in SharedIds.Disagreements(usualIds.Push(IdsOf(call, one)), otherIds.Push(IdsOf(call, another))))
+            {
+                unstable[call.Operation].AddSharedByChance(origin.Path);
+            }
+        }
+    }
 
     private void FindRandom(Invocation[] calls, CallResult[] usual, CallResult[] other)
     {
@@ -171,7 +203,7 @@ internal sealed class SequentialRuns(ResultReader reader, RunAlone<Invocation, C
 
     /// <param name="calls">The calls.</param>
     /// <param name="settles">Whether background work ends before a call.</param>
-    /// <param name="variant">Decides the random numbers and the time.</param>
+    /// <param name="variant">Decides the random numbers and the time. A negative one has the time of variant 0.</param>
     /// <param name="preempts">Whether the threads that the object starts are interleaved at random.</param>
     private CallResult[] Run(Invocation[] calls, Predicate<Invocation> settles, int variant = 0, bool preempts = false)
     {

@@ -52,7 +52,11 @@ internal sealed class SequentialTest
     /// <param name="stop">Cancels the test.</param>
     public FuzzSummary Explore(ExploreOptions options, bool isCase, CancellationToken stop)
     {
-        options = options is { ExplicitPrograms: null, ExplicitSchedules: null } ? options with { Schedules = BudgetSchedules } : options;
+        if (options is { ExplicitPrograms: null, ExplicitSchedules: null })
+        {
+            options = options with { Schedules = BudgetSchedules };
+        }
+
         SequentialJudge judge = null!;
         using var runner = new ProgramRunner<Invocation, CallResult>(
             runAlone => judge = new SequentialJudge(_spec, _reader, runAlone, options.Accepts),
@@ -110,7 +114,11 @@ internal sealed class SequentialTest
             Allows = rules.Allows,
         };
         var summary = campaign.Run();
-        summary = disposal.Gap is { } gap ? summary with { Unchecked = new ValueList<Gap>([.. summary.Unchecked, gap]) } : summary;
+        if (disposal.Gap is { } gap)
+        {
+            summary = summary with { Unchecked = new ValueList<Gap>([.. summary.Unchecked, gap]) };
+        }
+
         TestOutput.WriteLine(summary.ToString());
         options.OnPassed?.Invoke(summary);
         return summary;

@@ -6,7 +6,8 @@ namespace Wetware.Linearizability.Sequential;
 /// <remarks>
 /// <c>Pay</c> returns <c>Receipt(Number, Time, Customer)</c>. The time differs between runs, so it is random, and is never compared. The next
 /// payment changes the customer's points, so they are live: another thread may change them before the caller has read them. They are
-/// compared only if no other call overlaps. The number is always compared.
+/// compared only if no other call overlaps. The number is always compared. A random part that differs even at the same time, such as a GUID,
+/// is an id: see <see cref="SharedIds"/>.
 /// </remarks>
 /// <param name="acceptsProgress">Whether a result may depend on when background work has run, even after that work has ended.</param>
 internal sealed class UnstableParts(bool acceptsProgress)
@@ -14,6 +15,8 @@ internal sealed class UnstableParts(bool acceptsProgress)
     private readonly HashSet<string> _live = [];
     private readonly HashSet<string> _random = [];
     private readonly HashSet<string> _progress = [];
+    private readonly HashSet<string> _drawn = [];
+    private readonly HashSet<string> _sharedByChance = [];
     private bool _hasRandomValue;
 
     public enum Match
@@ -25,7 +28,7 @@ internal sealed class UnstableParts(bool acceptsProgress)
         Diverged,
     }
 
-    public int Count => _live.Count + _random.Count + _progress.Count + (_hasRandomValue ? 1 : 0);
+    public int Count => _live.Count + _random.Count + _progress.Count + _drawn.Count + _sharedByChance.Count + (_hasRandomValue ? 1 : 0);
 
     public bool ShowsProgress => _progress.Count > 0;
 
@@ -44,6 +47,30 @@ internal sealed class UnstableParts(bool acceptsProgress)
 
     /// <summary>Notes that the whole value is random, as a new id is. Whether a call gives a value, null or an exception is still compared.</summary>
     public void AddRandomValue() => _hasRandomValue = true;
+
+    /// <summary>Notes the random parts in which two runs differ that had the same clock.</summary>
+    public void AddDrawn(CallResult one, CallResult other) =>
+        _drawn.UnionWith(
+            from part in one.Content.DifferencesFrom(other.Content)
+            where !part.IsPrivate && (Has(_random, part) || AreRandomValues(one, other))
+            select part.Path
+        );
+
+    /// <summary>Notes that a drawn part is no id, because runs with one thread disagree on which calls share it.</summary>
+    public void AddSharedByChance(string path) => _sharedByChance.Add(path);
+
+    /// <summary>The ids in a result, without those in collections.</summary>
+    public SharedIds.Id[] IdsOf(CallResult result) =>
+        _drawn.Count == 0 || !result.HasValue || ShowsProgress
+            ? []
+            :
+            [
+                .. from path in _drawn
+                where !_sharedByChance.Contains(path) && !Has(_live, new(path, IsPrivate: false))
+                let part = result.Content.Find(path)
+                where part is not null
+                select new SharedIds.Id(path, part.Text),
+            ];
 
     /// <summary>Notes a part that depends on when background work runs, unless that work had ended.</summary>
     public void AddProgress(Content.Difference part, CallResult result)

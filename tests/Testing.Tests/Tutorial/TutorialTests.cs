@@ -22,14 +22,13 @@ public sealed class TutorialTests(ITestOutputHelper output)
     [Fact]
     public void An_overdraft_is_found_without_a_model()
     {
-        var options = new ExploreOptions { Seed = 1, Strict = true };
         var failure = Assert.Throws<LinearizabilityException>(() =>
         {
             Linearizable
                 .Of(() => new Account())
                 .Operation((Account account, int amount) => account.Deposit(amount))
                 .Operation((Account account, int amount) => account.Withdraw(amount))
-                .Explore(options);
+                .Explore(new() { Strict = true, Rejects = GapKinds.MissingBarrier });
         });
         Expect(failure, "not linearizable");
     }
