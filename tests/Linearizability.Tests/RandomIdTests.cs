@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.Security.Cryptography;
 
 namespace Wetware.Linearizability.Tests;
@@ -52,6 +53,65 @@ public sealed class RandomIdTests
             s_thorough
         );
 
+    [Fact]
+    public void A_list_of_random_ids_must_not_lose_one()
+    {
+        Assert.StartsWith("not linearizable", Classes.Fails(TestOf(false)), StringComparison.Ordinal);
+        Classes.Passes(TestOf(true));
+
+        static Linearizable<Orders> TestOf(bool isCorrect) =>
+            Linearizable.Of(() => new Orders(isCorrect)).Operation(orders => orders.Place()).Operation(orders => orders.All);
+    }
+
+    [Fact]
+    public void A_number_is_compared_beside_a_random_word_and_a_time()
+    {
+        Assert.StartsWith("not linearizable", Classes.Fails(TestOf(false)), StringComparison.Ordinal);
+        Classes.Passes(TestOf(true), s_thorough);
+
+        static Linearizable<int[]> TestOf(bool isCorrect) =>
+            Linearizable
+                .Of(static () => new int[1])
+                .Operation(async last =>
+                {
+                    await Task.Delay(700, CancellationToken.None);
+                    return $"R-{(isCorrect ? Interlocked.Increment(ref last[0]) : ++last[0])}-{Guid.NewGuid()} {DateTime.UtcNow:O}";
+                });
+    }
+
+    [Fact]
+    public void A_separator_may_occur_by_chance() =>
+        Classes.Passes(
+            Linearizable
+                .Of(static () => new int[1])
+                .Operation(last =>
+                    $"{Interlocked.Increment(ref last[0])} {Random.Shared.Next()}{(Random.Shared.Next(200) == 0 ? "/" : "")}"
+                ),
+            s_thorough
+        );
+
+    [Fact]
+    public void An_id_from_the_clock_must_be_unique()
+    {
+        Assert.Contains("that no earlier call has given", Classes.Fails(TestOf(false)), StringComparison.Ordinal);
+        Classes.Passes(TestOf(true), s_thorough);
+
+        static Linearizable<Flakes> TestOf(bool isCorrect) => Linearizable.Of(() => new Flakes(isCorrect)).Operation(ids => ids.Next());
+    }
+
+    [Fact]
+    public void Calls_may_share_a_time() =>
+        Classes.Passes(
+            Linearizable
+                .Of(static () => new int[1])
+                .Operation(async last =>
+                {
+                    await Task.Delay(10, CancellationToken.None);
+                    return (Interlocked.Increment(ref last[0]), DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+                }),
+            s_thorough
+        );
+
     private sealed record Receipt(string Id, DateTime Time);
 
     private sealed class Till(Source source, bool isCorrect)
@@ -69,6 +129,36 @@ public sealed class RandomIdTests
             };
             _last = id;
             return new(isCorrect ? id : _last, DateTime.UtcNow);
+        }
+    }
+
+    private sealed class Orders(bool isCorrect)
+    {
+        private ImmutableList<Guid> _all = [];
+
+        public ImmutableList<Guid> All => Volatile.Read(ref _all);
+
+        public void Place()
+        {
+            if (isCorrect)
+            {
+                ImmutableInterlocked.Update(ref _all, static all => all.Add(Guid.NewGuid()));
+            }
+            else
+            {
+                Volatile.Write(ref _all, All.Add(Guid.NewGuid()));
+            }
+        }
+    }
+
+    private sealed class Flakes(bool isCorrect)
+    {
+        private long _count;
+
+        public long Next()
+        {
+            var count = Interlocked.Increment(ref _count);
+            return (DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() << 12) + (isCorrect ? count : Volatile.Read(ref _count));
         }
     }
 

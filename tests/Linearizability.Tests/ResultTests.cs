@@ -45,6 +45,22 @@ public sealed class ResultTests
     }
 
     [Fact]
+    public void A_result_may_spin_until_a_preempted_thread_goes_on() =>
+        Classes.Passes(
+            Linearizable
+                .Of(static () => new ConcurrentBag<int>())
+                .Operation(static bag =>
+                {
+                    bag.Add(1);
+                    return bag;
+                }),
+            Classes.Brief with
+            {
+                Programs = 100,
+            }
+        );
+
+    [Fact]
     public void The_parts_of_a_result_that_do_not_change_are_compared()
     {
         Assert.Contains("which differs in Number", Fails(TestOf(isLocked: false)), StringComparison.Ordinal);

@@ -21,6 +21,7 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
     private const int BarrierPeriod = 6;
 
     private static readonly DateTime s_start = new(2025, 1, 1, 0, 0, 0, DateTimeKind.Utc);
+    private static readonly DateTime s_otherStart = new(2026, 11, 17, 13, 27, 39, 561, 783, DateTimeKind.Utc);
 
     /// <summary>How long to wait in real time at the first apparent hang, in case its threads are only waiting for real I/O.</summary>
     private static readonly TimeSpan s_escapeTime = TimeSpan.FromMilliseconds(250);
@@ -303,8 +304,14 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
     private ControlledRun<TInput, TOutput> StartAlone(TInput[] calls, int variant, bool preempts)
     {
         IStrategy strategy = preempts ? new RandomStrategy((ulong)variant).Next() : new ReplayStrategy([]);
-        var shift = Math.Max(0, variant);
-        _alone.Reset(strategy, new(s_start.AddMilliseconds(shift * 7), (ulong)variant) { TicksPerRead = shift });
+        VirtualHost host = variant switch
+        {
+            Variants.Reseeded => new(s_start, ulong.MaxValue),
+            Variants.OtherDate => new(s_otherStart, 0),
+            Variants.StoppedClock => new(s_start, 0) { HasStoppedClock = true },
+            _ => new(s_start.AddMilliseconds(variant * 7), (ulong)variant) { TicksPerRead = variant },
+        };
+        _alone.Reset(strategy, host);
         return Start(_alone, new([.. calls.Select(static (call, id) => new PlannedCall<TInput>(call, id, 0))], [], []));
     }
 

@@ -12,7 +12,7 @@ internal interface IJudge<TInput, TOutput>
     /// <inheritdoc cref="FuzzSummary.Operations"/>
     IReadOnlyList<OperationSummary> Operations => ValueList<OperationSummary>.None;
 
-    /// <summary>Whether the last history may have failed only because random values were equal.</summary>
+    /// <summary>Whether the last history may have failed only because of the random numbers that it has drawn.</summary>
     bool MayBeChance => false;
 
     /// <summary>Returns the result of a history that fails, and null for one that passes.</summary>

@@ -71,6 +71,9 @@ internal sealed class ControlledThread(Scheduler scheduler, int id, string name,
     /// <summary>Above zero while it must not be preempted, as in a static constructor, for which the runtime holds a lock.</summary>
     public int AtomicDepth { get; set; }
 
+    /// <summary>How often it has spun within atomic sections.</summary>
+    public int AtomicSpins { get; set; }
+
     public List<object> Locks { get; } = [];
 
     /// <summary>The vector clock of the accesses that happen before the thread's next step.</summary>

@@ -23,6 +23,9 @@ internal sealed class Scheduler : IDisposable
     /// <summary>Loop iterations without a write after which the loop counts as spinning, and yields to other threads.</summary>
     private const int SpinRounds = 64;
 
+    /// <summary>After so many explicit spins, even an atomic section lets other threads run.</summary>
+    private const int AtomicSpinsMax = 100;
+
     /// <summary>The number of steps after which a loop yields to other threads, even if it is not spinning.</summary>
     private const int QuantumSteps = 2_000;
 
@@ -326,7 +329,8 @@ internal sealed class Scheduler : IDisposable
     /// </summary>
     public void Spin(ControlledThread thread, bool isCertain)
     {
-        if (thread.AtomicDepth > 0)
+        // A result is read in an atomic section, and a ConcurrentBag in it spins until a preempted thread has finished its Add.
+        if (thread.AtomicDepth > 0 && !(isCertain && ++thread.AtomicSpins % AtomicSpinsMax == 0))
         {
             return;
         }

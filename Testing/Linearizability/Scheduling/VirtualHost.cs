@@ -10,6 +10,8 @@ namespace Wetware.Linearizability.Scheduling;
 /// </param>
 internal sealed class VirtualHost(DateTime start, ulong seed, int hashSeed = 0)
 {
+    private const int StoppedReadsMax = 2_000;
+
     private Prng _random = new(seed);
     private long _reads;
     private Random? _shared;
@@ -34,6 +36,9 @@ internal sealed class VirtualHost(DateTime start, ulong seed, int hashSeed = 0)
     /// <summary>Further ticks that each read of the clock takes, so that measured durations differ from those of another run.</summary>
     public int TicksPerRead { get; init; }
 
+    /// <summary>Whether the first reads of the date all give the same. Later ones do not, so that a loop that waits for a time ends.</summary>
+    public bool HasStoppedClock { get; init; }
+
     public bool HasClockBeenRead => _reads > 0;
 
     public Random Shared => _shared ??= new(NextSeed());
@@ -47,6 +52,6 @@ internal sealed class VirtualHost(DateTime start, ulong seed, int hashSeed = 0)
     public DateTime ReadClock()
     {
         Elapsed += TimeSpan.FromTicks(1 + TicksPerRead + (_reads++ / 8));
-        return start + Elapsed + Paused;
+        return HasStoppedClock && _reads < StoppedReadsMax ? start : start + Elapsed + Paused;
     }
 }

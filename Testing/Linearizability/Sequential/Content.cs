@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 
 namespace Wetware.Linearizability.Sequential;
@@ -11,9 +12,13 @@ internal sealed class Content(string label, Content.Member[]? members = null, Co
     /// <summary>The step of a path that stands for all items of a collection, as in <c>.Lines[].Price</c>.</summary>
     public const string AnyItem = "[]";
 
+    private static readonly SearchValues<char> s_separators = SearchValues.Create("\" -_/:.,;#@|=");
+
     public string Text => field ??= IsPlain ? label : WriteTo(new()).ToString();
 
     private bool IsPlain => members is null && items is null;
+
+    private bool IsString => IsPlain && label.StartsWith('"');
 
     private string Label => label;
 
@@ -57,7 +62,7 @@ internal sealed class Content(string label, Content.Member[]? members = null, Co
 
         if (one.Label != other.Label || one.Members.Length != other.Members.Length || (one.Items is null) != (other.Items is null))
         {
-            found.Add(place);
+            found.Add(one.IsString && other.IsString ? place with { Aspects = DifferentWords(one.Label, other.Label) } : place);
             return;
         }
 
@@ -69,7 +74,7 @@ internal sealed class Content(string label, Content.Member[]? members = null, Co
         var item = place with { Path = place.Path + AnyItem };
         if (one.Items?.Length != other.Items?.Length)
         {
-            found.Add(item);
+            found.Add(item with { Aspects = Difference.Count });
             return;
         }
 
@@ -77,6 +82,30 @@ internal sealed class Content(string label, Content.Member[]? members = null, Co
         {
             Compare(own, others, item, found);
         }
+    }
+
+    /// <summary>A bit for each word that differs, if the strings have the same characters between their words.</summary>
+    private static ulong DifferentWords(ReadOnlySpan<char> one, ReadOnlySpan<char> other)
+    {
+        var words = 0UL;
+        for (var word = 1UL; word != Difference.Count; word <<= 1)
+        {
+            var (end, otherEnd) = (one.IndexOfAny(s_separators), other.IndexOfAny(s_separators));
+            if (end < 0 || otherEnd < 0 || one[end] != other[otherEnd])
+            {
+                return one.IsEmpty && other.IsEmpty ? words : Difference.Value;
+            }
+
+            if (!one[..end].SequenceEqual(other[..otherEnd]))
+            {
+                words |= word;
+            }
+
+            one = one[(end + 1)..];
+            other = other[(otherEnd + 1)..];
+        }
+
+        return Difference.Value;
     }
 
     private StringBuilder WriteTo(StringBuilder text)
@@ -112,6 +141,15 @@ internal sealed class Content(string label, Content.Member[]? members = null, Co
     /// <param name="IsPrivate">Whether that way leads through a private member.</param>
     public readonly record struct Difference(string Path, bool IsPrivate)
     {
+        /// <summary>The aspect of a collection that is the number of its items.</summary>
+        public const ulong Count = 1UL << 63;
+
+        /// <summary>All other aspects.</summary>
+        public const ulong Value = ~Count;
+
+        /// <summary>What differs: <see cref="Count"/>, <see cref="Value"/>, or a bit for each word of a string.</summary>
+        public ulong Aspects { get; init; } = Value;
+
         public bool IsWithin(string path) =>
             Path.StartsWith(path, StringComparison.Ordinal) && (Path.Length == path.Length || Path[path.Length] is '.' or '[');
 

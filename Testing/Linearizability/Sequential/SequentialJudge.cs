@@ -85,7 +85,7 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
             return null;
         }
 
-        MayBeChance = search.HasRejectedIds;
+        MayBeChance = search.MayBeChance;
         const string Headline = "not linearizable: no order of these calls gives these results with one thread";
         return CheckResult.Of(Verdict.NotLinearizable, history, () =>
             new(Headline, $"{Headline}\n{search.Explain()}", [.. Enumerable.Range(0, history.Length)], [])
@@ -221,8 +221,8 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
         /// <summary>The longest order that fits, and then the call that does not.</summary>
         public Call[] Closest { get; private set; } = [];
 
-        /// <summary>Whether some order has failed only in which calls share an id.</summary>
-        public bool HasRejectedIds { get; private set; }
+        /// <summary>Whether some order has failed in which calls share an id, or in a part that is partly random.</summary>
+        public bool MayBeChance { get; private set; }
 
         /// <summary>Returns false only if no order fits.</summary>
         public bool Run()
@@ -300,7 +300,10 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
 
             // If the call leaves work behind with one thread, that work may have run within it here.
             var actual = judge._rootSettles && expected.IsSettled == false ? call.Output with { IsSettled = false } : call.Output;
-            return judge._unstable[call.Input.Operation].Compare(expected, actual, isAlone, leftOut);
+            var parts = judge._unstable[call.Input.Operation];
+            var match = parts.Compare(expected, actual, isAlone, leftOut);
+            MayBeChance |= match == UnstableParts.Match.Different && parts.MayDifferByChance(expected, actual);
+            return match;
         }
 
         private bool Extend(Node node)
@@ -321,7 +324,7 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
                 if (fits && otherIds.Length > 0)
                 {
                     fits = false;
-                    HasRejectedIds = true;
+                    MayBeChance = true;
                 }
 
                 _order.Add(call);

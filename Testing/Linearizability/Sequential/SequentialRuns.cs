@@ -67,13 +67,7 @@ internal sealed class SequentialRuns(ResultReader reader, RunAlone<Invocation, C
         // On real threads, no run can be repeated to tell a race from chance.
         if (_isControlled)
         {
-            foreach (var (call, one, other) in calls.Zip(usual, Run(calls, _ => _mayHaveBackground, variant: -1)))
-            {
-                if (call.IsOperation)
-                {
-                    unstable[call.Operation].AddDrawn(one, other);
-                }
-            }
+            FindIds(calls, usual, others);
         }
 
         // A call that starts work may return an object which that work changes even before the call returns.
@@ -111,6 +105,34 @@ internal sealed class SequentialRuns(ResultReader reader, RunAlone<Invocation, C
 
     private void GiveUpPauses() => PauseGap = new(GapKinds.TimeAssumption, "a wrong result");
 
+    private void FindIds(Invocation[] calls, CallResult[] usual, List<CallResult[]> others)
+    {
+        if (Array.TrueForAll(unstable, static one => one.Random.Count == 0))
+        {
+            return;
+        }
+
+        Differences(Variants.Reseeded).ForEach(static one => one.Random.AddDrawn(one.Part));
+        Differences(Variants.OtherDate).ForEach(static one => one.Random.AddDated(one.Part));
+        others.Add(Run(calls, _ => _mayHaveBackground, Variants.StoppedClock));
+        var ids = new SharedIds();
+        foreach (var (at, (call, result)) in calls.Zip(others[^1]).Index())
+        {
+            foreach (var origin in ids.Push(IdsOf(call, result)).Where(origin => origin.First < at))
+            {
+                unstable[call.Operation].Random.AddRepeated(origin.Path);
+            }
+        }
+
+        List<(RandomParts Random, Content.Difference Part)> Differences(int variant) =>
+            [
+                .. from pair in calls.Zip(usual, Run(calls, _ => _mayHaveBackground, variant))
+                where pair.First.IsOperation && pair.Second.HasValue && pair.Third.HasValue
+                from part in pair.Second.Content.DifferencesFrom(pair.Third.Content)
+                select (unstable[pair.First.Operation].Random, part),
+            ];
+    }
+
     private void FindSharedByChance(Invocation[] calls, CallResult[] usual, CallResult[] other)
     {
         var (usualIds, otherIds) = (new SharedIds(), new SharedIds());
@@ -118,7 +140,7 @@ internal sealed class SequentialRuns(ResultReader reader, RunAlone<Invocation, C
         {
             foreach (var origin in SharedIds.Disagreements(usualIds.Push(IdsOf(call, one)), otherIds.Push(IdsOf(call, another))))
             {
-                unstable[call.Operation].AddSharedByChance(origin.Path);
+                unstable[call.Operation].Random.AddSharedByChance(origin.Path);
             }
         }
     }
@@ -130,7 +152,11 @@ internal sealed class SequentialRuns(ResultReader reader, RunAlone<Invocation, C
             var parts = unstable[calls[at].Operation].Unexplained(usual[at], other[at]);
             if (parts[0].Path.Length > 0)
             {
-                parts.ForEach(unstable[calls[at].Operation].AddRandom);
+                // On real threads, no run has another date, which would show all words that come from the clock.
+                parts.ForEach(part =>
+                    unstable[calls[at].Operation]
+                        .Random.Add(_isControlled ? part : part with { Aspects = part.Aspects | Content.Difference.Value })
+                );
                 continue;
             }
 
@@ -143,7 +169,7 @@ internal sealed class SequentialRuns(ResultReader reader, RunAlone<Invocation, C
             // On real threads, the cause may be a race with background work.
             if (_isControlled && usual[at].HasValue && other[at].HasValue)
             {
-                unstable[calls[at].Operation].AddRandomValue();
+                unstable[calls[at].Operation].Random.Add(parts[0]);
                 continue;
             }
 
@@ -203,7 +229,7 @@ internal sealed class SequentialRuns(ResultReader reader, RunAlone<Invocation, C
 
     /// <param name="calls">The calls.</param>
     /// <param name="settles">Whether background work ends before a call.</param>
-    /// <param name="variant">Decides the random numbers and the time. A negative one has the time of variant 0.</param>
+    /// <param name="variant">Decides the random numbers and the time. See also <see cref="Variants"/>.</param>
     /// <param name="preempts">Whether the threads that the object starts are interleaved at random.</param>
     private CallResult[] Run(Invocation[] calls, Predicate<Invocation> settles, int variant = 0, bool preempts = false)
     {

@@ -6,18 +6,13 @@ namespace Wetware.Linearizability.Sequential;
 /// <remarks>
 /// <c>Pay</c> returns <c>Receipt(Number, Time, Customer)</c>. The time differs between runs, so it is random, and is never compared. The next
 /// payment changes the customer's points, so they are live: another thread may change them before the caller has read them. They are
-/// compared only if no other call overlaps. The number is always compared. A random part that differs even at the same time, such as a GUID,
-/// is an id: see <see cref="SharedIds"/>.
+/// compared only if no other call overlaps. The number is always compared.
 /// </remarks>
 /// <param name="acceptsProgress">Whether a result may depend on when background work has run, even after that work has ended.</param>
 internal sealed class UnstableParts(bool acceptsProgress)
 {
     private readonly HashSet<string> _live = [];
-    private readonly HashSet<string> _random = [];
     private readonly HashSet<string> _progress = [];
-    private readonly HashSet<string> _drawn = [];
-    private readonly HashSet<string> _sharedByChance = [];
-    private bool _hasRandomValue;
 
     public enum Match
     {
@@ -28,7 +23,9 @@ internal sealed class UnstableParts(bool acceptsProgress)
         Diverged,
     }
 
-    public int Count => _live.Count + _random.Count + _progress.Count + _drawn.Count + _sharedByChance.Count + (_hasRandomValue ? 1 : 0);
+    public RandomParts Random { get; } = new();
+
+    public int Count => _live.Count + Random.Count + _progress.Count;
 
     public bool ShowsProgress => _progress.Count > 0;
 
@@ -40,33 +37,17 @@ internal sealed class UnstableParts(bool acceptsProgress)
     public bool HasStableIdentity(string path) =>
         new Content.Difference(path, IsPrivate: false) is var part
         && !Has(_live, part)
-        && !Has(_random, part)
+        && (path.Length == 0 || !Random.Touches(part))
         && (path.Length == 0 || !ShowsProgress);
-
-    public void AddRandom(Content.Difference part) => _random.Add(part.Path);
-
-    /// <summary>Notes that the whole value is random, as a new id is. Whether a call gives a value, null or an exception is still compared.</summary>
-    public void AddRandomValue() => _hasRandomValue = true;
-
-    /// <summary>Notes the random parts in which two runs differ that had the same clock.</summary>
-    public void AddDrawn(CallResult one, CallResult other) =>
-        _drawn.UnionWith(
-            from part in one.Content.DifferencesFrom(other.Content)
-            where !part.IsPrivate && (Has(_random, part) || AreRandomValues(one, other))
-            select part.Path
-        );
-
-    /// <summary>Notes that a drawn part is no id, because runs with one thread disagree on which calls share it.</summary>
-    public void AddSharedByChance(string path) => _sharedByChance.Add(path);
 
     /// <summary>The ids in a result, without those in collections.</summary>
     public SharedIds.Id[] IdsOf(CallResult result) =>
-        _drawn.Count == 0 || !result.HasValue || ShowsProgress
+        !Random.MayHaveIds || !result.HasValue || ShowsProgress
             ? []
             :
             [
-                .. from path in _drawn
-                where !_sharedByChance.Contains(path) && !Has(_live, new(path, IsPrivate: false))
+                .. from path in Random.IdPaths
+                where !Has(_live, new(path, IsPrivate: false))
                 let part = result.Content.Find(path)
                 where part is not null
                 select new SharedIds.Id(path, part.Text),
@@ -85,7 +66,11 @@ internal sealed class UnstableParts(bool acceptsProgress)
     public List<Content.Difference> Unexplained(CallResult one, CallResult other) =>
         AreRandomValues(one, other)
             ? []
-            : one.Content.DifferencesFrom(other.Content).FindAll(part => !Has(_random, part) && !IsPrivateState(part));
+            : one.Content.DifferencesFrom(other.Content).FindAll(part => !IsRandomMember(part) && !IsPrivateState(part));
+
+    /// <summary>Whether two results differ in a part that is random in other aspects, so that chance may be the cause.</summary>
+    public bool MayDifferByChance(CallResult one, CallResult other) =>
+        Random.Count > 0 && one.HasValue && other.HasValue && Unexplained(one, other).Exists(Random.Touches);
 
     /// <param name="expected">The result with one thread.</param>
     /// <param name="actual">The result that is judged.</param>
@@ -102,7 +87,7 @@ internal sealed class UnstableParts(bool acceptsProgress)
         var match = Match.Same;
         foreach (var part in expected.Content.DifferencesFrom(actual.Content))
         {
-            if (Has(_random, part))
+            if (IsRandomMember(part))
             {
                 leftOut.Add($"{part}, which differs between runs");
             }
@@ -130,7 +115,11 @@ internal sealed class UnstableParts(bool acceptsProgress)
 
     private static bool Has(HashSet<string> paths, Content.Difference part) => paths.Count > 0 && paths.Any(part.IsWithin);
 
-    private bool AreRandomValues(CallResult one, CallResult other) => _hasRandomValue && one.HasValue && other.HasValue;
+    private bool IsRandomMember(Content.Difference part) => part.Path.Length > 0 && Random.Touches(part) && Random.Explains(part);
+
+    /// <summary>Of a result that is random as a whole, it is still compared whether it is a value, null or an exception.</summary>
+    private bool AreRandomValues(CallResult one, CallResult other) =>
+        Random.HasWholeValue && one.HasValue && other.HasValue && one.Content.DifferencesFrom(other.Content).TrueForAll(Random.Explains);
 
     /// <summary>A handle leads to the private state of its owner, such as a count of spins, which no order of calls explains.</summary>
     private bool IsPrivateState(Content.Difference part) => part.IsPrivate && HasLiveParts;
