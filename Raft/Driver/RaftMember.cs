@@ -31,6 +31,7 @@ public sealed class RaftMember : IAsyncDisposable
     private readonly Task _closed;
 
     // The loop's count of ticks at the last tick of the timer, and for how many ticks of the timer it has had that value.
+    // Two ticks of a periodic timer can run at once.
     private long _loopTicks;
     private int _stalledTicks;
 
@@ -231,8 +232,15 @@ public sealed class RaftMember : IAsyncDisposable
     {
         _inbox.Tick();
         var ticks = _loop.Ticks;
-        _stalledTicks = ticks == _loopTicks ? _stalledTicks + 1 : 0;
-        _loopTicks = ticks;
+        if (Interlocked.Exchange(ref _loopTicks, ticks) == ticks)
+        {
+            Interlocked.Increment(ref _stalledTicks);
+        }
+        else
+        {
+            Volatile.Write(ref _stalledTicks, 0);
+        }
+
         if (_calls.HasOverdue)
         {
             _calls.Expire(Obstacle());
@@ -241,7 +249,7 @@ public sealed class RaftMember : IAsyncDisposable
 
     private string Obstacle()
     {
-        if (_stalledTicks >= DriverLimits.ElectionTicks)
+        if (Volatile.Read(ref _stalledTicks) >= DriverLimits.ElectionTicks)
         {
             return "this member hangs in its disk, in Apply or in a read";
         }
