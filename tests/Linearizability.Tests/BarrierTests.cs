@@ -33,6 +33,7 @@ public sealed class BarrierTests
         ["Volatile"] = (one => one.Publish(() => Volatile.Write(ref one.Flag, true)), one => one.Use(Volatile.Read(ref one.Flag))),
         ["fences"] = (one => one.Publish(one.SetAfterFence), one => one.Use(one.GetBeforeFence())),
         ["lock"] = (one => Locked(one, () => one.Data++), one => Locked(one, () => one.Data++)),
+        ["count of a monitor's waiters"] = (one => Locked(one.Slots, one.Sleep), one => Locked(one.Node ?? (object)one.Slots, one.Wake)),
         ["published object"] = (one => one.Node = new() { Value = 1 }, one => _ = one.Node?.Value),
         ["published collection"] = (one => one.Nodes = [new() { Value = 1 }], one => _ = one.Nodes.Sum(static node => node.Value)),
         ["lazy reference"] = (one => _ = (one.Node ??= new() { Value = 1 }).Value, one => _ = (one.Node ??= new() { Value = 1 }).Value),
@@ -169,6 +170,24 @@ public sealed class BarrierTests
             var flag = Flag;
             Thread.MemoryBarrier();
             return flag;
+        }
+
+        public void Sleep()
+        {
+            Count++;
+            while (!Flag)
+            {
+                Monitor.Wait(Slots);
+            }
+        }
+
+        public void Wake()
+        {
+            Flag = true;
+            if (Count > 0)
+            {
+                Monitor.Pulse(Slots);
+            }
         }
 
         public void InitializeByFlag()

@@ -27,7 +27,7 @@ internal static class Orderings
             (_, "Volatile" or "Thread", "Read" or "VolatileRead") => Ordering.Acquire,
             (_, "Volatile" or "Thread", "Write" or "VolatileWrite") => Ordering.Release,
             (_, "Interlocked" or "ImmutableInterlocked", _) => Ordering.Atomic,
-            (_, "Monitor" or "Lock" or "Scope" or "SpinLock" or "ReaderWriterLockSlim", not "Wait" and var name) => OfLock(name),
+            (_, "Monitor" or "Lock" or "Scope" or "SpinLock" or "ReaderWriterLockSlim", var name) => OfLock(name),
             (_, "Thread", "Start" or "UnsafeStart" or "Join" or "get_IsAlive" or "get_ThreadState" or "Interrupt") => Ordering.Library,
             (_, "Thread" or "SpinWait" or "ThreadLocal`1" or "AsyncLocal`1", _) => Ordering.None,
             (_, "Lazy`1" or "ArrayPool`1" or "MemoryPool`1" or "ConditionalWeakTable`2", _) => Ordering.Library,
@@ -46,6 +46,7 @@ internal static class Orderings
             return Ordering.Lock;
         }
 
-        return method.StartsWith("Exit", StringComparison.Ordinal) || method == "Dispose" ? Ordering.Release : Ordering.None;
+        // Monitor.Wait releases the lock. It acquires it again when the scheduler wakes the thread.
+        return method.StartsWith("Exit", StringComparison.Ordinal) || method is "Dispose" or "Wait" ? Ordering.Release : Ordering.None;
     }
 }
