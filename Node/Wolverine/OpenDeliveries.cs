@@ -22,10 +22,17 @@ internal sealed class OpenDeliveries
     public void Remove(Delivery delivery) => _queued.TryRemove(delivery, out _);
 
     /// <remarks>
-    /// On a worker, only the conversation links a send to its cause. So all running handlers of that conversation are repeated.
+    /// On a worker, only the conversation links a send to its cause. So all running handlers of that conversation are repeated. A send that
+    /// begins a conversation is not cascaded: it is a request, or comes from a bus of the handler's own. Its caller gets the exception, and
+    /// may catch it.
     /// </remarks>
     public void Fail(Envelope sent, Exception failure)
     {
+        if (sent.ConversationId == sent.Id)
+        {
+            return;
+        }
+
         _inline.Value?.FailedSend = failure;
         foreach (var (delivery, _) in _queued)
         {

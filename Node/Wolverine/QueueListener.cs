@@ -86,14 +86,10 @@ internal sealed class QueueListener(QueueEndpoint endpoint, IReceiver receiver, 
 
     public Task MoveToErrorsAsync(Envelope envelope, Exception exception)
     {
-        if (
-            envelope is Delivery refused
-            && exception
-                is WetwareException { Reason: FailureReason.Exhausted or FailureReason.Unavailable or FailureReason.OutcomeUnknown }
-        )
+        if (envelope is Delivery refused && ClusterRefusals.CauseOf(exception) is { } cause)
         {
-            // The cluster has refused a call that the handler has made on its own session.
-            refused.FailedSend ??= exception;
+            // The cluster has refused a call that the handler has made on its own session or bus, which is not the message's fault.
+            refused.FailedSend ??= cause;
         }
 
         if (envelope is Delivery { IsCompleted: false } delivery && FindRequeue(delivery) is { } requeue)

@@ -1,4 +1,8 @@
+using Wetware.Client;
+using Wetware.Rpc;
 using Wolverine;
+using Wolverine.Runtime;
+using Wolverine.Transports.Sending;
 
 namespace Wetware.Wolverine.Tests;
 
@@ -57,5 +61,49 @@ public static class CauseHandler
         await Task.Delay(cause.Waits ? Timeout.Infinite : 0, stop)
             .ConfigureAwait(cause.IgnoresStop ? ConfigureAwaitOptions.SuppressThrowing : ConfigureAwaitOptions.None);
         return [cause.Size == 0 ? new Tick(cause.Number) : new Note(new('a', cause.Size))];
+    }
+}
+
+/// <summary>How a handler sends a tick to the queue <c>effects</c>, or fails.</summary>
+public enum Way
+{
+    Session,
+    OwnBus,
+    OwnBusAndCatch,
+    Context,
+    CauseOnOwnBus,
+    OtherService,
+}
+
+public sealed record Errand(Way Way);
+
+public static class ErrandHandler
+{
+    public static async Task HandleAsync(
+        Errand errand,
+        IMessageContext context,
+        IWolverineRuntime runtime,
+        WetwareSession session,
+        Journal journal
+    )
+    {
+        journal.Add(new($"{errand.Way}"), context.Envelope!);
+        try
+        {
+            await (
+                errand.Way switch
+                {
+                    Way.Session => (await session.Queues.FindAsync("effects")).PublishAsync(new byte[100]).AsTask(),
+                    Way.Context => context.SendAsync(new Tick(1)).AsTask(),
+                    Way.CauseOnOwnBus => new MessageBus(runtime).InvokeAsync(new Cause(1)),
+                    Way.OtherService => throw new RpcException(RpcErrorType.Disconnected, "the billing service is away"),
+                    _ => new MessageBus(runtime).SendAsync(new Tick(1)).AsTask(),
+                }
+            );
+        }
+        catch (SendRejectedException) when (errand.Way == Way.OwnBusAndCatch)
+        {
+            journal.Add(new("caught"), context.Envelope!);
+        }
     }
 }
