@@ -138,6 +138,19 @@ internal sealed class MessageLifecycle(QueueState owner)
         }
     }
 
+    /// <summary>Marks the leases of suspects as one <see cref="Cohort"/>, so that their expiry halves it, and counts as no attempt.</summary>
+    public void MarkCohort(ReadOnlySpan<int> slots)
+    {
+        foreach (var slot in slots)
+        {
+            var tries = _messages.TriesOf(slot);
+            Invariant.Check(tries.Mark == LeaseMark.Suspect && owner.Level >= Protocol.FeatureLevel.SuspectCohorts);
+            _messages.Unseal(slot);
+            _messages.SetTries(slot, tries with { Halvings = Cohort.HalvingsOf(slots.Length) });
+            _messages.Seal(slot);
+        }
+    }
+
     public void Extend(LiveQueue queue, int slot, ulong visibility)
     {
         Invariant.Check(_messages.Read(slot).State == MessageState.Leased);
@@ -167,7 +180,9 @@ internal sealed class MessageLifecycle(QueueState owner)
         _timers.Remove(queue, slot);
         _messages.Unseal(slot);
         queue.Nacked++;
-        _messages.SetTries(slot, tries with { Mark = tries.Mark == LeaseMark.Suspect ? tries.Mark : LeaseMark.None });
+
+        // A consumer that has survived a suspect clears it. But a nack that gives back at once can be for a message that was only prefetched.
+        _messages.SetTries(slot, AfterNack(tries, wasHandled: !givesBack || delay > 0));
         var fate = EndLease(queue, slot, delay, givesBack, failure);
         var isWorthShowing = !failure.Error.IsEmpty || (delay > 0 && !givesBack);
         if (fate == NackFate.Retried && isWorthShowing && owner.Level >= Protocol.FeatureLevel.FailureRecords && queue.IsOfClients)
@@ -186,7 +201,7 @@ internal sealed class MessageLifecycle(QueueState owner)
     /// <summary>Ends the lease of a message that was not handled. It counts as neither an attempt nor a nack.</summary>
     /// <param name="queue">Its queue.</param>
     /// <param name="slot">The message.</param>
-    /// <param name="keepsPlace">Whether it becomes the next of its priority, unless it is a suspect.</param>
+    /// <param name="keepsPlace">Whether it becomes the next of its priority. The place of a suspect depends only on its halvings.</param>
     /// <param name="isUnseen">Whether the lease's number is taken back too, so that the lease counts as no delivery.</param>
     public void Return(LiveQueue queue, int slot, bool keepsPlace, bool isUnseen)
     {
@@ -313,7 +328,7 @@ internal sealed class MessageLifecycle(QueueState owner)
     public void Due(LiveQueue queue, int slot)
     {
         var state = _messages.Read(slot).State;
-        if (state is MessageState.Ready or MessageState.Waiting)
+        if (state is MessageState.Ready or MessageState.Waiting || _messages.ExpiresInDelay(slot))
         {
             Discard(queue, slot);
             return;
@@ -336,18 +351,39 @@ internal sealed class MessageLifecycle(QueueState owner)
         queue.Expired++;
         var tries = _messages.TriesOf(slot);
         _messages.SetTries(slot, AfterExpiry(tries));
-        EndLease(queue, slot, delay: 0, givesBack: tries.Mark == LeaseMark.Shared, new("the lease expired"u8));
+        EndLease(queue, slot, delay: 0, givesBack: tries.IsShared, new("the lease expired"u8));
+    }
+
+    private DeliveryCount AfterNack(DeliveryCount tries, bool wasHandled)
+    {
+        if (tries.Mark != LeaseMark.Suspect)
+        {
+            return tries with { Mark = LeaseMark.None };
+        }
+
+        var isCleared = wasHandled && owner.Level >= Protocol.FeatureLevel.SuspectCohorts;
+        return isCleared ? new(tries.Lease, tries.Attempts, HasExpired: true) : tries;
     }
 
     private DeliveryCount AfterExpiry(DeliveryCount tries)
     {
+        if (tries.Halvings > 0)
+        {
+            return tries with { Halvings = (byte)(tries.Halvings - 1) };
+        }
+
         if (tries.Mark is LeaseMark.None or LeaseMark.Suspect)
         {
             return tries;
         }
 
-        var isFirst = owner.Level >= Protocol.FeatureLevel.RepeatedCrashes && tries is { HasExpired: false, CanRecordExpiry: true };
-        return tries with { Mark = isFirst ? LeaseMark.None : LeaseMark.Suspect, HasExpired = isFirst };
+        if (owner.Level >= Protocol.FeatureLevel.RepeatedCrashes && tries is { HasExpired: false, CanRecordExpiry: true })
+        {
+            return new(tries.Lease, tries.Attempts, HasExpired: true);
+        }
+
+        var needsHalving = tries.Mark == LeaseMark.Shared && owner.Level >= Protocol.FeatureLevel.SuspectCohorts;
+        return new(tries.Lease, tries.Attempts, LeaseMark.Suspect, Halvings: needsHalving ? DeliveryCount.Unhalved : default);
     }
 
     private ulong Enqueue(LiveQueue queue, ReadOnlySpan<byte> stored, bool hasHeaders, uint hash, in NewMessage added)

@@ -87,7 +87,7 @@ internal sealed class QueueState : IDisposable
     public ulong Date => Clock - Dates.Offset;
 
     /// <summary>The cluster level, which decides what commands do. Invariant: it never falls.</summary>
-    public int Level { get; set; } = ClusterLevel.First;
+    public int Level { get; private set; } = ClusterLevel.First;
 
     /// <summary>Whether commands do their work in bounded steps, so that some can be overdue.</summary>
     public bool IsBounded => Level >= FeatureLevel.BoundedCommands;
@@ -127,6 +127,20 @@ internal sealed class QueueState : IDisposable
         Cold.Dispose();
         Messages.Parts.Dispose();
         KeyParts.Dispose();
+    }
+
+    /// <summary>Raises the level, unless it is that high already. One raise visits the timers of the queues with delayed messages.</summary>
+    public void RaiseLevel(int level)
+    {
+        Level = Math.Max(Level, level);
+        if (Level >= FeatureLevel.DelayedExpiry && !Messages.ExpiresDelayed)
+        {
+            Messages.ExpiresDelayed = true;
+            foreach (var queue in Queues.All.Where(static queue => queue.Delayed > 0))
+            {
+                Timers.UpdateAll(queue);
+            }
+        }
     }
 
     /// <summary>Moves some of the indexes out of memory, and frees some of their files. It changes no replicated state.</summary>

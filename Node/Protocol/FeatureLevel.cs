@@ -170,4 +170,10 @@ internal static class FeatureLevel
 
     /// <summary>The lease of a message that no handler saw can be undone, so that it counts as no delivery.</summary>
     public const int UnseenReturns = ClusterLevel.Tenth;
+
+    /// <summary>Messages that may have crashed a consumer are leased in cohorts, which each further crash halves. A failure clears one.</summary>
+    public const int SuspectCohorts = ClusterLevel.Tenth;
+
+    /// <summary>A delayed message is removed when it expires, and not when its delay ends.</summary>
+    public const int DelayedExpiry = ClusterLevel.Tenth;
 }

@@ -95,7 +95,7 @@ internal static class ClockChanges
                 if (state.Messages.TriesOf(slot) == DeliveryCount.Dated)
                 {
                     state.Messages.Unseal(slot);
-                    state.Messages[slot].Deadline = Shift(state, state.Messages.DueOf(slot), change);
+                    state.Messages[slot].Deadline = Shift(state, state.Messages.Read(slot).Deadline, change);
                     state.Timers.Update(queue, slot);
                     state.Messages.Seal(slot);
                 }

@@ -193,7 +193,7 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
             return;
         }
 
-        state.Level = Math.Max(state.Level, level);
+        state.RaiseLevel(level);
         reply.Status(QueueStatus.Ok, 0, state.Clock);
     }
 

@@ -30,8 +30,7 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
     /// </summary>
     public void Lease(scoped in CommandReader command)
     {
-        var visibility = command.LeaseVisibility;
-        if (visibility is 0 or > (uint)QueueLimits.DelayMillisecondsMax || command.LeaseCount > QueueLimits.LeaseCountMax)
+        if (command.LeaseVisibility is 0 or > (uint)QueueLimits.DelayMillisecondsMax || command.LeaseCount > QueueLimits.LeaseCountMax)
         {
             reply.Status(QueueStatus.Malformed, 0, state.Clock);
             return;
@@ -43,48 +42,18 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
             return;
         }
 
-        var bytesMax = command.LeaseBytesMax;
-        var count = 0;
-        var bytes = 0;
         TimerProcessor.CatchUp(state, queue, (int)command.LeaseCount);
-        var (visible, skipped) = (Retention.FirstVisible(state, queue), 0);
         var sharing = state.Level >= FeatureLevel.PoisonIsolation && queue.Lanes is null ? command.LeaseSharing : LeaseSharing.Unknown;
-        var (mark, isAlone) = (sharing == LeaseSharing.Unknown ? LeaseMark.None : LeaseMark.Shared, false);
-        while (
-            count < command.LeaseCount
-            && !queue.IsPaused
-            && !isAlone
-            && skipped < QueueLimits.LeaseCountMax
-            && !(command.LeaseIdleOnly && queue.Lanes?.HasIdle == false)
-            && state.Lifecycle.Offer(queue) is not 0 and var first
-        )
-        {
-            if (state.Messages.OffsetOf(first) < visible || TimerProcessor.HasExpired(state, first))
-            {
-                state.Lifecycle.Discard(queue, first);
-                skipped++;
-                continue;
-            }
-
-            bytes += state.Messages.Read(first).Payload.Length;
-            if (count > 0 && bytes > bytesMax)
-            {
-                break;
-            }
-
-            isAlone = sharing != LeaseSharing.Unknown && state.Messages.TriesOf(first).Mark == LeaseMark.Suspect;
-            if (isAlone && (count > 0 || sharing == LeaseSharing.Busy))
-            {
-                break;
-            }
-
-            _leased[count++] = state.Lifecycle.LeaseNext(queue, visibility, mark);
-        }
-
-        if (count == 0 && isAlone)
+        var count = Take(command, queue, sharing, out var isCohort);
+        if (count == 0 && isCohort)
         {
             reply.NeedsIdleConsumer(state.Clock);
             return;
+        }
+
+        if (count > 1 && isCohort)
+        {
+            state.Lifecycle.MarkCohort(_leased.AsSpan(0, count));
         }
 
         var hasWindows = state.Level >= FeatureLevel.PrefetchWindows;
@@ -145,6 +114,64 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
         }
 
         reply.Finish();
+    }
+
+    /// <summary>Leases the first ready messages into <see cref="_leased"/>: ordinary ones, or one <see cref="Cohort"/> of suspects.</summary>
+    /// <returns>Their number. It is 0 if suspects are next, and the consumer is busy.</returns>
+    private int Take(scoped in CommandReader command, LiveQueue queue, LeaseSharing sharing, out bool isCohort)
+    {
+        var (most, bytesMax) = ((int)command.LeaseCount, command.LeaseBytesMax);
+        var (count, bytes, adjacent) = (0, 0, 0);
+        var (visible, skipped) = (Retention.FirstVisible(state, queue), 0);
+        var mark = sharing == LeaseSharing.Unknown ? LeaseMark.None : LeaseMark.Shared;
+        isCohort = false;
+        while (
+            count < most
+            && !queue.IsPaused
+            && skipped < QueueLimits.LeaseCountMax
+            && !(command.LeaseIdleOnly && queue.Lanes?.HasIdle == false)
+            && state.Lifecycle.Offer(queue) is not 0 and var first
+        )
+        {
+            if (state.Messages.OffsetOf(first) < visible || TimerProcessor.HasExpired(state, first))
+            {
+                state.Lifecycle.Discard(queue, first);
+                skipped++;
+                continue;
+            }
+
+            bytes += state.Messages.Read(first).Payload.Length;
+            var tries = state.Messages.TriesOf(first);
+            var isSuspect = sharing != LeaseSharing.Unknown && tries.Mark == LeaseMark.Suspect;
+            if (count > 0 && (bytes > bytesMax || isSuspect != isCohort))
+            {
+                break;
+            }
+
+            if (isSuspect)
+            {
+                isCohort = true;
+                if (sharing == LeaseSharing.Busy)
+                {
+                    break;
+                }
+
+                if (count == 0)
+                {
+                    adjacent = Cohort.CountAdjacent(state.Messages, first, most);
+                }
+
+                most = Math.Min(most, Cohort.SizeMax(tries, adjacent));
+                if (count >= most)
+                {
+                    break;
+                }
+            }
+
+            _leased[count++] = state.Lifecycle.LeaseNext(queue, command.LeaseVisibility, mark);
+        }
+
+        return count;
     }
 
     private void Write(int count, bool isBare)

@@ -7,7 +7,8 @@ namespace Wetware.Queue.Messages;
 /// <remarks>
 /// Most crashes have no message as their cause. So from level 9 on, the first expiry only sets <see cref="DeliveryCount.HasExpired"/>, and
 /// the second makes a suspect. Say a consumer holds messages 1 to 500, and 7 kills it. All 500 are leased together again, and 7 kills the
-/// next consumer too. Then each is leased alone: 499 succeed in their first attempt, and 7 uses up its attempts.
+/// next consumer too. At level 9, each is then leased alone: 499 succeed in their first attempt, and 7 uses up its attempts. From level 10
+/// on, they are leased in a <see cref="Cohort"/> at a time.
 /// </remarks>
 internal enum LeaseMark
 {
@@ -24,8 +25,8 @@ internal enum LeaseMark
     Only = 2,
 
     /// <summary>
-    /// Earlier leases have expired, so this message may have crashed its consumer. It is leased alone, and each expiry counts as an
-    /// attempt.
+    /// Earlier leases have expired, so this message may have crashed its consumer. It is leased only with other suspects, and an expiry
+    /// counts as an attempt if it was leased without any.
     /// </summary>
     Suspect = 3,
 }

@@ -48,6 +48,9 @@ internal sealed class MessageStore(MessagePager cache, IndexParts parts)
     /// <summary>The highest number that a page has had. Numbers start at 1.</summary>
     public int LastPage => _lastPage;
 
+    /// <summary>Whether delayed messages can expire. It follows from the cluster level, and changes the order of timers.</summary>
+    public bool ExpiresDelayed { get; set; }
+
     public MessagePager Cache => cache;
 
     public IndexParts Parts => parts;
@@ -167,7 +170,17 @@ internal sealed class MessageStore(MessagePager cache, IndexParts parts)
     /// When the message's lease or delay ends, or when it expires; 0 for never. If it is not 0, the message has a timer, unless its queue
     /// is being moved to another Raft group.
     /// </summary>
-    public ulong DueOf(int slot) => PageOf(slot).DueOf(slot & IndexMask);
+    public ulong DueOf(int slot) => ExpiresInDelay(slot) ? PageOf(slot).ExpiryOf(slot & IndexMask) : PageOf(slot).DueOf(slot & IndexMask);
+
+    /// <summary>
+    /// Whether the timer of a delayed message is for its expiry, because that comes first. The message keeps the true end of its delay:
+    /// a change of the date can still move either time past the other.
+    /// </summary>
+    public bool ExpiresInDelay(int slot) =>
+        ExpiresDelayed
+        && Read(slot).State == MessageState.Delayed
+        && PageOf(slot).ExpiryOf(slot & IndexMask) is > 0 and var expires
+        && expires <= Read(slot).Deadline;
 
     public DeliveryCount TriesOf(int slot) => PageOf(slot).TriesOf(slot & IndexMask);
 

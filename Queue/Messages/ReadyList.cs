@@ -19,7 +19,7 @@ internal sealed class ReadyList(MessageStore messages, bool prefersReturned = fa
     /// <summary>The slot of the message that is leased next; 0 if there is none.</summary>
     public int First => _mask == 0 ? 0 : _firsts[BitOperations.Log2(_mask)];
 
-    /// <summary>Adds a message at the end of its list, or at the front if it is <see cref="LeaseMark.Returned"/>.</summary>
+    /// <summary>Adds a message at the end of its list, or at the front if it <see cref="DeliveryCount.GoesFirst"/>.</summary>
     /// <remarks>
     /// A consumer returns messages 7, 6 and 5, which get the order numbers 20, 21 and 22, and the list starts with 5, 6, 7. A replica that
     /// loads a snapshot adds the messages by their order numbers, and so builds the same list.
@@ -34,7 +34,7 @@ internal sealed class ReadyList(MessageStore messages, bool prefersReturned = fa
             _firsts[priority] = slot;
             _mask |= 1u << priority;
         }
-        else if (messages.TriesOf(slot).Mark == LeaseMark.Returned)
+        else if (messages.TriesOf(slot).GoesFirst)
         {
             messages[_firsts[priority]].Previous = slot;
             messages[slot].Next = _firsts[priority];
@@ -52,7 +52,7 @@ internal sealed class ReadyList(MessageStore messages, bool prefersReturned = fa
 
     /// <summary>
     /// Appends messages of one priority that are in consecutive slots, starting at <c>slot</c>. The list must have been created without
-    /// <c>prefersReturned</c>, and none of them may be returned.
+    /// <c>prefersReturned</c>, and none of them may go first.
     /// </summary>
     public void Append(int slot, Span<Message> range)
     {

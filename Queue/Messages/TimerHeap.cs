@@ -47,6 +47,19 @@ internal sealed class TimerHeap(MessageStore messages)
     /// <summary>Restores the order after the time of a message has changed.</summary>
     public void Update(int slot) => Move(PlaceOf(slot), slot);
 
+    /// <summary>Restores the order after the times of any number of messages have changed.</summary>
+    public void UpdateAll()
+    {
+        for (var place = 0; place < Count; place++)
+        {
+            var timer = TimerAt(place);
+            if (place == 0 || Before(timer, TimerAt((place - 1) / 2)))
+            {
+                Rise(place, timer);
+            }
+        }
+    }
+
     private int PlaceOf(int slot)
     {
         var place = messages.Read(slot).HeapPlace;

@@ -43,6 +43,16 @@ internal sealed class TimerSchedule
         Place(queue, queue.Timers.NextDue);
     }
 
+    /// <summary>Restores the order after the times of any number of a queue's messages have changed. The queue can be out of service.</summary>
+    public void UpdateAll(LiveQueue queue)
+    {
+        queue.Timers.UpdateAll();
+        if (queue.IsServing)
+        {
+            Place(queue, queue.Timers.NextDue);
+        }
+    }
+
     /// <summary>Starts the timers of a queue that enters service.</summary>
     public void Start(LiveQueue queue)
     {

@@ -45,11 +45,12 @@ internal sealed class SnapshotLoader(IStoredBytes bytes, QueueState state, Sessi
         ulong? digest = HasPayloadsFirst ? _reader.UInt64() : null;
         if (_format >= QueueSnapshot.FormatWithLevel)
         {
-            state.Level = (int)_reader.UInt32();
+            var level = (int)_reader.UInt32();
             SnapshotReader.Require(
-                state.Level >= FeatureLevel.StoredLevel && state.Level <= ClusterLevel.Max,
-                $"the snapshot has cluster level {state.Level}, and this release supports levels {ClusterLevel.Min} to {ClusterLevel.Max}"
+                level >= FeatureLevel.StoredLevel && level <= ClusterLevel.Max,
+                $"the snapshot has cluster level {level}, and this release supports levels {ClusterLevel.Min} to {ClusterLevel.Max}"
             );
+            state.RaiseLevel(level);
         }
 
         if (HasChunks)

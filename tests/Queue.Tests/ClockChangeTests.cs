@@ -66,6 +66,39 @@ public sealed class ClockChangeTests
         }
     }
 
+    [Fact]
+    public void A_dated_message_that_would_expire_first_is_delivered_if_its_date_comes_sooner()
+    {
+        Restart(Start + (30 * Day));
+        Restart(Start);
+        var dated = ScheduleExpiring(Start + (10 * Day), timeToLive: 7 * Day);
+        Restart(Start + (5 * Day));
+        After((5 * Day) - 1);
+        Assert.True(_replica.Stats(dated) is { Delayed: 1, Ready: 0 });
+        After(1);
+        Assert.Single(_replica.Lease(dated));
+    }
+
+    [Fact]
+    public void A_dated_message_whose_expiry_is_postponed_is_not_delivered_early()
+    {
+        var dated = ScheduleExpiring(Start + (40 * Day), timeToLive: 7 * Day);
+        Restart(Start + (30 * Day));
+        After(Hour - 1);
+        Assert.Empty(_replica.Lease(dated));
+        Assert.True(_replica.Stats(dated) is { Delayed: 1, Dropped: 0 });
+        After(1);
+        Assert.True(_replica.Stats(dated) is { Delayed: 0, Dropped: 1 });
+    }
+
+    private QueueId ScheduleExpiring(ulong date, ulong timeToLive)
+    {
+        var queue = _replica.Queue("dated");
+        var enqueue = QueueOperation.Enqueue(queue, default, date) with { IsScheduled = true, TimeToLiveMilliseconds = timeToLive };
+        _replica.Do(QueueCommand.Transact(enqueue));
+        return queue;
+    }
+
     private void Write(byte key) =>
         _replica.Do(
             QueueCommand.Transact(

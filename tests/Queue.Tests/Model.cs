@@ -39,13 +39,16 @@ internal class Model
         return reply;
     }
 
+    /// <summary>Whether a message has expired, but its timer has not run yet. Reads leave it out.</summary>
+    public bool IsOverdue(ModelMessage message) => _level > 1 && DueOf(message) > 0 && DueOf(message) <= Clock;
+
     /// <summary>Whether a token belongs to the current lease of the message.</summary>
     protected virtual bool IsHeld(ModelMessage? message, LeaseToken token) =>
         message?.State == MessageState.Leased && message.Lease == token.Lease;
 
     /// <summary>Whether an expired lease does not count as an attempt, because its consumer also held other messages.</summary>
     protected virtual bool IsExcused(ModelMessage message) =>
-        !message.IsSuspect && message.Sharing is LeaseSharing.Idle or LeaseSharing.Busy;
+        message.IsSuspect ? message.CohortMax > 1 : message.Sharing is LeaseSharing.Idle or LeaseSharing.Busy;
 
     private void Retain(bool dropsOldest)
     {
@@ -134,8 +137,8 @@ internal class Model
         while (
             _queues
                 .SelectMany(queue => queue.Messages.Select(message => (Queue: queue, Message: message)))
-                .Where(x => x.Message.At > 0 && x.Message.At <= Clock)
-                .OrderBy(x => x.Message.At)
+                .Where(x => DueOf(x.Message) > 0 && DueOf(x.Message) <= Clock)
+                .OrderBy(x => DueOf(x.Message))
                 .ThenBy(x => x.Queue.Number)
                 .ThenBy(x => x.Message.Offset)
                 .FirstOrDefault()
@@ -147,6 +150,9 @@ internal class Model
 
         Keys = Keys.Expire(Clock);
     }
+
+    private ulong DueOf(ModelMessage message) =>
+        _level >= 10 && message is { State: MessageState.Delayed, Expires: > 0 } ? Math.Min(message.At, message.Expires) : message.At;
 
     private QueueReply Do(QueueCommand command, ulong session)
     {
@@ -209,19 +215,34 @@ internal class Model
             return Status(QueueStatus.QueueUnknown);
         }
 
-        var taken = queue
+        var ready = queue
             .Messages.Where(m => m.State == MessageState.Ready)
             .OrderByDescending(m => m.Priority)
-            .ThenBy(m => m.IsReturned ? -(long)m.Order : (long)m.Order)
-            .Take(queue.IsPaused ? 0 : command.Count)
+            .ThenBy(m => m.IsReturned || m.CohortMax > 1 ? -(long)m.Order : (long)m.Order)
             .ToList();
+        var taken = ready.Take(queue.IsPaused ? 0 : command.Count).ToList();
         var sharing = _level > 1 ? command.Sharing : LeaseSharing.Unknown;
-        if (sharing != LeaseSharing.Unknown && taken.FindIndex(m => m.IsSuspect) is >= 0 and var suspect)
+        if (sharing != LeaseSharing.Unknown && taken is [var first, ..])
         {
-            taken = taken[..Math.Max(1, suspect)];
-            if (suspect == 0 && sharing == LeaseSharing.Busy)
+            if (first.IsSuspect && sharing == LeaseSharing.Busy)
             {
                 return Status(QueueStatus.Ok, QueueReply.NeedsIdleMark);
+            }
+
+            var half = Math.Max(1, ready.TakeWhile(m => m.CohortMax > 1 && m.Priority == first.Priority).Count() / 2);
+            taken = [.. taken.TakeWhile(m => m.IsSuspect == first.IsSuspect)];
+            while (first.IsSuspect && taken.Exists(m => taken.Count > (m.CohortMax == ModelMessage.Unhalved ? half : m.CohortMax)))
+            {
+                taken.RemoveAt(taken.Count - 1);
+            }
+        }
+
+        taken.ForEach(m => m.CohortMax = 1);
+        foreach (var member in taken.Where(m => m.IsSuspect && sharing != LeaseSharing.Unknown))
+        {
+            while (member.CohortMax < taken.Count)
+            {
+                member.CohortMax *= 2;
             }
         }
 
@@ -470,6 +491,11 @@ internal class Model
                 break;
             case OperationKind.Nack:
                 queue.Nacked++;
+                if (_level >= 10 && message.IsSuspect && operation is { GivesBack: false } or { Milliseconds: > 0 })
+                {
+                    (message.IsSuspect, message.HasExpired, message.CohortMax) = (false, true, 1);
+                }
+
                 if (_level >= 9 && operation is { Error: not null } or { Milliseconds: > 0, GivesBack: false })
                 {
                     message.LastError = operation.Error ?? "";
@@ -536,11 +562,20 @@ internal class Model
             case MessageState.Leased:
                 queue.Expired++;
                 var isExcused = IsExcused(message);
-                message.IsSuspect |= message.Sharing != LeaseSharing.Unknown && (_level < 9 || message.HasExpired);
+                if (message.IsSuspect)
+                {
+                    message.CohortMax = Math.Max(1, message.CohortMax / 2);
+                }
+                else if (message.Sharing != LeaseSharing.Unknown && (_level < 9 || message.HasExpired))
+                {
+                    message.IsSuspect = true;
+                    message.CohortMax = _level >= 10 && message.Sharing != LeaseSharing.Batch ? ModelMessage.Unhalved : 1;
+                }
+
                 message.HasExpired |= message.Sharing != LeaseSharing.Unknown;
                 End(queue, message, 0, isExcused, "the lease expired");
                 break;
-            case MessageState.Delayed:
+            case MessageState.Delayed when _level < 10 || message.Expires == 0 || message.Expires > message.At:
                 Line(queue, message, 0);
                 break;
             default:

@@ -5,6 +5,9 @@ namespace Wetware.Queue.Tests;
 /// <summary>A message of the model.</summary>
 internal sealed class ModelMessage
 {
+    /// <summary>The <see cref="CohortMax"/> of a suspect that can join half of the suspects at the front of its priority.</summary>
+    public const int Unhalved = int.MaxValue;
+
     public required ulong Offset { get; init; }
 
     public required byte[] Payload { get; init; }
@@ -41,9 +44,12 @@ internal sealed class ModelMessage
     public LeaseSharing Sharing { get; set; }
 
     /// <summary>
-    /// Whether it may have crashed its consumer: a lease has expired, or two from level 9 on. It is then leased without other messages.
+    /// Whether it may have crashed its consumer: a lease has expired, or two from level 9 on. It is then leased only with other suspects.
     /// </summary>
     public bool IsSuspect { get; set; }
+
+    /// <summary>With how many suspects, itself included, a suspect can be leased. If that is several, it waits at the front.</summary>
+    public int CohortMax { get; set; } = 1;
 
     public bool HasExpired { get; set; }
 

@@ -16,6 +16,16 @@ public class ModelTests
     public void The_machine_answers_as_the_model_does_and_every_replica_the_same(int level) =>
         Property.Check(new QueuePrograms(() => new Model(), level), cases: 300, steps: 200);
 
+    [Theory]
+    [InlineData(9)]
+    [InlineData(Protocol.ClusterLevel.Implemented)]
+    public void The_machine_answers_crashing_consumers_as_the_model_does(int level) =>
+        Property.Check(new CrashPrograms(() => new Model(), level), cases: 150, steps: 200);
+
+    [Fact]
+    public void A_model_that_blames_each_member_of_a_cohort_is_detected() =>
+        Property.Finds(new CrashPrograms(() => new ModelThatBlamesCohorts(), level: 10), stepsMax: 20);
+
     [Fact]
     public void A_model_in_which_an_expired_lease_still_acks_is_detected_in_a_few_steps() =>
         // The shortest failing program: enqueue, lease, wait until it has expired, lease again, ack with the first lease.
@@ -24,6 +34,11 @@ public class ModelTests
     [Fact]
     public void A_model_that_blames_each_message_of_a_dead_consumer_is_detected() =>
         Property.Finds(new QueuePrograms(() => new ModelThatBlames(), level: 2), stepsMax: 10);
+
+    private sealed class ModelThatBlamesCohorts : Model
+    {
+        protected override bool IsExcused(ModelMessage message) => !message.IsSuspect && base.IsExcused(message);
+    }
 
     private sealed class ModelThatBlames : Model
     {

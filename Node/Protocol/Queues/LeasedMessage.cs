@@ -25,8 +25,8 @@ public readonly record struct LeasedMessage(
     public bool IsLeftOut { get; init; }
 
     /// <summary>
-    /// Whether the consumer should take no other message while it holds this one. An earlier lease of this message expired, so the message
-    /// may have crashed its consumer.
+    /// Whether the message is a suspect: earlier leases have expired, so it may have crashed its consumer. While the consumer holds it, it
+    /// should take no messages but those of the same reply, which are suspects too. Below cluster level 10, the reply has no others.
     /// </summary>
     internal bool IsAlone { get; init; }
 

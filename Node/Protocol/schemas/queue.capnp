@@ -54,6 +54,7 @@ struct Command {
       # What else the consumer holds. 0: it does not say; 1: nothing until these leases end; 2: nothing yet; 3: other leases. From cluster
       # level 2 on, a message whose lease has expired is leased alone to a consumer that says it. A lease that was not alone is no attempt
       # if it expires. From level 9 on, only a second expiry isolates a message, and 4 means 1 if no ready message is left, and otherwise 2.
+      # From level 10 on, isolated messages are leased several at a time, and each further expiry halves their number.
 
       reportsBacklog @33 :Bool;
       # From cluster level 9 on, `failed` of the reply tells whether ready messages are left.
@@ -580,7 +581,8 @@ struct Reply {
     # Payload and headers are left out, because they have more than 256 KiB. A scan from the offset returns them.
 
     alone @8 :Bool;
-    # An earlier lease has expired. The consumer should take no other message while it holds this one.
+    # Earlier leases have expired. While the consumer holds this message, it should take none but those of this reply, which are all marked.
+    # Below cluster level 10, the reply has only this one.
 
     ackCanWait @9 :Bool;
     # With `reportsBacklog`, from cluster level 10 on: nothing waits for the ack. The message has no group and is not `alone`, and its

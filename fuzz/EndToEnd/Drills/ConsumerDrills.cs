@@ -109,14 +109,20 @@ internal static class ConsumerDrills
         isSlow = false;
 
         await PublishAsync(queue, 1_000);
-        for (var crash = 0; crash < 3; crash++)
+        for (var crash = 0; ; crash++)
         {
-            await Expect.WithinAsync(60, WhenPoisonedAsync());
+            await Expect.WithinAsync(60, WhenPoisonedOrDoneAsync());
+            if (!isPoisoned)
+            {
+                break;
+            }
+
+            // Two crashes make suspects. Nine more halve half of 1,024 down to one, and the last is its attempt.
+            Expect.That(crash < 12);
             Expect.That(crash > 0 || (await queue.StatsAsync()).Leased > 100);
             Restart();
         }
 
-        await Expect.UntilAsync(60, async () => await queue.StatsAsync() is { Ready: 0, Leased: 0 });
         Expect.Same([poison], await queue.ScanAsync().Select(static dead => dead.Offset).ToListAsync());
         await worker.StopAsync();
 
@@ -129,9 +135,9 @@ internal static class ConsumerDrills
         }
 
         // It looks often, so that the process dies before it gives its prefetched messages back.
-        async Task WhenPoisonedAsync()
+        async Task WhenPoisonedOrDoneAsync()
         {
-            while (!isPoisoned)
+            while (!isPoisoned && await queue.StatsAsync() is not { Ready: 0, Leased: 0 })
             {
                 await Task.Delay(10);
             }

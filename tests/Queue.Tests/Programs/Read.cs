@@ -70,7 +70,9 @@ internal sealed class Read(string text, Func<Model, QueueQuery> query) : Step<Re
         var early = answer.Entries.Select(entry => queue.Times[(int)entry.Offset]).Where(time => time + 1_000 > query.Since);
         var since = early.Append(query.Since).Min();
         var wanted = queue.Messages.FindAll(one =>
-            one.Offset >= query.From && queue.Times[(int)one.Offset] >= since && (!query.DeadOnly || one.State == MessageState.Dead)
+            one.Offset >= query.From
+            && queue.Times[(int)one.Offset] >= since
+            && (query.DeadOnly ? one.State == MessageState.Dead : !model.IsOverdue(one))
         );
         Assert.Equal(
             wanted.Take(query.Count).Select(one => (one.Offset, one.State, one.Attempts, one.Priority, Crc32C.Of(one.Payload))),

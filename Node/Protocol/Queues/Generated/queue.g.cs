@@ -782,6 +782,7 @@ internal static class Command
             /// What else the consumer holds. 0: it does not say; 1: nothing until these leases end; 2: nothing yet; 3: other leases. From cluster
             /// level 2 on, a message whose lease has expired is leased alone to a consumer that says it. A lease that was not alone is no attempt
             /// if it expires. From level 9 on, only a second expiry isolates a message, and 4 means 1 if no ready message is left, and otherwise 2.
+            /// From level 10 on, isolated messages are leased several at a time, and each further expiry halves their number.
             /// </summary>
             public byte Sharing => _raw.GetUInt8(36);
 
@@ -857,6 +858,7 @@ internal static class Command
             /// What else the consumer holds. 0: it does not say; 1: nothing until these leases end; 2: nothing yet; 3: other leases. From cluster
             /// level 2 on, a message whose lease has expired is leased alone to a consumer that says it. A lease that was not alone is no attempt
             /// if it expires. From level 9 on, only a second expiry isolates a message, and 4 means 1 if no ready message is left, and otherwise 2.
+            /// From level 10 on, isolated messages are leased several at a time, and each further expiry halves their number.
             /// </summary>
             public byte Sharing
             {
@@ -5428,7 +5430,10 @@ internal static class Reply
             /// <summary>Payload and headers are left out, because they have more than 256 KiB. A scan from the offset returns them.</summary>
             public bool Large => _raw.GetBool(200);
 
-            /// <summary>An earlier lease has expired. The consumer should take no other message while it holds this one.</summary>
+            /// <summary>
+            /// Earlier leases have expired. While the consumer holds this message, it should take none but those of this reply, which are all marked.
+            /// Below cluster level 10, the reply has only this one.
+            /// </summary>
             public bool Alone => _raw.GetBool(201);
 
             /// <summary>
@@ -5548,7 +5553,10 @@ internal static class Reply
                 set => _raw.SetBool(200, value);
             }
 
-            /// <summary>An earlier lease has expired. The consumer should take no other message while it holds this one.</summary>
+            /// <summary>
+            /// Earlier leases have expired. While the consumer holds this message, it should take none but those of this reply, which are all marked.
+            /// Below cluster level 10, the reply has only this one.
+            /// </summary>
             public bool Alone
             {
                 get => _raw.GetBool(201);
