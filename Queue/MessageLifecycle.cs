@@ -144,7 +144,7 @@ internal sealed class MessageLifecycle(QueueState owner)
         foreach (var slot in slots)
         {
             var tries = _messages.TriesOf(slot);
-            Invariant.Check(tries.Mark == LeaseMark.Suspect && owner.Level >= Protocol.FeatureLevel.SuspectCohorts);
+            Invariant.Check(tries.Mark == LeaseMark.Suspect);
             _messages.Unseal(slot);
             _messages.SetTries(slot, tries with { Halvings = Cohort.HalvingsOf(slots.Length) });
             _messages.Seal(slot);
