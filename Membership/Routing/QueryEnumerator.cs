@@ -102,10 +102,13 @@ public struct QueryEnumerator
                 return false;
             }
 
-            key = _isInNumbers ? key.Twin! : key;
-            if (_isInNumbers && !_filter!.Includes(key))
+            if (_isInNumbers)
             {
-                return false;
+                key = key.Twin!;
+                if (!_filter!.Includes(key))
+                {
+                    return false;
+                }
             }
         }
 

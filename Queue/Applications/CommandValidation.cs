@@ -51,8 +51,15 @@ internal static class CommandValidation
 
         var codec = (validator as IObjectMachine)?.Codec;
         var whole = level >= FeatureLevel.WholeValues && codec is not { HasOwnOptions: true, IsWhole: false } ? codec : null;
-        validator = whole?.ValidatorAt(level) ?? validator;
-        room = whole is null ? MachineLimits.BatchCommandsMax : room;
+        if (whole is null)
+        {
+            room = MachineLimits.BatchCommandsMax;
+        }
+        else
+        {
+            validator = whole.ValidatorAt(level);
+        }
+
         if (room == 0)
         {
             entry.Write([(byte)MachineStatus.OutboxFull]);
@@ -99,7 +106,11 @@ internal static class CommandValidation
     {
         var kind = MachineRequest.Read(request).Kind;
         var items = request[MachineRequest.Bytes..];
-        validator = validator is IObjectMachine { Codec: { IsWhole: true } codec } ? codec.ValidatorAt(level) : validator;
+        if (validator is IObjectMachine { Codec: { IsWhole: true } codec })
+        {
+            validator = codec.ValidatorAt(level);
+        }
+
         var verdicts = new List<byte>();
         while (verdicts.Count < MachineLimits.BatchCommandsMax && CommandTag.TryRead(kind, ref items, out var tag, out var command))
         {
