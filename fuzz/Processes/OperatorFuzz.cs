@@ -26,6 +26,7 @@ internal static class OperatorFuzz
             restarts,
             CrawlChaos.Command(ReportAsync),
             RollingUpgrade.Command(ReportAsync),
+            MixedMachines.Command(ReportAsync),
             ResumedStreams.Command(),
             RestoreStory.Command(ReportAsync),
             Story(
