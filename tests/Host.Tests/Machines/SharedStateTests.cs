@@ -158,6 +158,31 @@ public sealed class SharedStateTests
         Assert.Equal((false, 0), (StaticConstants.HasSeenChange, StaticConstants.Loads));
     }
 
+    [Fact]
+    public void The_types_of_a_JSON_machine_get_no_invented_value_and_their_shared_state_is_found_at_its_first_change()
+    {
+        var running = new Holding<Outside>();
+        var check = new SharedStateCheck(new("sum", static () => new Holding<Outside>()), running);
+        check.Probe();
+        check.Observe();
+        check.Verify();
+        Assert.Equal([0], Outside.Seen.Append(0).Distinct());
+
+        running.State.Count++;
+        Assert.Throws<MachineStoppedException>(check.Observe);
+    }
+
+    [Fact]
+    public void A_JSON_machine_whose_new_states_differ_shares_nothing()
+    {
+        var running = new Holding<Stamped>();
+        var check = new SharedStateCheck(new("sum", static () => new Holding<Stamped>()), running);
+        check.Probe();
+        running.State.Count++;
+
+        Assert.Null(Record.Exception(check.Observe) ?? Record.Exception(check.Verify));
+    }
+
     private static SharedStateCheck CheckOf(Type machine)
     {
         return new(new("sum", Create), Create());
@@ -168,6 +193,36 @@ public sealed class SharedStateTests
     private static Stored Counting(Books books) => new(books, static one => one.Count, static (one, json) => one.Count = json.GetInt64());
 
     private static SharedStateCheck CheckOf(Func<Stored> create, out Stored running) => new(new("sum", create), running = create());
+
+    private sealed class Holding<T> : Client.JsonMachine<T, int, int, int>
+        where T : new()
+    {
+        public override int Query(int query) => query;
+
+        protected override int Apply(int command) => command;
+    }
+
+    private sealed class Outside
+    {
+        private static readonly Books s_books = new();
+
+        private readonly Books _books = s_books;
+
+        public static List<long> Seen { get; } = [];
+
+        public long Count
+        {
+            get => _books.Count;
+            set => Seen.Add(_books.Count = value);
+        }
+    }
+
+    private sealed class Stamped
+    {
+        public Guid Id { get; set; } = Guid.NewGuid();
+
+        public long Count { get; set; }
+    }
 
     private sealed class Books
     {

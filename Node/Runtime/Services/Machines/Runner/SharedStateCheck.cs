@@ -41,6 +41,9 @@ internal sealed class SharedStateCheck
 
     // The state of a new instance; null if sharing cannot be checked.
     private State? _initial;
+
+    // The snapshot of a new JSON machine. Its digest is relative to a new state, so it hides what all new states share.
+    private readonly State? _initialObjects;
     private readonly int _savedBytesMax = InitialBytesMax;
     private readonly int _comparisonsMax;
     private int _entriesLeft;
@@ -61,14 +64,21 @@ internal sealed class SharedStateCheck
         _savedBytesMax = (2 * bytes) + GrownBytesMin;
         _comparisonsMax = ComparedBytesMax / Math.Max(1, bytes);
         _entriesLeft = Math.Min(EntriesMax, _comparisonsMax);
+        if (_initial is { Digest: not null } && IsJson && TrySave(running) is { IsLarge: false } objects)
+        {
+            _initialObjects = objects;
+        }
     }
 
     /// <summary>Whether nothing is checked, because a new instance has no digest (state hash) and a very large snapshot.</summary>
     public bool IsTooLarge { get; }
 
+    private bool IsJson => _running is IObjectMachine { Codec: not null };
+
     /// <summary>
     /// Looks for state in static fields and in objects that all instances are given, such as singleton services. Must be called first,
-    /// before a command changes that state.
+    /// before a command changes that state. A JSON machine is left to <see cref="Observe"/>, because loading a variant would run the
+    /// constructors and setters of its types on invented values.
     /// </summary>
     /// <exception cref="MachineStoppedException">The instances share state.</exception>
     public void Probe() => Check(FindsOutsideState);
@@ -98,7 +108,10 @@ internal sealed class SharedStateCheck
     /// time long after the start.
     /// </summary>
     /// <inheritdoc cref="Probe" path="/exception"/>
-    public void Verify() => Check(HasChanged);
+    public void Verify() =>
+        Check(second =>
+            HasChanged(second, _initial!, TryRead) || (_initialObjects is not null && HasChanged(second, _initialObjects, TrySave))
+        );
 
     private void Check(Func<IReplicatedMachine, bool> findsSharing)
     {
@@ -118,6 +131,11 @@ internal sealed class SharedStateCheck
         {
             // Two new instances have different digests, so digests cannot show sharing. The verification of snapshots reports that fault.
             _initial = null;
+            return false;
+        }
+
+        if (IsJson)
+        {
             return false;
         }
 
@@ -141,14 +159,14 @@ internal sealed class SharedStateCheck
         return false;
     }
 
-    private bool HasChanged(IReplicatedMachine second)
+    private bool HasChanged(IReplicatedMachine second, State initial, Func<IReplicatedMachine, State?> read)
     {
-        if (TryRead(second) is not { } fresh || fresh.Matches(_initial))
+        if (read(second) is not { } fresh || fresh.Matches(initial))
         {
             return false;
         }
 
-        if (_initial!.Digest is not null)
+        if (initial.Digest is not null)
         {
             return fresh.Digest is not null;
         }
@@ -158,11 +176,11 @@ internal sealed class SharedStateCheck
         var hasGrown =
             fresh.IsLarge
             || (
-                fresh.Saved.Length != _initial.Saved.Length
-                && fresh.LengthWithoutDigits != _initial.LengthWithoutDigits
-                && fresh.Matches(TryRead(_running))
+                fresh.Saved.Length != initial.Saved.Length
+                && fresh.LengthWithoutDigits != initial.LengthWithoutDigits
+                && fresh.Matches(read(_running))
             );
-        return hasGrown || (Load(second, _initial) && WithNew(third => _initial.Matches(TryRead(third))));
+        return hasGrown || (Load(second, initial) && WithNew(third => initial.Matches(read(third))));
     }
 
     /// <summary>
