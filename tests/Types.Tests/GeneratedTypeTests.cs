@@ -49,8 +49,8 @@ public sealed class GeneratedTypeTests
 
     private static string? FindProblem(Outcome outcome, TypeSpec type)
     {
-        // A machine's message is delivered whatever it loses, and so is an object of an abstract type, which another consumer may read.
-        var mayBeUnreadable = outcome.Sent is { Entrance: Entrance.Message or Entrance.Publish, Warnings.Count: > 0 };
+        // A machine's message or reply is sent whatever it loses, and so is an object of an abstract type, which another consumer may read.
+        var mayBeUnreadable = outcome.Sent is { Entrance: Entrance.Message or Entrance.Publish or Entrance.Reply, Warnings.Count: > 0 };
         return outcome switch
         {
             { Sent.HasInvented: true } or { Received.HasInvented: true } => "a constructor has got an invented argument",

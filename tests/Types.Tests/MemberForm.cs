@@ -156,6 +156,24 @@ internal sealed record MemberForm(string Name, string Declaration, string Assign
             Only = ValueForm.Text,
         },
         new(
+            "unstorable cache",
+            "[NoData] private readonly Dictionary<int, object> _cache# = []; public int P# { get; set; } public long Times#(int k) { _cache#.TryAdd(k, (long)k * P#); return (long)_cache#[k]; }",
+            "P# = $; Times#(3);",
+            "v.Times#(3)"
+        )
+        {
+            Only = ValueForm.Number,
+        },
+        new(
+            "scratch buffer",
+            "[NoData] private readonly System.IO.MemoryStream _other# = new(); public int P# { get; set; } public int Low#(int k) { _other#.SetLength(0); _other#.WriteByte((byte)P#); return _other#.GetBuffer()[0]; }",
+            "P# = $; Low#(0);",
+            "v.Low#(0)"
+        )
+        {
+            Only = ValueForm.Number,
+        },
+        new(
             "lazy",
             "[NoData] private readonly Lazy<int> _other# = new(() => 7); public int P# { get; set; } public int Sum# => P# + _other#.Value;",
             "P# = $;",
@@ -337,6 +355,19 @@ internal sealed record MemberForm(string Name, string Declaration, string Assign
         {
             Only = ValueForm.Number,
             IsWhole = false,
+        },
+        new("static variable", "public Role P# { get; set; } = new(\"none\");", "P# = Roles.Guest;", "v.P# == Roles.Guest")
+        {
+            Only = ValueForm.Number,
+        },
+        new(
+            "node",
+            "public System.Text.Json.Nodes.JsonNode? P# { get; set; }",
+            "P# = System.Text.Json.Nodes.JsonNode.Parse(\"{\\\"a\\\":1}\");",
+            "v.P#?[\"A\"] is null"
+        )
+        {
+            Only = ValueForm.Number,
         },
         new("hidden by new", "public Hides P# { get; set; } = new();", "((Hidden)P#).Size = $; P#.Size = 2;", "((Hidden)v.P#).Size")
         {

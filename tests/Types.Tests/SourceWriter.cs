@@ -31,7 +31,7 @@ internal sealed class SourceWriter(TypeSpec spec)
         public sealed class Helper { public static readonly List<int> None = []; public List<int> Items { get; } = []; }
         public sealed class Named : List<int> { public string? Name { get; set; } }
         public sealed class Role(string name) { public string Name { get; } = name; }
-        public static class Roles { public static readonly Role Admin = new("admin"); }
+        public static class Roles { public static readonly Role Admin = new("admin"); private static Role? s_guest; public static Role Guest => s_guest ??= new("guest"); }
         public class Hidden { public int Size { get; set; } public virtual int Level { get; set; } }
         public sealed class Hides : Hidden { public new int Size { get; set; } }
         public sealed class Overrides : Hidden { public override int Level { get; set; } }

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Text.Json;
 using Wetware.Client.Serialization;
 using Wetware.Client.Serialization.Code;
 using Wetware.Client.Serialization.Messages;
@@ -81,7 +80,11 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
             }
         );
 
-    private Calls Current => field ??= new(this, Contract with { Commands = Commands });
+    private Calls Current =>
+        field ??= new(this, Contract with { Commands = Commands, Replies = new EffectSerializer<TReply>(Types, JsonUse.Outcome, _log) });
+
+    /// <summary>A query has no effect, so a damaged answer is refused.</summary>
+    private Calls Queries => field ??= HasOwnOptions ? Earlier : new(this, Contract);
 
     private LoggedCommands<TCommand> Commands => field ??= new(Types.Lossless.SerializerOf<TCommand>(JsonUse.Request, _log));
 
@@ -98,7 +101,7 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
         calls.Apply(context, command, reply);
     }
 
-    public void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) => (HasOwnOptions ? Earlier : Current).Query(query, answer);
+    public void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) => Queries.Query(query, answer);
 
     public void Publish<T>(MachineContext context, string queue, T value, PublishOptions options)
     {
@@ -109,13 +112,13 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
         }
 
         // A type without metadata is a fault of this build, and not of the value, so it is not turned into a replicated result.
-        var serializer = Types.SerializerOf<T>(JsonUse.Effect, _log);
+        var serializer = new EffectSerializer<T>(Types, JsonUse.Effect, _log);
         var payload = new ArrayBufferWriter<byte>();
         try
         {
             if (HasOwnOptions || JudgesFields)
             {
-                SerializeEffect(serializer, value, payload);
+                serializer.Serialize(value, payload);
             }
             else
             {
@@ -130,7 +133,7 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
         try
         {
             context.HashesBytes = !TryHash("message", value, context.CommandNumber);
-            context.Enums = serializer.Whole?.Enums.Header;
+            context.Enums = serializer.Json.Whole?.Enums.Header;
             context.Publish(queue, payload.WrittenSpan, options);
         }
         finally
@@ -190,26 +193,6 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
         if (Declarations.Try<object>(() => _state.Load(input, digest: null)) is TState state)
         {
             _machine.Restore(state);
-        }
-    }
-
-    /// <summary>Writes a message as its declared type alone if that is the only way, as for a subclass with a cycle.</summary>
-    private void SerializeEffect<T>(JsonPayloadSerializer<T> serializer, T value, ArrayBufferWriter<byte> payload)
-    {
-        try
-        {
-            serializer.Serialize(value, payload);
-        }
-        catch (Exception failure) when (!HasOwnOptions && failure is not OutOfMemoryException)
-        {
-            if (Declarations.Try(() => JsonSerializer.SerializeToUtf8Bytes(value, Types.TypeOf<T>())) is not { } plain)
-            {
-                throw;
-            }
-
-            payload.ResetWrittenCount();
-            payload.Write(plain);
-            _log.Warn($"a message is published with only the members of its declared types, because {MessageJson.Explain(failure)}");
         }
     }
 

@@ -122,7 +122,15 @@ public sealed class RemoteMachine<TCommand, TQuery, TReply> : IRemoteMachine<TCo
             IsTyped = TypedPayloads.JsonOf(_contract.Commands) is not null,
         };
         stop.ThrowIfCancellationRequested();
-        return Read(call, await _machine.SendAsync(call, isStale: false, stop).ConfigureAwait(false), reader);
+        var status = await _machine.SendAsync(call, isStale: false, stop).ConfigureAwait(false);
+        try
+        {
+            return Read(call, status, reader);
+        }
+        catch (FormatException failure) when (TypedPayloads.JsonOf(_contract.Replies) is not null)
+        {
+            throw new FormatException($"the command took effect, but its reply cannot be read: {failure.Message}", failure);
+        }
     }
 
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]

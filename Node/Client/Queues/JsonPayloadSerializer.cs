@@ -27,7 +27,7 @@ public sealed class JsonPayloadSerializer<T>(JsonTypeInfo<T> type) : IPayloadSer
     /// <summary>Is told of what values lose.</summary>
     internal LossLog? Log { get; init; }
 
-    private bool IsCall => Use is JsonUse.Request or JsonUse.Reply;
+    private bool IsCall => Use is JsonUse.Request or JsonUse.Reply or JsonUse.Outcome;
 
     /// <inheritdoc/>
     public void Serialize(T value, IBufferWriter<byte> output)
@@ -68,7 +68,7 @@ public sealed class JsonPayloadSerializer<T>(JsonTypeInfo<T> type) : IPayloadSer
     private void Report(Loss[] losses)
     {
         var isStrict = Use != JsonUse.Reply && Log is { IsStrict: true };
-        if (Use != JsonUse.Effect && Array.Find(losses, one => MessageJson.IsRefused(one, isStrict)) is { } refused)
+        if (Use is not (JsonUse.Effect or JsonUse.Outcome) && Array.Find(losses, one => one.RefusesMessage(isStrict)) is { } refused)
         {
             throw MessageJson.Refuse(refused);
         }

@@ -9,8 +9,11 @@ internal enum JsonUse
     /// <summary>A machine's command or query.</summary>
     Request,
 
-    /// <summary>A machine's reply. It can be null.</summary>
+    /// <summary>A machine's reply, as a caller reads it or as it answers a query. It can be null.</summary>
     Reply,
+
+    /// <summary>The reply to a command. The command has taken effect, so its reply is not refused for what it loses.</summary>
+    Outcome,
 
     /// <summary>A message that a machine publishes. Its state has changed already, so it is not refused for what it loses.</summary>
     Effect,

@@ -93,7 +93,7 @@ internal sealed class PayloadJson
         }
     }
 
-    /// <summary>Returns the serializers of a machine. The strict option does not refuse a reply, whose command has taken effect.</summary>
+    /// <summary>Returns the serializers of a machine.</summary>
     /// <inheritdoc cref="TypeOf" path="/exception"/>
     public MachineContract<TCommand, TQuery, TReply> ContractOf<TCommand, TQuery, TReply>(string name, LossLog? log = null) =>
         new(

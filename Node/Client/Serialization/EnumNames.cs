@@ -11,6 +11,9 @@ namespace Wetware.Client.Serialization;
 /// </remarks>
 internal sealed class EnumNames
 {
+    /// <summary>The table in which a snapshot lists the subclasses of its writer. Release 0.8 takes it for an unknown enum.</summary>
+    private const string Classes = "$type";
+
     private readonly Dictionary<string, (string Name, decimal Number)[]> _written = new(StringComparer.Ordinal);
     private readonly Dictionary<(Type, decimal), decimal> _translated = [];
     private readonly HashSet<string> _known;
@@ -20,7 +23,11 @@ internal sealed class EnumNames
     /// <exception cref="FormatException">The text is malformed.</exception>
     public EnumNames(string text, IEnumerable<Shape> own)
     {
-        _known = [.. own.Where(static one => one.Type.IsEnum).SelectMany(static one => new[] { one.Type.Name, one.Type.FullName! })];
+        _known =
+        [
+            Classes,
+            .. own.Where(static one => one.Type.IsEnum).SelectMany(static one => new[] { one.Type.Name, one.Type.FullName! }),
+        ];
         foreach (var table in text.Split(';', StringSplitOptions.RemoveEmptyEntries))
         {
             var parts = table.Split(':', 2);
@@ -38,7 +45,7 @@ internal sealed class EnumNames
     public static IEnumerable<Type> Among(IEnumerable<Shape> shapes) =>
         from shape in shapes
         where shape.Type.IsEnum && Declarations.IsOfApplication(shape.Type) && !shape.Type.IsDefined(typeof(FlagsAttribute), inherit: false)
-        where Declarations.Try(() => JsonSerializer.Serialize(Declarations.DefaultOf(shape.Type), shape.Info!)) == "0"
+        where shape.TextOf(Declarations.DefaultOf(shape.Type)) == "0"
         select shape.Type;
 
     /// <summary>Whether a converter is that of System.Text.Json for the names of an enum, which reads numbers too.</summary>
@@ -57,6 +64,13 @@ internal sealed class EnumNames
                 .SelectMany(static same => same.Select(type => $"{(same.Skip(1).Any() ? type.FullName : type.Name)}:{Describe(type)}"))
                 .Order(StringComparer.Ordinal)
         );
+
+    /// <summary>The further table with the subclasses among some shapes; empty if there are none.</summary>
+    public static string DescribeClasses(IEnumerable<Shape> shapes)
+    {
+        var names = shapes.SelectMany(static one => one.Derived).Select(static one => ClassNameOf(one.DerivedType)).Distinct().ToArray();
+        return names.Length == 0 ? "" : $";{Classes}:{string.Join(',', names)}";
+    }
 
     public static string Describe(Type type)
     {
@@ -83,6 +97,12 @@ internal sealed class EnumNames
 
         return own;
     }
+
+    /// <summary>Whether the writer has listed a class among its subclasses.</summary>
+    public bool Lists(Type type) => _written.TryGetValue(Classes, out var all) && Array.Exists(all, one => one.Name == ClassNameOf(type));
+
+    /// <summary>Its full name, without type arguments.</summary>
+    private static string ClassNameOf(Type type) => type.ToString().Split('[')[0];
 
     private static decimal ParseNumber(string text) =>
         decimal.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out var number) && Math.Abs(number) <= ulong.MaxValue

@@ -2,7 +2,9 @@ using System.Collections;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Wetware.Client.Serialization.Code;
+using Wetware.Client.Serialization.Released;
 
 namespace Wetware.Client.Serialization;
 
@@ -24,16 +26,24 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
     /// <summary>The most items of a computed sequence that are compared, because it may have no end.</summary>
     private const int ComputedItemsMax = 4_096;
 
+    private const string KeepComparer =
+        "declare the member as a set or a dictionary, without a read-only wrapper, and give the comparer to the initial value "
+        + "of a property that is no constructor's parameter";
+
     private readonly Dictionary<object, object> _copies = new(ReferenceEqualityComparer.Instance);
     private readonly HashSet<object> _seenCopies = new(ReferenceEqualityComparer.Instance);
 
     /// <summary>Returns the differences, with one for each member and kind.</summary>
     public Loss[] Compare(Shape declared, object? value, object? copy)
     {
-        (value, copy) = (Items.IsUnassigned(value) ? null : value, Items.IsUnassigned(copy) ? null : copy);
-        if (value is null || copy is null || ReferenceEquals(value, copy))
+        if (value is null || copy is null || Items.IsUnassigned(value) || Items.IsUnassigned(copy))
         {
-            return ReferenceEquals(value, copy) ? [] : [Loss.OfValue(declared)];
+            return IsAbsent(value) == IsAbsent(copy) ? [] : [Loss.OfValue(declared)];
+        }
+
+        if (ReferenceEquals(value, copy))
+        {
+            return [];
         }
 
         if (declared.Kind == ShapeKind.Leaf)
@@ -87,16 +97,16 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
             return first.Length == 0 ? second : first;
         }
 
-        return [.. first.Concat(second).DistinctBy(static loss => (loss.Kind, loss.Member, loss.Problem))];
+        return [.. first.Concat(second).DistinctBy(static loss => (loss.Kind, loss.Member, loss.Problem, loss.WasTolerated))];
     }
 
     private static Loss[] In(string step, Loss[] losses) => losses.Length == 0 ? losses : Array.ConvertAll(losses, loss => loss.In(step));
 
+    private static bool IsAbsent(object? value) => value is null || Items.IsUnassigned(value);
+
     private static bool IsDamage(Loss loss) => loss.Kind == LossKind.Damage;
 
     private static bool IsSplit(Loss loss) => loss.Kind == LossKind.Identity;
-
-    private static string? TextOf(Shape shape, object? value) => Declarations.Try(() => JsonSerializer.Serialize(value, shape.Info!));
 
     private Loss[] CompareLeaves(Shape shape, object value, object copy)
     {
@@ -124,7 +134,18 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
             return CompareConverted(value, copy);
         }
 
-        return TextOf(shape, value) is { } text && text == TextOf(shape, copy) ? [] : [Loss.OfValue(shape)];
+        if (shape.TextOf(value) is not { } text || text != shape.TextOf(copy))
+        {
+            return [Loss.OfValue(shape)];
+        }
+
+        const string Remedy = "declare it as a JsonElement, or make it with JsonNodeOptions.PropertyNameCaseInsensitive";
+        return value is JsonNode node && MatchesCase(node)
+            ? [new(LossKind.Doubt, "would come back with names that ignore case", Remedy)]
+            : [];
+
+        static bool MatchesCase(JsonNode? node) =>
+            node is JsonArray items ? items.Any(MatchesCase) : node is JsonObject { Options: not { PropertyNameCaseInsensitive: true } };
     }
 
     private static Loss[] CompareConverted(object? value, object? copy) =>
@@ -132,18 +153,23 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
             ? []
             : [new(LossKind.Doubt, "is changed by its converter", "let the converter read and write all of it")];
 
-    /// <summary>Finds an object like <c>Roles.Admin</c>. If only its own class can make one, code surely compares it by reference.</summary>
-    private static Loss[] FindStatic(Shape shape, object value) =>
-        shape.Public.FindStatic(value) is { } field
-            ?
-            [
-                new(
-                    shape.IsCreatable || shape.Public.HasOwnEquals ? LossKind.Doubt : LossKind.Damage,
-                    $"is the static instance {Declarations.PathOf(field)}, and would come back as an unequal copy",
-                    $"make {shape.Name} a record, or {Loss.AddConverter} that returns the instance"
-                ),
-            ]
-            : [];
+    /// <summary>
+    /// Finds an object like <c>Roles.Admin</c>. If only its own class can make one, code surely compares it by reference. But a variable of
+    /// another class may only remember it.
+    /// </summary>
+    private static Loss[] FindStatic(Shape shape, object value)
+    {
+        if (shape.Public.FindStatic(value) is not { } field)
+        {
+            return [];
+        }
+
+        var isSingleton =
+            !shape.IsCreatable && !shape.Public.HasOwnEquals && (field.IsInitOnly || field.DeclaringType!.IsInstanceOfType(value));
+        var problem = $"is the static instance {Declarations.PathOf(field)}, and would come back as an unequal copy";
+        var remedy = $"make {shape.Name} a record, or {Loss.AddConverter} that returns the instance";
+        return [new(isSingleton ? LossKind.Damage : LossKind.Doubt, problem, remedy)];
+    }
 
     /// <summary>Compares what .NET declares without a converter, such as a <see cref="Random"/>, a delegate or a lock.</summary>
     private Loss[] CompareOpaque(Shape shape, object value, object copy)
@@ -164,16 +190,17 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
         {
             Delegate handler => handler.Method == ((Delegate)copy).Method,
             StringComparer => value.Equals(copy),
-            _ => value.Equals(copy) || Declarations.IsTool(shape.Type) || RawFields.AreEqual(value, copy) || ShowsTheSame(),
+            _ => value.Equals(copy) || Declarations.IsTool(shape.Type) || RawFields.AreEqual(value, copy),
         };
-        return isEqual ? [] : [Loss.OfValue(shape)];
+        if (isEqual)
+        {
+            return [];
+        }
 
-        // The capacity of a buffer is no data.
-        bool ShowsTheSame() =>
-            !shape.Type.IsValueType
-            && TextOf(shape, value) is not (null or "{}") and var text
-            && text == TextOf(shape, copy)
-            && value.ToString() == copy.ToString();
+        // The capacity of a buffer is no data. But an object that shows nothing can hide anything.
+        var text = shape.TextOf(value);
+        var looksEqual = Level9Tolerance.Covers(shape.Type) && text == shape.TextOf(copy) && value.ToString() == copy.ToString();
+        return looksEqual && text is not (null or "{}") ? [] : [Loss.OfValue(shape) with { WasTolerated = looksEqual }];
     }
 
     private Loss[] CompareObjects(Shape shape, object value, object copy)
@@ -181,7 +208,7 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
         // Equal fields can still make unequal objects, if Equals compares a part by reference, as a date does its time zone.
         var losses = Join(FindStatic(shape, value), CompareFields(shape, shape.Members, value, copy));
         return losses.Length == 0 && AreUnequal(shape, value, copy) && !shape.HasFieldsBeside(shape.Members)
-            ? [new(LossKind.Doubt, "would come back unequal to its original", $"{Loss.AddConverter} for {shape.Name}")]
+            ? [new(LossKind.Doubt, "would come back unequal to its original", $"{Loss.AddConverter} for {shape.Spelling}")]
             : losses;
     }
 
@@ -239,11 +266,17 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
             // OnDeserialized fills a collection for each object, even if two copies of a struct have shared one.
             var isStamped =
                 shape.IsStamped(member.Field) || (member.Field is { } field && shape.IsRebuilt(field) && Array.TrueForAll(found, IsSplit));
-            losses = Join(losses, Array.ConvertAll(found, loss => (isStamped ? Stamped(loss) : loss).In(member)));
+            losses = Join(losses, Array.ConvertAll(found, loss => Within(shape, member, isStamped ? Stamped(loss) : loss)));
         }
 
         return unexplained is null ? losses : Join(losses, Explain(shape, unexplained, value, copy));
     }
+
+    private static Loss Within(Shape shape, Member member, Loss loss) =>
+        loss.In(member) with
+        {
+            WasTolerated = loss.WasTolerated || Level9Tolerance.Covers(shape, member),
+        };
 
     private static Loss Stamped(Loss loss) =>
         loss with
@@ -313,8 +346,8 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
         var type = shape.Of(field.FieldType);
         var remedy =
             type.Kind == ShapeKind.Opaque && !Declarations.IsTool(type.Type)
-                ? $"keep it in a public auto-property, and {Loss.AddConverter} for {type.Name}"
-                : $"keep it in a public auto-property, or {Loss.AddConverter} for {shape.Name}";
+                ? $"keep it in a public auto-property, and {Loss.AddConverter} for {type.Spelling}"
+                : $"keep it in a public auto-property, or {Loss.AddConverter} for {shape.Spelling}";
 
         // If JSON has the member, and the loss is deeper within, then so is the remedy.
         var isWithin = found.Member is not null && member.Property is not null;
@@ -336,14 +369,12 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
 
         var ignore = Declarations.IsEvent(field) ? "[field: JsonIgnore]" : "[JsonIgnore]";
         var exemption = member.Property is null ? $". If it holds no data, mark {Declarations.MemberOf(field)} with {ignore}" : "";
-        return (
-            isWithin
-                ? found with
-                {
-                    Kind = kind,
-                }
-                : new Loss(kind, "would come back with another value", remedy + exemption) { Path = found.Path }
-        ).In(member);
+        if (!isWithin)
+        {
+            found = found with { Problem = "would come back with another value", Remedy = remedy + exemption, Member = null };
+        }
+
+        return Within(shape, member, found with { Kind = kind });
     }
 
     private FieldComparison Nested() => new(skips, questionsLeft - 1);
@@ -390,11 +421,17 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
 
         // A list in the place of a set would take duplicates, and a dictionary in the place of a sorted one would not stay sorted.
         var canChange = Declarations.Is(declared.Type, typeof(ICollection<>), typeof(ISet<>), typeof(IDictionary<,>));
-        if (!Comparers.AreAlike(Comparers.Of(declared, Items.Unwrap(value)), Comparers.Of(declared, Items.Unwrap(copy))))
+        var hasComparer = Comparers.AreAlike(Comparers.Of(declared, Items.Unwrap(value)), Comparers.Of(declared, Items.Unwrap(copy)));
+        if (Array.Exists(losses, IsDamage) && !IsUnordered(copy) && IsReordered(declared, value, copy))
         {
-            const string Remedy =
-                "declare the member as a set or a dictionary, without a read-only wrapper, and give the comparer to the initial value";
-            losses = Join(losses, [new(LossKind.Comparer, "would come back with another comparer", Remedy)]);
+            // The items differ only because they have changed places, so no remedy for an item would help.
+            var remedy = hasComparer ? $"{Loss.AddConverter} for {declared.Spelling}" : KeepComparer;
+            return [new(LossKind.Damage, "would come back in another order", remedy)];
+        }
+
+        if (!hasComparer)
+        {
+            losses = Join(losses, [new(LossKind.Comparer, "would come back with another comparer", KeepComparer)]);
         }
         else if (canChange && actual.ComparerProperty?.PropertyType != declared.Of(copy.GetType()).ComparerProperty?.PropertyType)
         {
@@ -412,6 +449,17 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
             losses,
             [.. actual.OwnValues.Select(static own => new Loss(LossKind.Doubt, "is not among the items of its collection", Move).In(own))]
         );
+    }
+
+    private static bool IsUnordered(object items) => items.GetType().Name is "ImmutableHashSet`1" or "ConcurrentBag`1";
+
+    private static bool IsReordered(Shape shape, object value, object copy)
+    {
+        var (items, copies) = (TextsOf(value), TextsOf(copy));
+        return !items.SequenceEqual(copies) && items.Order(StringComparer.Ordinal).SequenceEqual(copies.Order(StringComparer.Ordinal));
+
+        string?[] TextsOf(object all) =>
+            shape.Key is null ? [.. ((IEnumerable)all).Cast<object?>().Select(one => shape.Item.TextOf(one))] : [];
     }
 
     /// <summary>The JSON of a collection class has only its items. The private fields that hold those are not compared again.</summary>
@@ -435,7 +483,6 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
 
     private Loss[] CompareItems(Shape shape, object value, object copy)
     {
-        var isUnordered = copy.GetType().Name is "ImmutableHashSet`1" or "ConcurrentBag`1";
         var items = Read(value);
         var copies = Read(copy);
         if (items.Length != copies.Length)
@@ -454,7 +501,7 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
         object?[] Read(object collection)
         {
             var all = ((IEnumerable)collection).Cast<object?>();
-            return [.. isUnordered ? all.OrderBy(one => TextOf(shape.Item, one), StringComparer.Ordinal) : all];
+            return [.. IsUnordered(copy) ? all.OrderBy(one => shape.Item.TextOf(one), StringComparer.Ordinal) : all];
         }
     }
 

@@ -156,7 +156,7 @@ internal sealed class Layout(Shape shape)
                 ShapeKind.Object or ShapeKind.Dictionary => JsonTokenType.StartObject,
                 ShapeKind.Collection => JsonTokenType.StartArray,
                 _ when type.HasConverter || type.Kind != ShapeKind.Leaf => JsonTokenType.String,
-                _ => TextOf(type, Declarations.DefaultOf(type.Type)) switch
+                _ => type.TextOf(Declarations.DefaultOf(type.Type)) switch
                 {
                     "false" => JsonTokenType.True,
                     "0" => JsonTokenType.Number,
@@ -170,14 +170,12 @@ internal sealed class Layout(Shape shape)
             var type = owner.Of(member.StoredType);
             return
                 !type.InMessages().Exists(static one => IsTime(one.Type))
-                && owner.Initial.ConstantOf(member, (one, other) => TextOf(type, one) == TextOf(type, other)) is { } initial
-                ? TextOf(type, initial)
+                && owner.Initial.ConstantOf(member, (one, other) => type.TextOf(one) == type.TextOf(other)) is { } initial
+                ? type.TextOf(initial)
                 : null;
         }
 
         private static bool IsTime(Type type) =>
             type.Name is nameof(DateTime) or nameof(DateTimeOffset) or nameof(DateOnly) or nameof(TimeOnly);
-
-        private static string? TextOf(Shape type, object? value) => Declarations.Try(() => JsonSerializer.Serialize(value, type.Info!));
     }
 }

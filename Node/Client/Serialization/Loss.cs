@@ -1,3 +1,5 @@
+using Wetware.Client.Serialization.Code;
+
 namespace Wetware.Client.Serialization;
 
 /// <summary>What a value would lose on its way through JSON.</summary>
@@ -14,23 +16,33 @@ internal sealed record Loss(LossKind Kind, string Problem, string Remedy)
     /// <summary>The innermost member. A tree has one member at many paths, and it is reported once.</summary>
     public Member? Member { get; init; }
 
+    /// <summary>Whether release 0.8 has let it pass. Unless it is <see cref="LossKind.Damage"/>, it is then only a warning.</summary>
+    public bool WasTolerated { get; init; }
+
+    /// <summary>Whether it refuses a snapshot. A private field is data there, because Apply may read it, and the log is dropped.</summary>
+    public bool RefusesSnapshot => Kind == LossKind.Damage || (Kind != LossKind.Doubt && !WasTolerated);
+
     public static Loss OfValue(Shape shape) =>
         new(
             LossKind.Damage,
             "would come back with another value",
             shape.Kind == ShapeKind.Opaque
-                ? $"{AddConverter} for {shape.Name}"
+                ? $"{AddConverter} for {shape.Spelling}"
                 : $"make it a public auto-property that no constructor changes, or {AddConverter} for its class"
         );
 
     public static Loss OfSubclass(Type actual, Shape declared) =>
         new(
             LossKind.Subclass,
-            $"is a {actual.Name}, and would not come back as one",
+            $"is a {Declarations.SpellingOf(actual)}, and would not come back as one",
             declared.IsApplicationObject && declared.Of(actual).IsApplicationObject
-                ? $"register it with AddJsonSubclass<{declared.Name}, {actual.Name.Split('`')[0]}>(name), and list it in the JsonSerializerContext if there is one"
-                : $"declare the member with its own type, or {AddConverter} for {declared.Name}"
+                ? $"register it with AddJsonSubclass<{declared.Spelling}, {Declarations.SpellingOf(actual)}>(name), and list it in the JsonSerializerContext if there is one"
+                : $"declare the member with its own type, or {AddConverter} for {declared.Spelling}"
         );
+
+    /// <summary>Whether a loss refuses a message, a command or a query, or its answer. The others are warnings.</summary>
+    public bool RefusesMessage(bool isStrict) =>
+        Kind == LossKind.Damage || (isStrict && !WasTolerated && Kind is LossKind.Subclass or LossKind.Text or LossKind.PrivateValue);
 
     /// <summary>Starts the path with the name of the type of the whole value.</summary>
     public Loss In(Shape root) => In(root.Name.Split('[')[0]);

@@ -97,7 +97,7 @@ internal abstract class Migration(EnumNames enums)
             return declared;
         }
 
-        switch (subclasses.Find(name, json))
+        switch (subclasses.Find(name, json, enums.Lists))
         {
             case { TypeDiscriminator: int number } found:
                 Output.WriteNumber(subclasses.Discriminator, number);

@@ -44,12 +44,21 @@ internal sealed class PublicMembers(Shape shape, Shapes all)
             || shape.Type.IsAbstract
             || Declarations.MethodsOf(shape.Type).Any(static one => one.Name == "op_Equality")
                 ? []
-                : [.. all.StaticsOf(shape.Type)];
+                : [.. all.StaticsOf(shape.Type).Where(CanRead).OrderByDescending(static one => one.IsInitOnly)];
 
-    private object?[] StaticValues => field ??= Array.ConvertAll(StaticFields, static one => Declarations.Try(() => one.GetValue(null)));
+    /// <summary>Returns the static field that holds an object now; null if there is none.</summary>
+    public FieldInfo? FindStatic(object value)
+    {
+        foreach (var field in StaticFields)
+        {
+            if (ReferenceEquals(field.GetValue(null), value))
+            {
+                return field;
+            }
+        }
 
-    /// <summary>Returns the static field that holds an object; null if there is none.</summary>
-    public FieldInfo? FindStatic(object value) => IndexOfStatic(value) is >= 0 and var at ? StaticFields[at] : null;
+        return null;
+    }
 
     /// <summary>Called for each object that is written as this type.</summary>
     public void Observe(object value)
@@ -103,6 +112,9 @@ internal sealed class PublicMembers(Shape shape, Shapes all)
         }
     }
 
+    /// <summary>The static constructor of its class may throw.</summary>
+    private static bool CanRead(FieldInfo field) => Declarations.Try(() => field.GetValue(null) ?? field) is not null;
+
     private static Func<object, object?> CallerOf(MethodInfo method) => owner => method.Invoke(owner, null);
 
     private bool IsQuestion(MethodInfo method)
@@ -145,16 +157,5 @@ internal sealed class PublicMembers(Shape shape, Shapes all)
             && shape.Of(method.ReturnType).Kind == ShapeKind.Leaf
             && !Array.Exists(code, static one => one.Code == OpCodes.Callvirt || one.Code == OpCodes.Newobj)
             && new MethodEffects(shape.Type, code) is { Writes.Count: 0, Calls.Count: 0 };
-    }
-
-    private int IndexOfStatic(object value)
-    {
-        var at = StaticValues.Length - 1;
-        while (at >= 0 && !ReferenceEquals(StaticValues[at], value))
-        {
-            at--;
-        }
-
-        return at;
     }
 }

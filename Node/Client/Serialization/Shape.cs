@@ -34,6 +34,9 @@ internal sealed class Shape
 
     public string Name => Type.Name.Split('`')[0];
 
+    /// <inheritdoc cref="Declarations.SpellingOf"/>
+    public string Spelling => Declarations.SpellingOf(Type);
+
     /// <summary>Its unchanged contract; null if System.Text.Json has none.</summary>
     public JsonTypeInfo? Info { get; }
 
@@ -144,6 +147,9 @@ internal sealed class Shape
     private MethodEffects Callback => field ??= new(Type, Declarations.CallbackOf(Type));
 
     public Shape Of(Type type) => type == Type ? this : _all.Of(type);
+
+    /// <summary>The JSON of a value under its unchanged contract; null if that cannot write it.</summary>
+    public string? TextOf(object? value) => Declarations.Try(() => JsonSerializer.Serialize(value, Info!));
 
     /// <summary>The shapes that a message of this type can contain, this one first.</summary>
     public List<Shape> InMessages() => Reach(static shape => shape.MessageParts());

@@ -37,7 +37,7 @@ internal sealed class Shapes(JsonSerializerOptions options, JsonRegistrations re
             .Where(one => one != type && one.IsAssignableTo(type))
             .Select(Of);
 
-    /// <summary>The static read-only fields that can hold an object of a class, in the assembly of the class and in that of the program.</summary>
+    /// <summary>The static fields that can hold an object of a class, in the assembly of the class and in that of the program.</summary>
     public IEnumerable<FieldInfo> StaticsOf(Type type)
     {
         var all = new[] { type.Assembly, Assembly.GetEntryAssembly() }
@@ -45,7 +45,7 @@ internal sealed class Shapes(JsonSerializerOptions options, JsonRegistrations re
             .Distinct()
             .Select(assembly => _statics.GetOrAdd(assembly, FindStatics));
         return all.SelectMany(statics => Declarations.LineageOf(type).SelectMany(one => statics[one]))
-            .Union(Declarations.LineageOf(type).SelectMany(Declarations.ConstantsOf).Where(one => type.IsAssignableTo(one.FieldType)));
+            .Union(Declarations.LineageOf(type).SelectMany(Declarations.StaticsOf).Where(one => type.IsAssignableTo(one.FieldType)));
     }
 
     public void CountSurprise() => Interlocked.Increment(ref _surprises);
@@ -55,6 +55,6 @@ internal sealed class Shapes(JsonSerializerOptions options, JsonRegistrations re
     private ILookup<Type, FieldInfo> FindStatics(Assembly assembly) =>
         TypesOf(assembly)
             .Where(static one => !one.ContainsGenericParameters)
-            .SelectMany(Declarations.ConstantsOf)
+            .SelectMany(Declarations.StaticsOf)
             .ToLookup(static one => one.FieldType);
 }

@@ -10,7 +10,9 @@ namespace Wetware.Client.Serialization;
 /// </summary>
 /// <remarks>
 /// A subclass has the name that the application has given it, or else that of its class. If Orders.Created and Bills.Created would both be
-/// "Created", they are written with their full names. Each is read under all its names, so a new namesake strands nothing that is stored.
+/// "Created", they are written with their full names. Release 0.8 reads them under no other name.
+/// Each is read under all its names. So a "Created" from before Bills.Created was added is the class that its snapshot lists, or else the
+/// one that has its members.
 /// </remarks>
 internal sealed class Subclasses
 {
@@ -72,8 +74,11 @@ internal sealed class Subclasses
     }
 
     /// <summary>Returns the subclass that an object's JSON names by any of its names; null if there is none.</summary>
-    /// <exception cref="JsonException">Several have that name, and the members of the JSON do not tell them apart.</exception>
-    public JsonDerivedType? Find(string name, JsonElement json)
+    /// <param name="name">The name.</param>
+    /// <param name="json">The object.</param>
+    /// <param name="wasKnown">Whether the writer had a class, if it has listed its classes.</param>
+    /// <exception cref="JsonException">Several have that name, and neither the writer's list nor the members tell them apart.</exception>
+    public JsonDerivedType? Find(string name, JsonElement json, Predicate<Type>? wasKnown = null)
     {
         if (Array.Find(All, one => $"{one.TypeDiscriminator}" == name) is { DerivedType: not null } exact)
         {
@@ -82,12 +87,17 @@ internal sealed class Subclasses
 
         // Newtonsoft.Json adds the assembly after a comma.
         var same = Array.FindAll(All, one => one.TypeDiscriminator is not null && IsNameOf(one.DerivedType, name));
+        if (same.Length > 1 && wasKnown is not null && Array.FindAll(same, one => wasKnown(one.DerivedType)) is [var known])
+        {
+            return known;
+        }
+
         var fitting = same.Length > 1 ? Array.FindAll(same, one => HasMembersOf(json, _base.Of(one.DerivedType))) : same;
         if (same.Length > 1 && fitting.Length != 1)
         {
             throw new JsonException(
                 $"'{name}' could be {string.Join(" or ", same.Select(static one => one.DerivedType.FullName))}; "
-                    + $"register the older one with AddJsonSubclass<{_base.Name}, T>(\"{name}\")"
+                    + $"register the older one with AddJsonSubclass<{_base.Spelling}, T>(\"{name}\")"
             );
         }
 

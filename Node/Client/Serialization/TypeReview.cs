@@ -83,7 +83,7 @@ internal static class TypeReview
         from shape in all
         from same in shape.Subclasses.Namesakes.GroupBy(static one => one.Name)
         select $"{string.Join(" and ", same.Select(static one => one.FullName))} are stored with their full names, because both are called {same.Key}; "
-            + $"give each a stable name with AddJsonSubclass<{shape.Name}, T>, and the older one the name \"{same.Key}\"";
+            + $"give each a stable name with AddJsonSubclass<{shape.Spelling}, T>, and the older one the name \"{same.Key}\"";
 
     /// <exception cref="InvalidOperationException">A JSON machine has a field beside its state that can change.</exception>
     [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = Declarations.Unchecked)]
@@ -160,8 +160,9 @@ internal static class TypeReview
         {
             { Kind: ShapeKind.Any } => "has the type object, so it comes back as a JsonElement; declare its real type, or JsonElement",
             { IsReadable: false, IsApplicationObject: true } item =>
-                $"has the type {item.Name}, which has no known subclass; register one with AddJsonSubclass",
-            { IsReadable: false } item => $"has the type {item.Name}, which JSON cannot read; {Loss.AddConverter} for it",
+                $"has the type {item.Spelling}, which has no known subclass; register one with AddJsonSubclass",
+            { IsReadable: false } item =>
+                $"has the type {(shape.IsReadable ? item : shape).Spelling}, which JSON cannot read; {Loss.AddConverter} for it",
             _ => null,
         };
     }

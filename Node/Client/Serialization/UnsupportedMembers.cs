@@ -1,6 +1,5 @@
 using System.Collections;
 using System.Diagnostics;
-using System.Text.Json;
 using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization;
@@ -35,6 +34,10 @@ internal sealed class UnsupportedMembers(
             Items.StoredSurrogateOf
         ).Find(shape, value);
 
+    /// <summary>Finds the member of a message that refers back to an object which contains it; null if there is none.</summary>
+    public static Loss? CycleIn(Shape shape, object? value) =>
+        Declarations.Try(() => FindCycle(shape, value, [], new(ReferenceEqualityComparer.Instance)));
+
     /// <summary>The loss for any other exception.</summary>
     public static Loss Unreadable(Exception failure)
     {
@@ -68,7 +71,7 @@ internal sealed class UnsupportedMembers(
     private static Loss Unwritable(Shape keys) =>
         new(
             LossKind.Damage,
-            $"has keys of the type {keys.Name}, which JSON cannot write",
+            $"has keys of the type {keys.Spelling}, which JSON cannot write",
             $"{Loss.AddConverter} that overrides WriteAsPropertyName and ReadAsPropertyName"
         );
 
@@ -81,8 +84,35 @@ internal sealed class UnsupportedMembers(
             .Select(static one => $"{one!.DeclaringTypeName}.{one.Name}")
             .FirstOrDefault();
 
-    private static bool CanWrite(Shape shape, object value) =>
-        Declarations.Try(() => JsonSerializer.Serialize(value, shape.Info!)) is not null;
+    private static Loss? FindCycle(Shape declared, object? value, List<object> path, HashSet<object> seen)
+    {
+        if (value is null || path.Count > DepthMax || declared.Kind == ShapeKind.Leaf)
+        {
+            return null;
+        }
+
+        if (!seen.Add(value))
+        {
+            const string Remedy =
+                "mark the member that points to an owner with [JsonIgnore], and set it in that owner's IJsonOnDeserialized";
+            return path.Contains(value, ReferenceEqualityComparer.Instance)
+                ? new(LossKind.Damage, "closes a cycle, which a message cannot have", Remedy)
+                : null;
+        }
+
+        var shape = declared.HasItems ? declared : declared.Of(value.GetType());
+        path = [.. path, value];
+        var found = shape.Kind switch
+        {
+            ShapeKind.Object => from one in shape.Members
+            where one is { Property: not null, IsOneWay: false, HasConverter: false }
+            select FindCycle(shape.Of(one.Type), Declarations.Try(() => one.Get(value)), path, seen)?.In(one),
+            ShapeKind.Dictionary => Items.EntriesOf(value).Select(one => FindCycle(shape.Item, one.Value, path, seen)?.In("[]")),
+            ShapeKind.Collection => ((IEnumerable)value).Cast<object?>().Select(one => FindCycle(shape.Item, one, path, seen)?.In("[]")),
+            _ => [],
+        };
+        return found.FirstOrDefault(static loss => loss is not null);
+    }
 
     private Loss? Find(Shape shape, object? value) => Declarations.Try(() => Visit(shape, value, depth: 0));
 
@@ -114,15 +144,15 @@ internal sealed class UnsupportedMembers(
                 .Select(one => Visit(shape.Of(one.Type), one.Value, depth + 1, isMember: true)?.In(one.Member))
                 .FirstOrDefault(static loss => loss is not null),
             ShapeKind.Dictionary => VisitEntries(shape, value, depth, isMember ? surrogateOf(shape) : null),
-            ShapeKind.Collection => VisitItems(shape, ((IEnumerable)value).Cast<object?>(), depth)
-                ?? ((isMember ? shape.IsReadable : shape.IsCreatable) ? null : OfType(shape)),
-            ShapeKind.Opaque when !CanWrite(shape, value) || !shape.IsCreatable => OfType(shape),
+            ShapeKind.Collection when !(isMember ? shape.IsReadable : shape.IsCreatable) => OfType(shape),
+            ShapeKind.Collection => VisitItems(shape, ((IEnumerable)value).Cast<object?>(), depth),
+            ShapeKind.Opaque when shape.TextOf(value) is null || !shape.IsCreatable => OfType(shape),
             _ => null,
         };
     }
 
     private static Loss OfType(Shape shape) =>
-        new(LossKind.Damage, $"has the type {shape.Name}, which JSON does not support", $"{Loss.AddConverter} for it");
+        new(LossKind.Damage, $"has the type {shape.Spelling}, which JSON does not support", $"{Loss.AddConverter} for it");
 
     private Loss? VisitEntries(Shape shape, object value, int depth, Type? surrogate)
     {
@@ -133,7 +163,7 @@ internal sealed class UnsupportedMembers(
 
         return OfKeys(shape, surrogate)
             ?? VisitItems(shape, Items.EntriesOf(value).Select(static one => one.Value), depth)
-            ?? (surrogate is null && shape.Key!.HasConverter && !CanWrite(shape, value) ? Unwritable(shape.Key) : null);
+            ?? (surrogate is null && shape.Key!.HasConverter && shape.TextOf(value) is null ? Unwritable(shape.Key) : null);
     }
 
     private Loss? VisitItems(Shape shape, IEnumerable<object?> items, int depth) =>

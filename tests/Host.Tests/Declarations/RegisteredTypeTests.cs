@@ -45,6 +45,16 @@ public sealed class RegisteredTypeTests
     }
 
     [Fact]
+    public async Task A_caller_that_cannot_read_a_reply_is_told_that_its_command_took_effect()
+    {
+        await using var copies = new Copies();
+        var host = await copies.StartReadyAsync(static wetware => wetware.AddMachine<Unreadable>("unreadable"));
+        var machine = host.Services.GetRequiredService<IRemoteMachine<int, int, IComparable>>();
+        var failure = await Assert.ThrowsAsync<FormatException>(() => machine.ExecuteAsync(1, Stop));
+        Assert.StartsWith("the command took effect, but its reply cannot be read", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_checks_stay_on_and_a_machine_logs_what_its_message_loses()
     {
         await using var copies = new Copies();
@@ -129,5 +139,12 @@ public sealed class RegisteredTypeTests
             Publish("out", new Plain(1, "😀"[..1]));
             return Query(0);
         }
+    }
+
+    private sealed class Unreadable : JsonMachine<Box<int>, int, int, IComparable>
+    {
+        public override IComparable Query(int query) => State.Value;
+
+        protected override IComparable Apply(int command) => State.Value += command;
     }
 }

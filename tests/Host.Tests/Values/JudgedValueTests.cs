@@ -127,6 +127,49 @@ public sealed class JudgedValueTests
     }
 
     [Fact]
+    public void A_damaged_reply_is_delivered_with_a_warning_from_level_10_on_and_a_damaged_answer_is_refused()
+    {
+        var replica = Replica.Start(static () => new Echo<int, Cents>(static _ => Cents.Of(5), publishes: false), ClusterLevel.Ninth);
+        Assert.Throws<InvalidOperationException>(() => replica.Execute(s_zero));
+        replica.Level = ClusterLevel.Tenth;
+        Assert.All([1, 2], _ => Assert.Equal("""{"Euros":0.05}"""u8, replica.Execute(s_zero)));
+        Assert.Contains("Cents._cents", Assert.Single(replica.Warnings), StringComparison.Ordinal);
+        Assert.Contains("Cents._cents", Encoding.UTF8.GetString(replica.Core.Query(s_zero)), StringComparison.Ordinal);
+        replica.Checkpoint();
+        Assert.Empty(replica.Replay().Core.Mismatch);
+
+        var cyclic = Replica.Start(static () => new Echo<int, Link>(static _ => new Loop(), publishes: false));
+        Assert.Equal("""{"N":1}"""u8, cyclic.Execute(s_zero));
+    }
+
+    [Fact]
+    public void A_field_that_release_0_8_has_let_pass_is_named_and_refused_only_on_evidence()
+    {
+        var memo = new Memo();
+        memo.Box(1);
+        var replica = Start(memo);
+        Assert.Null(replica.Loss);
+        Assert.Contains(replica.Warnings, static one => one.StartsWith("in a snapshot, Box.Value._cache", StringComparison.Ordinal));
+        Replica.Enqueue(memo, log: new(_warnings.Add, static () => true));
+        Assert.Equal(["Memo._cache", "Memo._cachedAt"], _warnings.Select(static one => one.Split(' ')[0]).Order(StringComparer.Ordinal));
+
+        Assert.Contains("Value.Count would answer differently", Start(new ShownMemo().Add(1)).Loss, StringComparison.Ordinal);
+        Assert.Contains("Value._random", Start(new Dice()).Loss, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_object_in_a_static_variable_is_named_also_if_it_was_assigned_late()
+    {
+        Send(new Role("guest"));
+        Assert.Empty(_warnings);
+        Role.Admin = new("admin");
+        Send(new Role("admin"));
+        Assert.Empty(_warnings);
+        Send(Role.Admin);
+        Assert.Contains("is the static instance Role.Admin", Assert.Single(_warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void No_constructor_runs_but_that_of_the_one_copy()
     {
         var json = PayloadJson.Default.With(JsonRegistrations.None);
@@ -202,6 +245,41 @@ public sealed class JudgedValueTests
             Name = name;
             _events.Add($"renamed after {_clock?.GetElapsedTime(_created)}");
         }
+    }
+
+    public sealed class Memo
+    {
+        private readonly Dictionary<int, object> _cache = [];
+        private readonly Guid _cachedAt = Guid.NewGuid();
+
+        public object Box(int n) => _cache[n] = (n, _cachedAt);
+    }
+
+    public sealed class ShownMemo
+    {
+        private readonly Dictionary<int, object> _cache = [];
+
+        public int Count => _cache.Count;
+
+        public ShownMemo Add(int n)
+        {
+            _cache[n] = n;
+            return this;
+        }
+    }
+
+    public sealed class Dice
+    {
+        private readonly Random _random = new();
+
+        public int Roll(int sides) => _random.Next(sides);
+    }
+
+    public sealed class Role(string name)
+    {
+        public static Role? Admin { get; set; }
+
+        public string Name { get; } = name;
     }
 
     public sealed class Misnamed

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Numerics;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Mvc;
 using Wetware.Client;
@@ -72,6 +73,7 @@ public sealed class RemedyTests
         var value = new Box<ProblemDetails> { Value = new Retry { Seconds = 5 } };
         Assert.Contains("AddJsonSubclass<ProblemDetails, Retry>", Complaint(value), StringComparison.Ordinal);
         Assert.Equal(5, ((Retry)Whole(value, With(typeof(ProblemDetails), typeof(Retry), "retry")).Value!).Seconds);
+        Assert.Contains("AddJsonSubclass<Notice, Generic<Int32>>", Complaint<Notice>(new Generic<int>(3)), StringComparison.Ordinal);
         Assert.Equal(new Generic<int>(3), Whole<Notice>(new Generic<int>(3), With(typeof(Notice), typeof(Generic<int>), "generic")));
     }
 
@@ -93,6 +95,102 @@ public sealed class RemedyTests
         Assert.Equal(stored.Item1, Replica.Enqueue<Change>(new Orders.Created(1), json).Payload);
         Assert.All<Change>([new Orders.Created(1), new Bills.Created(2)], one =>
             Assert.Equal(one, Replica.Dequeue<Change>(Replica.Enqueue(one), json))
+        );
+    }
+
+    [Fact]
+    public void A_snapshot_needs_no_remedy_for_a_namesake_that_was_added_later()
+    {
+        var replica = Replica.Start(static () => new Echo<int, Change>(static _ => new Bills.Created(1), publishes: false));
+        replica.Execute("0"u8.ToArray());
+        using var saved = new MemoryStream();
+        replica.Core.Machine.Save(saved, 1);
+
+        // The snapshot of a build without Orders.Created has another hash, a shorter list, and the short name.
+        var (orders, bills) = (typeof(Orders.Created).FullName, typeof(Bills.Created).FullName);
+        var earlier = System.Text.Encoding.UTF8.GetString(saved.ToArray()).Replace("#tree ", "#tree 0", StringComparison.Ordinal);
+        earlier =
+            earlier.Replace($",{orders}", "", StringComparison.Ordinal).Split('\n')[0] + "\n" + """{"Value":{"$type":"Created","Id":1}}""";
+        Assert.Equal(new Bills.Created(1), Load(earlier));
+        Assert.Equal(new Orders.Created(1), Load(earlier.Replace(bills!, orders, StringComparison.Ordinal)));
+        Assert.Contains(
+            "could be",
+            Assert.Throws<JsonException>(() => Load(earlier.Replace(bills!, "Other", StringComparison.Ordinal))).Message,
+            StringComparison.Ordinal
+        );
+
+        static Change? Load(string snapshot)
+        {
+            var machine = new Echo<int, Change>(static _ => null!);
+            ((Protocol.Machines.IReplicatedMachine)machine).Load(new MemoryStream(System.Text.Encoding.UTF8.GetBytes(snapshot)), 1);
+            return machine.State.Value;
+        }
+    }
+
+    [Fact]
+    public void A_converter_for_a_lookup()
+    {
+        var value = new Box<ILookup<char, string>> { Value = "ab ac".Split(' ').ToLookup(static word => word[0]) };
+        const string Type = "has the type ILookup<Char, String>, which";
+        Assert.Contains(Type, Complaint(value), StringComparison.Ordinal);
+        Assert.Contains(Type, Assert.Single(PayloadJson.Default.Review([value.GetType()]).Risks), StringComparison.Ordinal);
+        var json = With(
+            new AsText<ILookup<char, string>>(
+                static text => text.Split(' ').ToLookup(static word => word[0]),
+                static all => string.Join(' ', all.SelectMany(static words => words))
+            )
+        );
+        Assert.Empty(json.Review([value.GetType()], value.GetType()).Risks);
+        Assert.Equal(["ab", "ac"], Whole(value, json).Value!['a']);
+    }
+
+    [Fact]
+    public void A_converter_for_a_collection_that_comes_back_in_another_order()
+    {
+        var value = new Box<ImmutableStack<string>> { Value = ["a", "b"] };
+        Assert.Equal(
+            "Box.Value would come back in another order; register a converter with AddJsonConverter for ImmutableStack<String>",
+            Complaint(value)
+        );
+        var converter = new AsText<ImmutableStack<string>>(
+            static text => [.. text.Split(' ')],
+            static all => string.Join(' ', all.Reverse())
+        );
+        Assert.Equal("b a", string.Join(' ', Whole(value, With(converter)).Value!));
+    }
+
+    [Fact]
+    public void A_property_in_the_place_of_a_parameter_for_a_descending_set()
+    {
+        var complaint = Complaint(new Bids(new(Comparer<int>.Create(static (a, b) => b.CompareTo(a))) { 1, 2 }));
+        Assert.StartsWith("Bids.Prices would come back in another order", complaint, StringComparison.Ordinal);
+        Assert.EndsWith("the initial value of a property that is no constructor's parameter", complaint, StringComparison.Ordinal);
+        Assert.Equal([2, 1], Whole(new DescendingBids { Prices = { 1, 2 } }).Prices);
+    }
+
+    [Fact]
+    public void An_ignored_owner_that_a_callback_sets_for_a_cycle()
+    {
+        var complaint = Complaint(new Parent(1).Grow());
+        Assert.StartsWith("Parent.Children[].Owner closes a cycle", complaint, StringComparison.Ordinal);
+        Assert.EndsWith("[JsonIgnore], and set it in that owner's IJsonOnDeserialized", complaint, StringComparison.Ordinal);
+        var root = new Folder();
+        root.Children.Add(new() { Owner = root });
+        var copy = Whole(root);
+        Assert.Same(copy, Assert.Single(copy.Children).Owner);
+    }
+
+    [Fact]
+    public void An_element_or_names_that_ignore_case_for_a_node()
+    {
+        const string Json = """[{"a":1}]""";
+        Assert.Equal(
+            "Box.Value would come back with names that ignore case; declare it as a JsonElement, or make it with JsonNodeOptions.PropertyNameCaseInsensitive",
+            Complaint(new Box<JsonNode> { Value = JsonNode.Parse(Json) })
+        );
+        Assert.False(Whole(new Box<JsonElement> { Value = JsonElement.Parse(Json) }).Value[0].TryGetProperty("A", out _));
+        Assert.NotNull(
+            Whole(new Box<JsonNode> { Value = JsonNode.Parse(Json, new() { PropertyNameCaseInsensitive = true }) }).Value![0]!["A"]
         );
     }
 
@@ -299,6 +397,23 @@ public sealed class RemedyTests
 
         public override void WriteAsPropertyName(Utf8JsonWriter writer, T value, JsonSerializerOptions options) =>
             writer.WritePropertyName(show(value));
+    }
+
+    private sealed record Bids(SortedSet<int> Prices);
+
+    private sealed record DescendingBids
+    {
+        public SortedSet<int> Prices { get; init; } = new(Comparer<int>.Create(static (a, b) => b.CompareTo(a)));
+    }
+
+    private sealed class Folder : IJsonOnDeserialized
+    {
+        [JsonIgnore]
+        public Folder? Owner { get; set; }
+
+        public List<Folder> Children { get; } = [];
+
+        public void OnDeserialized() => Children.ForEach(child => child.Owner = this);
     }
 
     private sealed class ShownCents

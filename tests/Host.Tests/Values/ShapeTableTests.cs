@@ -6,6 +6,7 @@ using System.Text;
 using FsCheck;
 using FsCheck.Fluent;
 using Wetware.Client;
+using Wetware.Protocol.Machines;
 using Property = Wetware.Testing.Property;
 
 namespace Wetware.Host.Tests.Values;
@@ -89,8 +90,8 @@ public sealed class ShapeTableTests
         new Row<Box<ImmutableStack<int>>>(
             static (n, _) => new() { Value = [n, n + 1] },
             static v => v.Value,
-            messageRefusal: "Value[]",
-            stateRefusal: "Value[]"
+            messageRefusal: "Value would come back in another order",
+            stateRefusal: "Value would come back in another order"
         ),
         new Row<Queue<int>>(static (n, _) => new([n, 1]), static v => v),
         new Row<LinkedList<string>>(static (_, s) => new([s, "b"]), static v => v),
@@ -160,7 +161,7 @@ public sealed class ShapeTableTests
         new Row<Parent>(
             static (n, _) => new Parent(n).Grow(),
             static v => (v.N, v.Children[0].Owner == v),
-            messageRefusal: "Children.Owner"
+            messageRefusal: "Children[].Owner"
         ),
     ];
 
@@ -229,10 +230,11 @@ public sealed class ShapeTableTests
                     StringComparison.Ordinal
                 );
 
-                // Only the command fails, and the machine goes on.
+                // A query has no effect, so its answer is refused. A command's reply fails only if it cannot be written at all.
                 var source = Start<int>(json, _ => value, publishes: false);
-                var failure = Assert.Throws<InvalidOperationException>(() => source.Execute(Replica.Write(0)));
-                Assert.Contains("cannot be serialized", failure.Message, StringComparison.Ordinal);
+                Assert.NotEqual((byte)MachineStatus.Ok, source.Core.Query(Replica.Write(0))[0]);
+                var failure = Record.Exception(() => source.Execute(Replica.Write(0)));
+                Assert.Contains(messageRefusal, failure?.Message ?? string.Join(' ', source.Warnings), StringComparison.Ordinal);
                 source.Checkpoint();
                 return;
             }

@@ -56,12 +56,12 @@ internal static class Declarations
             ? [type, .. type.GetInterfaces().Where(IsOfApplication), .. LineageOf(type.BaseType)]
             : [];
 
-    /// <summary>The static read-only fields of a type that hold objects. A field whose type cannot be loaded holds none.</summary>
-    public static FieldInfo[] ConstantsOf(Type type) =>
+    /// <summary>The static fields of a type that hold objects. A field whose type cannot be loaded holds none.</summary>
+    public static FieldInfo[] StaticsOf(Type type) =>
         Try(() =>
             Array.FindAll(
                 type.GetFields(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly),
-                static one => one is { IsInitOnly: true, FieldType.IsValueType: false }
+                static one => one is { IsLiteral: false, FieldType.IsValueType: false }
             )
         ) ?? [];
 
@@ -87,6 +87,15 @@ internal static class Declarations
 
     /// <summary>The name of the property of a backing field, or else that of the field.</summary>
     public static string MemberOf(FieldInfo field) => IsBacking(field) ? NameOf(field) : field.Name;
+
+    /// <summary>The name of a type with its type arguments, such as <c>Done&lt;Int32&gt;</c>, so that a remedy can be copied into code.</summary>
+    public static string SpellingOf(Type type)
+    {
+        // A class within a generic class has the arguments of that one first.
+        var outer = type.IsNested ? type.DeclaringType!.GetGenericArguments().Length : 0;
+        var own = type.GenericTypeArguments.Skip(outer).Select(SpellingOf).ToArray();
+        return own.Length == 0 ? type.Name : $"{type.Name.Split('`')[0]}<{string.Join(", ", own)}>";
+    }
 
     /// <summary>Whether a field holds the handlers of an event.</summary>
     public static bool IsEvent(FieldInfo field) => field.DeclaringType!.GetEvent(field.Name, Declared) is not null;

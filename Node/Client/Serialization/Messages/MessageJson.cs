@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using Wetware.Client.Serialization.Code;
 using Wetware.Core;
@@ -27,6 +28,7 @@ internal sealed class MessageJson
     private readonly JsonTypeInfo _exact;
     private readonly bool _hasFloatsOrConverters;
     private readonly bool _isPlain;
+    private readonly bool _hasNodes;
     private readonly bool _showsPrivateFields;
 
     // For the type object, each value is written as its own type.
@@ -47,6 +49,7 @@ internal sealed class MessageJson
         _hasFloatsOrConverters = TypeReview.HasFloatsOrConverters(_shape);
         _actual = type == typeof(object) ? new() : null;
         _isPlain = _parts.TrueForAll(TypeReview.IsPlain) && contracts.Usual.DictionaryKeyPolicy is null;
+        _hasNodes = _parts.Exists(static one => one.Type.IsAssignableTo(typeof(JsonNode)));
         _showsPrivateFields = _parts.Exists(static one => one.Showing.Length > 0);
         _trialsLeft = _parts.Exists(TypeReview.HasUnseenCode) ? Trials : 0;
         Enums = new(_shape);
@@ -73,16 +76,12 @@ internal sealed class MessageJson
 
     public static WetwareException Refuse(Loss loss) => new(FailureReason.Invalid, loss.ToString(), new LossException(loss));
 
-    /// <summary>Whether a loss refuses a message, a command or a reply. The others are warnings.</summary>
-    public static bool IsRefused(Loss loss, bool isStrict) =>
-        loss.Kind == LossKind.Damage || (isStrict && loss.Kind is LossKind.Subclass or LossKind.Text or LossKind.PrivateValue);
-
     /// <summary>For the type object, returns the JSON of a value's own type.</summary>
     public MessageJson For(Type type) => _actual!.GetOrAdd(type, static (type, contracts) => new(contracts, type), _contracts);
 
     /// <summary>Writes a value, and returns what it loses.</summary>
     /// <param name="value">The value.</param>
-    /// <param name="output">Receives its JSON. After an exception, it may have a part of it.</param>
+    /// <param name="output">Receives its JSON, unless there is an exception.</param>
     /// <param name="isCall">Whether it is a machine's command, query or reply, which has the names of its enums within.</param>
     /// <exception cref="WetwareException">A member cannot be written.</exception>
     public Loss[] Write<T>(T value, IBufferWriter<byte> output, bool isCall)
@@ -200,23 +199,25 @@ internal sealed class MessageJson
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
-            output.Truncate(start);
-            SerializeTolerantly(value, output);
+            SerializeTolerantly(value, output, start);
         }
 
         return output.Written.Span[start..];
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private void SerializeTolerantly<T>(T value, PooledBuffer output)
+    private void SerializeTolerantly<T>(T value, PooledBuffer output, int start)
     {
+        output.Truncate(start);
         try
         {
             JsonWriterSlot.Serialize(value, Tolerant, output);
         }
-        catch (Exception failure) when (failure is not (JsonException or OutOfMemoryException))
+        catch (Exception failure) when (failure is not OutOfMemoryException)
         {
-            if (UnsupportedMembers.InMessage(_shape, value) is { Kind: LossKind.Damage } loss)
+            output.Truncate(start);
+            var loss = failure is JsonException ? UnsupportedMembers.CycleIn(_shape, value) : UnsupportedMembers.InMessage(_shape, value);
+            if (loss is { Kind: LossKind.Damage })
             {
                 throw Refuse(loss.In(_shape));
             }
@@ -230,6 +231,7 @@ internal sealed class MessageJson
         // System.Text.Json writes U+FFFD in the place of invalid text.
         var isKnown =
             _isPlain
+            && !_hasNodes
             && _trialsLeft <= 0
             && !(json.Contains((byte)'\\') && json.IndexOf("\\uFFFD"u8) >= 0)
             && !HasSurprised()

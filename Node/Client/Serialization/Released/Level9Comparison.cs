@@ -1,7 +1,6 @@
 using System.Collections;
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using System.Text.Json;
 using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization.Released;
@@ -57,15 +56,13 @@ internal sealed class Level9Comparison(Level9Messages all)
 
     private static string? In(string step, string? path) => path is null ? null : step + path;
 
-    private static string? TextOf(Shape shape, object? value) => Declarations.Try(() => JsonSerializer.Serialize(value, shape.Info!));
-
     private static string? CompareLeaves(Shape shape, object value, object copy) =>
         Unless(
             value.Equals(copy)
                 || (
                     !(value is string or char && SurrogateConverter.HasLoneSurrogate(value.ToString()))
-                    && TextOf(shape, value) is { } text
-                    && text == TextOf(shape, copy)
+                    && shape.TextOf(value) is { } text
+                    && text == shape.TextOf(copy)
                 )
         );
 
@@ -80,9 +77,8 @@ internal sealed class Level9Comparison(Level9Messages all)
     private static bool CanBeCache(Level9Shape shape, Member member) =>
         member.Role == MemberRole.Hidden
         && (
-            shape.SetsHiddenFields
-            || member.SourceName.Contains("cache", StringComparison.OrdinalIgnoreCase)
-            || member.SourceName.Contains("lazy", StringComparison.OrdinalIgnoreCase)
+            Level9Tolerance.SetsHiddenFields(shape.Base.Type, shape.Members)
+            || Level9Tolerance.IsNamedAsCache(member)
             || !(member.Field!.IsInitOnly || member.Field.Name[0] == '<')
             || member.Type.IsAssignableTo(typeof(IDictionary))
             || shape.Base.Of(member.Type).Kind == ShapeKind.Opaque
@@ -98,7 +94,7 @@ internal sealed class Level9Comparison(Level9Messages all)
                 return $".{member.SourceName}";
             }
 
-            string? Read(object owner) => Declarations.Try(() => TextOf(shape.Base.Of(member.Type), member.Get(owner)));
+            string? Read(object owner) => Declarations.Try(() => shape.Base.Of(member.Type).TextOf(member.Get(owner)));
         }
 
         return null;
@@ -118,7 +114,7 @@ internal sealed class Level9Comparison(Level9Messages all)
                 && Array.TrueForAll(fields, one => Compare(shape.Of(one.FieldType), one.GetValue(value), one.GetValue(copy)) is null);
         }
 
-        return !shape.Type.IsValueType && value.ToString() == copy.ToString() && TextOf(shape, value) == TextOf(shape, copy);
+        return !shape.Type.IsValueType && value.ToString() == copy.ToString() && shape.TextOf(value) == shape.TextOf(copy);
     }
 
     private string? CompareMembers(Level9Shape shape, object value, object copy)
@@ -162,7 +158,7 @@ internal sealed class Level9Comparison(Level9Messages all)
         object?[] Read(object collection)
         {
             var each = ((IEnumerable)collection).Cast<object?>();
-            return [.. isUnordered ? each.OrderBy(one => TextOf(shape.Item, one), StringComparer.Ordinal) : each];
+            return [.. isUnordered ? each.OrderBy(one => shape.Item.TextOf(one), StringComparer.Ordinal) : each];
         }
     }
 

@@ -21,10 +21,6 @@ internal sealed class Level9Shape(Shape shape, Level9Messages all)
 
     public Func<object> Create => field ??= shape.Info!.CreateObject ?? EmptyArguments.FactoryOf(shape.Type);
 
-    public bool SetsHiddenFields =>
-        shape.Type.IsAssignableTo(typeof(IJsonOnDeserialized))
-        || Array.Exists(Members, static one => one is { Role: MemberRole.Settable, IsAutomatic: false, Field: null });
-
     public bool IsReadable => shape.Kind == ShapeKind.Object ? !shape.Type.IsAbstract || Derived.Length > 0 : shape.IsReadable;
 
     public bool SkipsUnknownMembers =>
@@ -143,13 +139,20 @@ internal sealed class Level9Shape(Shape shape, Level9Messages all)
                 field is null && shape.Of(property.PropertyType).HasItems && Read() is { } kept && ReferenceEquals(kept, Read())
                     ? kept
                     : null;
-            field ??= items is null ? null : Take(unpaired, one => Fits(one, property) && ReferenceEquals(one.GetValue(Sample), items));
+            if (items is not null)
+            {
+                field = Take(unpaired, one => Fits(one, property) && ReferenceEquals(one.GetValue(Sample), items));
+            }
+
             var canFill =
                 items is not null
                 && property.PropertyType is { Namespace: "System.Collections.Generic", IsClass: true }
                 && (unpaired.Count > 0 || !RuntimeFeature.IsDynamicCodeSupported);
             role = canFill ? MemberRole.Filled : MemberRole.Computed;
-            role = field is null ? role : MemberRole.Backed;
+            if (field is not null)
+            {
+                role = MemberRole.Backed;
+            }
         }
 
         return new(property.Name, SourceNameOf(property), property.PropertyType, role)

@@ -171,8 +171,12 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
         var isArgument = editor.IsArgument(member);
         var written = (member.HasConverter ? null : Items.StoredSurrogateOf(shape.Of(member.StoredType))) ?? member.StoredType;
         var isReplaced = property is null || (!isArgument && written != property.PropertyType);
-        property = isReplaced ? editor.Replace(property, written, member.Name) : property!;
-        property.Name = name;
+        if (isReplaced)
+        {
+            property = editor.Replace(property, written, member.Name);
+        }
+
+        property!.Name = name;
         if (isReplaced || !member.IsAutomatic || member.Role == MemberRole.Backed)
         {
             property.Get = member.GetStored;

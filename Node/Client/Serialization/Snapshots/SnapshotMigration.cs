@@ -42,7 +42,11 @@ internal sealed class SnapshotMigration(EnumNames enums, JsonSerializerOptions o
     protected override void WriteObject(JsonElement json, Shape declared)
     {
         var id = _definitions.Count > 0 ? TextOf(json, "$ref") ?? TextOf(json, "$id") : null;
-        json = id is null ? json : _definitions[id];
+        if (id is not null)
+        {
+            json = _definitions[id];
+        }
+
         if (id is not null && (declared.Type.IsArray || Items.IsImmutable(declared.Type)) && json.TryGetProperty("$values", out var items))
         {
             // A list has become a collection that takes no id.

@@ -8,7 +8,7 @@ namespace Wetware.Client.Serialization.Snapshots;
 /// <summary>Saves and loads one type of state. Safe for concurrent use.</summary>
 /// <remarks>
 /// A snapshot is one line and the JSON. The line is like <c>#tree 9f3c Status:New,Paid</c>: whether objects have ids, the hash of the
-/// writer's types, and the names of its enums.
+/// writer's types, and the names of its enums and subclasses.
 /// </remarks>
 internal sealed class StateJson
 {
@@ -31,7 +31,7 @@ internal sealed class StateJson
         Shape = contracts.Shapes.Of(type);
         _parts = Shape.InSnapshots();
         _schema = TypeReview.SchemaOf(_parts, contracts.SchemaOf).ToString("x", CultureInfo.InvariantCulture);
-        _enums = EnumNames.Describe(EnumNames.Among(_parts));
+        _enums = EnumNames.Describe(EnumNames.Among(_parts)) + EnumNames.DescribeClasses(_parts);
     }
 
     public Shape Shape { get; }
@@ -99,9 +99,8 @@ internal sealed class StateJson
             found = [UnsupportedMembers.InSnapshot(Shape, state) ?? UnsupportedMembers.Unreadable(failure)];
         }
 
-        // A private field is data here, because Apply may read it.
-        loss = Array.Find(found, static one => one.Kind != LossKind.Doubt)?.In(Shape).ToString();
-        foreach (var doubt in found.Where(static one => one.Kind == LossKind.Doubt))
+        loss = Array.Find(found, static one => one.RefusesSnapshot)?.In(Shape).ToString();
+        foreach (var doubt in found.Where(static one => !one.RefusesSnapshot))
         {
             log?.Warn($"in a snapshot, {doubt.In(Shape)}");
         }
