@@ -4,7 +4,6 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Wetware.Client.Serialization.Code;
-using Wetware.Client.Serialization.Released;
 
 namespace Wetware.Client.Serialization;
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace Wetware.Client.Serialization.Released;
+namespace Wetware.Client.Serialization;
 
 /// <summary>
 /// The private fields whose loss release 0.8 has let pass. A program with such a field can be right, so it is refused only if a public
