@@ -98,9 +98,14 @@ internal sealed class Copy(IRemoteMachine<Change, int, Answer> machine, Concurre
         _expected.AddRange(view.History.Skip(_expected.Count).Select(number => _model.Apply(Change.Of(number))));
 
         // A stale query can go back in time.
-        return view.History.Length < _expected.Count || view.Text == _model.ToString()
-            ? null
-            : $"after {_expected.Count} commands, the replica has\n{view.Text}\nand not\n{_model}";
+        var expected = _model.ToString();
+        if (view.History.Length < _expected.Count || view.Text == expected)
+        {
+            return null;
+        }
+
+        var (seen, wanted) = (view.Text.Split('\n'), expected.Split('\n'));
+        return $"after {_expected.Count} commands, the replica has\n{seen.Except(wanted).FirstOrDefault()}\nand not\n{wanted.Except(seen).FirstOrDefault()}";
     }
 
     private string? CompareReceipts(ConcurrentQueue<Receipt> receipts)
