@@ -52,12 +52,12 @@ public sealed class PackageTypeTests
             );
         }
 
-        // A machine's message is delivered whatever it loses, and a state is saved if only Equals tells its copy from it.
+        // A machine's message or reply is delivered whatever it loses, and a state is saved if only Equals tells its copy from it.
         var wrong = plain.Where(static one =>
             !one.IsEqual
             && !(
                 one.Said.Contains("AddJsonConverter", StringComparison.Ordinal)
-                && (one.Sent.Refusal is not null || one.Sent.Entrance >= Entrance.Publish)
+                && (one.Sent.Refusal is not null || one.Sent.Entrance is Entrance.Reply or >= Entrance.Publish)
             )
         );
         var remedied = build with { HasRemedies = true };
