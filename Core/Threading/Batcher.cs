@@ -17,6 +17,9 @@ internal abstract class Batcher<T>(bool isOrdered = false)
     /// </summary>
     protected int Waiting => _waiting.Count;
 
+    /// <summary>The request that has waited longest. It is meant for <see cref="AllowsBatch"/>, which is called only if there is one.</summary>
+    protected T Next => _waiting.Peek().Request;
+
     /// <summary>The total size of the waiting requests, by <see cref="SizeOf"/>.</summary>
     protected long WaitingBytes { get; private set; }
 

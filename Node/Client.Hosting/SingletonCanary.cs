@@ -67,7 +67,7 @@ internal sealed partial class SingletonCanary(string name, string build, KeyClie
     /// </summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        for (var retry = QueueProcessor.OutageRetry(); !stop.IsCancellationRequested; )
+        for (var retry = Outages.NewRetry(); !stop.IsCancellationRequested; )
         {
             try
             {
@@ -76,7 +76,7 @@ internal sealed partial class SingletonCanary(string name, string build, KeyClie
                 _isOver = true;
                 return;
             }
-            catch (WetwareException failure) when (QueueProcessor.IsOutage(failure) || failure.Reason == FailureReason.Conflict)
+            catch (WetwareException failure) when (Outages.IsOutage(failure) || failure.Reason == FailureReason.Conflict)
             {
                 await retry.DelayAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }

@@ -170,7 +170,7 @@ internal sealed class SingletonHealth(string name, ApplicationConditions applica
             // the service learns that it has lost its lock.
             if (
                 failure is not null
-                && !(failure is WetwareException known && (QueueProcessor.IsOutage(known) || known.Reason == FailureReason.Conflict))
+                && !(failure is WetwareException known && (Outages.IsOutage(known) || known.Reason == FailureReason.Conflict))
             )
             {
                 _crashes++;

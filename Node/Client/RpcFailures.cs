@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Rpc;
 
 namespace Wetware.Client;
 
@@ -8,6 +9,13 @@ namespace Wetware.Client;
 /// </summary>
 internal static class RpcFailures
 {
+    /// <summary>Records that a failure comes from a call to the cluster. Returns false, so that an exception filter lets it pass.</summary>
+    public static bool Mark(Exception failure)
+    {
+        (failure as RpcException)?.IsOfCluster = true;
+        return false;
+    }
+
     /// <summary>Runs a function that makes RPCs, and converts its failure if the caller's token is cancelled.</summary>
     /// <param name="call">Makes the calls.</param>
     /// <param name="cancellationToken">The caller's token, which is also passed to the calls.</param>
@@ -20,7 +28,7 @@ internal static class RpcFailures
         {
             return await call().ConfigureAwait(false);
         }
-        catch (WetwareException failure) when (cancellationToken.IsCancellationRequested)
+        catch (WetwareException failure) when (Mark(failure) || cancellationToken.IsCancellationRequested)
         {
             throw new OperationCanceledException(failure.Message, failure, cancellationToken);
         }

@@ -44,6 +44,9 @@ public sealed class RpcException : WetwareException
     /// <summary>The stack trace of the other side, if it sent one.</summary>
     public string? RemoteTrace { get; }
 
+    /// <summary>Whether a cluster's client has passed it on from one of its own calls. The client sets it.</summary>
+    internal bool IsOfCluster { get; set; }
+
     /// <summary>The name of the error type in spans and metrics.</summary>
     internal string TypeName =>
         Type switch

@@ -16,6 +16,9 @@ internal static class ScheduleFuzz
         ["pool"] = CoreScenarios.PoolAsync,
         ["batcher"] = CoreScenarios.BatcherAsync,
         ["semaphore"] = CoreScenarios.SemaphoreAsync,
+        ["handlers"] = ConsumerScenarios.HandlersAsync,
+        ["stop"] = ConsumerScenarios.StopAsync,
+        ["loop"] = ConsumerScenarios.LoopAsync,
     };
 
     /// <summary>The races that a canary run plants, each with the scenario that must find it.</summary>
@@ -89,7 +92,7 @@ internal static class ScheduleFuzz
         var scenario = new Option<string>("--scenario") { Description = "Only this one." }.AcceptOnlyFromAmong([.. s_scenarios.Keys]);
         var command = new Command(
             "schedules",
-            "RPC calls and connections, the pool, the batcher and the semaphore under controlled schedules."
+            "RPC calls and connections, the pool, the batcher, the semaphore and consumers under controlled schedules."
         )
         {
             seed,

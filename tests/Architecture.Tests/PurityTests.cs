@@ -32,6 +32,7 @@ public class PurityTests
             { "Wetware.Raft.Driver.Replicas", ["Wetware.Raft.Log.Files"] },
             { "Wetware.Raft.Driver.Wire", [] },
             { "Wetware.Queue", [] },
+            { "Wetware.Client.Scheduling", [] },
             { "Wetware.Crawler", ["Wetware.Crawler.Fetch"] },
         };
 

@@ -49,6 +49,8 @@ public sealed class HandlerSendTests : IAsyncLifetime
     [InlineData(Way.Session, true, 1ul)]
     [InlineData(Way.OwnBus, false, 1ul)]
     [InlineData(Way.OwnBus, true, 1ul)]
+    [InlineData(Way.OtherService, false, 1ul)]
+    [InlineData(Way.OtherService, true, 1ul)]
     [InlineData(Way.OwnBusAndCatch, false, 0ul)]
     [InlineData(Way.OwnBusAndCatch, true, 0ul)]
     public async Task A_failure_that_reaches_the_handler_is_left_to_it_and_to_the_error_policy(Way way, bool isParallel, ulong dead)

@@ -7,24 +7,24 @@ internal sealed class ConsumerHealth(string queue, ApplicationConditions applica
 {
     private volatile HealthCondition? _handler;
     private volatile HealthCondition? _consumption = ApplicationConditions.Starting(queue, $"the consumer of queue '{queue}'");
-    private volatile HandlerPool? _pool;
+    private volatile Consumer? _consumer;
     private volatile bool _hasCreatedHandler;
 
     public bool HasHandlerFailed => _handler is not null;
 
     /// <summary>Whether the consumer runs, and holds no message.</summary>
-    public bool IsIdle => _pool is { Held: 0 };
+    public bool IsIdle => _consumer is { Held: 0 };
 
     public HealthCondition? Read() =>
         _handler
-        ?? _pool switch
+        ?? _consumer switch
         {
             { IsStuck: true } => Failing("its handlers do not return after their timeout", stopsRollout: false),
             { HasLeased: true } => null,
             _ => _consumption,
         };
 
-    public void Observe(HandlerPool pool) => _pool = pool;
+    public void Observe(Consumer consumer) => _consumer = consumer;
 
     public void OnHandlerCreated()
     {
@@ -47,21 +47,21 @@ internal sealed class ConsumerHealth(string queue, ApplicationConditions applica
     /// <param name="isAwaited">Whether the consumer is configured to wait for its queue, and has not found the queue yet.</param>
     public void OnFailed(string reason, bool isAwaited)
     {
-        var hasNeverWorked = _pool?.HasLeased != true && _consumption?.StopsRollout == true;
+        var hasNeverWorked = _consumer?.HasLeased != true && _consumption?.StopsRollout == true;
         _consumption = isAwaited
             ? Failing(reason, stopsRollout: false) with
             {
                 Severity = ConditionSeverity.Warning,
             }
             : Failing(reason, hasNeverWorked);
-        _pool = null;
+        _consumer = null;
     }
 
     /// <summary>Called when the consumer has stopped processing its queue without a failure.</summary>
     public void OnDrained()
     {
-        _consumption = _pool?.HasLeased == true ? null : _consumption;
-        _pool = null;
+        _consumption = _consumer?.HasLeased == true ? null : _consumption;
+        _consumer = null;
     }
 
     private HealthCondition Failing(string reason, bool stopsRollout) =>

@@ -114,7 +114,7 @@ internal sealed partial class HostedConsumer : BackgroundService
             DrainLimit = _shutdownTimeout.Token,
             Observe = _health.Observe,
         };
-        var retry = QueueProcessor.OutageRetry();
+        var retry = Outages.NewRetry();
         while (!stop.IsCancellationRequested)
         {
             try
@@ -132,7 +132,7 @@ internal sealed partial class HostedConsumer : BackgroundService
             catch (WetwareException failure) when (failure != ended)
             {
                 CannotConsume(_logger, _plan.Queue, failure.Message);
-                if (!QueueProcessor.IsOutage(failure) && !IncarnationException.HasCaused(failure))
+                if (!Outages.IsOutage(failure) && !IncarnationException.HasCaused(failure))
                 {
                     var waits = !_queue.HasOpened && _plan is { IsDeclared: false, Options.CreateWith: null };
                     _health.OnFailed(failure.Message, isAwaited: waits && failure.Reason == FailureReason.NotFound);

@@ -28,7 +28,7 @@ internal sealed class QueueDeclaration(string name, QueueOptions options, QueueC
                 await keys.PutAsync(QueueOwners.KeyOf(name), blank, new() { ExpectedRevision = 0 }, stop).ConfigureAwait(false);
             }
         }
-        catch (WetwareException failure) when (!QueueProcessor.IsOutage(failure))
+        catch (WetwareException failure) when (!Outages.IsOutage(failure))
         {
             // Another instance of the application wrote the key first, or this client has no right to write it. In the second case, a
             // producer gets a conflict that names the options.

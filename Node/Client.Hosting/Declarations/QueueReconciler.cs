@@ -100,7 +100,7 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
     /// <exception cref="WetwareException">It is not open by then, or the cluster has refused it.</exception>
     public async Task<PartitionedQueue> OpenAsync(CancellationToken cancellationToken)
     {
-        if (_queue is null && (_failure is not { } failure || QueueProcessor.IsOutage(failure)))
+        if (_queue is null && (_failure is not { } failure || Outages.IsOutage(failure)))
         {
             Task changed = Task.WhenAny(Opened, _run.Value);
             var patience = _queues.Commands.Current.Session.OutageMax;
@@ -112,7 +112,7 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
     }
 
     private WetwareException NotOpen() =>
-        _failure is { } failure && !QueueProcessor.IsOutage(failure)
+        _failure is { } failure && !Outages.IsOutage(failure)
             ? new(failure.Reason, $"queue '{_name}' is not open: {failure.Message}", failure)
             : new(FailureReason.Unavailable, $"queue '{_name}' is not open yet, because the cluster has not answered", _failure);
 
@@ -121,7 +121,7 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
         // Detach this background loop from the trace of the caller that happened to start it.
         Activity.Current = null;
         var stop = _stop.Token;
-        var retry = QueueProcessor.OutageRetry();
+        var retry = Outages.NewRetry();
         try
         {
             for (var races = 0; ; )
@@ -149,7 +149,7 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
                 }
                 catch (WetwareException failure)
                 {
-                    if (QueueProcessor.IsOutage(failure))
+                    if (Outages.IsOutage(failure))
                     {
                         _failure = failure;
                     }

@@ -1,3 +1,4 @@
+using Wetware.Client.Scheduling;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
 
@@ -41,9 +42,6 @@ public sealed record ConsumeOptions
     /// </summary>
     public Action<WetwareException>? OnError { get; init; }
 
-    /// <summary>Tells the queue whether the consumer holds other messages when it leases.</summary>
-    internal LeaseSharing Sharing { get; init; } = LeaseSharing.Batch;
-
     /// <summary>
     /// Returns how many more messages the consumer will take. It is called before each lease, so that no surplus is leased. Null for no
     /// limit.
@@ -51,14 +49,9 @@ public sealed record ConsumeOptions
     internal Func<ulong>? Wanted { get; init; }
 
     /// <inheritdoc cref="HandlerOptions.FixedPrefetch"/>
-    internal int? FixedPrefetch
-    {
-        get => _prefetch.Given;
-        init => _prefetch.Given = value;
-    }
+    internal int? FixedPrefetch => _prefetch.Given;
 
-    /// <inheritdoc cref="QueueCommand.JoinsAcks"/>
-    internal bool JoinsAcks { get; init; }
+    internal ConsumerSettings Settings => new(Concurrency: 1, FixedPrefetch, Visibility, ConsumerLimits.LastLeaseMax) { IsLoop = true };
 
     /// <exception cref="WetwareOptionsException">The message names the first invalid option.</exception>
     internal void Validate()

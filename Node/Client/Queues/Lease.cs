@@ -76,6 +76,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
 
     /// <summary>
     /// How often the message was leased, including this lease, and including leases that were given back without counting as an attempt.
+    /// From cluster level 10 on, a prefetched message that its consumer has returned unseen does not count.
     /// </summary>
     public uint Deliveries => _token.Lease;
 
@@ -116,9 +117,6 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     /// Whether the lease is lost. After a restore or recovery of the cluster, it is true even if no renewal has noticed that yet.
     /// </summary>
     internal bool IsLost => _isLost || Binding.Commands.Session.HasEnded;
-
-    /// <inheritdoc cref="LeasedMessage.IsAlone"/>
-    internal bool IsAlone { get; private set; }
 
     /// <summary>The bytes of the payload and the headers.</summary>
     internal int Bytes => Payload.Length + _encodedHeaders.Length;
@@ -220,7 +218,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     {
         (_binding, _renewer, _token) = (binding, renewer, message.Token);
         (Payload, _encodedHeaders, _headers) = (message.Payload, message.Headers, null);
-        (Attempts, Priority, IsAlone) = (message.Attempts, message.Priority, message.IsAlone);
+        (Attempts, Priority) = (message.Attempts, message.Priority);
         State = LeaseState.Held;
         _isLost = false;
         _wasRefused = false;
@@ -244,12 +242,20 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     internal QueueOperation Nack(TimeSpan delay) =>
         QueueOperation.Nack(_binding?.Id ?? default, _token, QueueFailures.LongMilliseconds(delay, "a message's delay"));
 
-    /// <summary>The operation that gives back a message which no handler has seen.</summary>
-    internal QueueOperation Return() =>
-        QueueOperation.Nack(Binding.Id, _token, delayMilliseconds: 0, givesBack: true) with
+    /// <summary>The operation that gives the message back without counting the attempt.</summary>
+    internal QueueOperation Release() => QueueOperation.Nack(Binding.Id, _token, delayMilliseconds: 0, givesBack: true);
+
+    /// <summary>Acks the message. If it <c>rides</c>, the ack shares the log entry of a publish that is about to be sent.</summary>
+    internal ValueTask AckForHandlerAsync(bool rides) => SettleAsync(Ack(), CancellationToken.None, rides);
+
+    /// <summary>Counts the message in the metrics, because the application gets it.</summary>
+    internal void CountConsumed()
+    {
+        if (QueueTelemetry.CountsConsumed)
         {
-            KeepsPlace = true,
-        };
+            Binding.Sender.Telemetry.CountConsumed(Binding.Id);
+        }
+    }
 
     /// <summary>Cancels <see cref="Lost"/>. Its callbacks run on another thread.</summary>
     internal void Interrupt() => _ = LostSource.CancelAsync();
@@ -307,7 +313,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     }
 
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
-    private async ValueTask SettleAsync(QueueOperation operation, CancellationToken cancellationToken)
+    private async ValueTask SettleAsync(QueueOperation operation, CancellationToken cancellationToken, bool rides = false)
     {
         cancellationToken.ThrowIfCancellationRequested();
         BeginSettling(operation.Kind == OperationKind.Ack ? LeaseState.Acked : LeaseState.Nacked);
@@ -319,6 +325,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
         try
         {
             var command = PooledCommand.Of(operation);
+            command.Rides = rides;
             var commands = Binding.Commands;
             var status = await commands.SenderOf(command.Group).ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
             status = await commands.FollowAsync(command, status, cancellationToken).ConfigureAwait(false);

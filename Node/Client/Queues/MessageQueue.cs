@@ -458,7 +458,7 @@ public sealed class MessageQueue : IMessageQueue
         Func<QueueMessage, CancellationToken, ValueTask> handler,
         HandlerOptions? options = null,
         CancellationToken cancellationToken = default
-    ) => QueueProcessor.RunAsync(this, handler, options ?? HandlerOptions.Default, cancellationToken);
+    ) => HandlerConsumer.RunAsync([this], shared: null, handler, options ?? HandlerOptions.Default, cancellationToken);
 
     /// <summary>
     /// Leases messages one after another, until the token is cancelled. Hold each lease with <c>await using</c>, or prefer <see
@@ -470,37 +470,8 @@ public sealed class MessageQueue : IMessageQueue
     /// <exception cref="WetwareException">
     /// No quorum answered within <c>OutageMax</c> (by default a minute), or the session does not include the queues.
     /// </exception>
-    public async IAsyncEnumerable<Lease> ConsumeAsync(
-        ConsumeOptions? options = null,
-        [EnumeratorCancellation] CancellationToken cancellationToken = default
-    )
-    {
-        options ??= ConsumeOptions.Default;
-        options.Validate();
-        using var source = new LeaseSource(this, options);
-        try
-        {
-            while (true)
-            {
-                cancellationToken.ThrowIfCancellationRequested();
-                await source.FillAsync(cancellationToken).ConfigureAwait(false);
-                while (source.Waiting.TryTake(out var lease))
-                {
-                    yield return lease;
-                }
-
-                if (source.ShouldRest)
-                {
-                    cancellationToken.ThrowIfCancellationRequested();
-                    await RestAsync(cancellationToken).ConfigureAwait(false);
-                }
-            }
-        }
-        finally
-        {
-            await source.EndLoopAsync().ConfigureAwait(false);
-        }
-    }
+    public IAsyncEnumerable<Lease> ConsumeAsync(ConsumeOptions? options = null, CancellationToken cancellationToken = default) =>
+        LoopConsumer.RunAsync([this], shared: null, options ?? ConsumeOptions.Default, cancellationToken);
 
     /// <summary>Fills a pooled command with one message, and submits it.</summary>
     /// <param name="payload">The payload.</param>

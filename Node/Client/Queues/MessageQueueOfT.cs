@@ -121,7 +121,7 @@ public sealed class MessageQueue<T> : IMessageQueue<T>
             {
                 await lease.FailAsync(error, HandlerOptions.Default.DelayAfter(lease.Attempts), cancellationToken).ConfigureAwait(false);
             }
-            catch (WetwareException unsettled) when (unsettled.Reason == FailureReason.Conflict || QueueProcessor.IsOutage(unsettled))
+            catch (WetwareException unsettled) when (unsettled.Reason == FailureReason.Conflict || Outages.IsOutage(unsettled))
             {
                 // Ignore the failed nack: the lease is already lost, or will expire by itself.
             }

@@ -19,7 +19,7 @@ internal sealed class OutageWait(string watch, SessionOwner? owner)
 
     /// <summary>Whether the failure is an outage that can be waited out.</summary>
     public bool Covers(WetwareException failure) =>
-        QueueProcessor.IsOutage(failure)
+        Outages.IsOutage(failure)
         && !IncarnationException.HasCaused(failure)
         && owner is null or { EndReason: null, OutagesEndWatches: false };
 
@@ -29,7 +29,7 @@ internal sealed class OutageWait(string watch, SessionOwner? owner)
         if (_retry is null)
         {
             ConsumerErrors.Report(callback: null, owner, new(failure.Reason, $"{watch} waits for the cluster: {failure.Message}", failure));
-            _retry = QueueProcessor.OutageRetry();
+            _retry = Outages.NewRetry();
         }
 
         using var pause = CancellationTokenSource.CreateLinkedTokenSource(stop, owner?.Ended ?? default);

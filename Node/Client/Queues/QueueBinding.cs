@@ -34,6 +34,8 @@ internal sealed class QueueBinding(MessageQueue queue, PinnedCommands commands, 
         }
     }
 
+    public QueueSender Sender => commands.SenderOf(Id.Group);
+
     /// <summary>The name of the queue in the metrics of its consumers.</summary>
-    public string ConsumerLabel => commands.SenderOf(Id.Group).Telemetry.ConsumerLabels.Of(queue.Name);
+    public string ConsumerLabel => Sender.Telemetry.ConsumerLabels.Of(queue.Name);
 }

@@ -474,7 +474,9 @@ public sealed class QueueClient : IQueueClient
     private async Task<PartitionedQueue> FindAllAsync(string name, string[] names, CancellationToken stop)
     {
         var asked = Array.ConvertAll(names, partition => FindAsync(partition, stop));
-        await ((Task)Task.WhenAll(asked).WaitAsync(PartitionFeed.Patience, stop)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ((Task)Task.WhenAll(asked).WaitAsync(Scheduling.ConsumerLimits.PartitionPatience, stop)).ConfigureAwait(
+            ConfigureAwaitOptions.SuppressThrowing
+        );
         if (
             asked.Any(IsSilent)
             && await Task.WhenEach(asked).FirstOrDefaultAsync(static one => one.IsCompletedSuccessfully, stop).ConfigureAwait(false)

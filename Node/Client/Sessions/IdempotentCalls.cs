@@ -32,6 +32,7 @@ internal static class IdempotentCalls
             }
             catch (RpcException failure)
             {
+                RpcFailures.Mark(failure);
                 if (!await source.RecoverAsync(services, failure, cancellationToken).ConfigureAwait(false))
                 {
                     throw;

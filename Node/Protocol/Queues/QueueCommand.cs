@@ -43,8 +43,8 @@ public sealed record QueueCommand
     /// <summary>Whether the reply to a Lease has a <see cref="LeaseHint"/>.</summary>
     internal bool ReportsBacklog { get; init; }
 
-    /// <summary>Whether a Lease may wait to share a batch with acks. This flag is not sent.</summary>
-    internal bool JoinsAcks { get; init; }
+    /// <summary>Whether a Lease is that of a consumer, and so may wait to share a batch with acks or a publish. This flag is not sent.</summary>
+    internal bool IsOfConsumer { get; init; }
 
     /// <summary>The idempotency key of a transaction, a lease, or a command that manages a queue; null for none.</summary>
     internal Idempotency? Idempotency { get; init; }

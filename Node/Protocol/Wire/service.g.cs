@@ -33,13 +33,15 @@ public static class QueueService
 
         /// <summary>
         /// Replicates a command and returns its reply. Works on every node, because the command is forwarded to the leader. The other results
-        /// are hints for later commands: the cluster level of the group, and the peer id of its leader if that is another node.
+        /// are hints for later commands: the cluster level of the group, the peer id of its leader if that is another node, and whether
+        /// it has a disk or memory alarm.
         /// </summary>
         public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.QueueService.ProposeParams.Builder, global::Wetware.Protocol.Wire.QueueService.ProposeResults.Reader, global::Wetware.Rpc.NoPipeline> ProposeRequest() => new(Capability.NewRequest(TypeId, 0));
 
         /// <summary>
         /// Replicates a command and returns its reply. Works on every node, because the command is forwarded to the leader. The other results
-        /// are hints for later commands: the cluster level of the group, and the peer id of its leader if that is another node.
+        /// are hints for later commands: the cluster level of the group, the peer id of its leader if that is another node, and whether
+        /// it has a disk or memory alarm.
         /// </summary>
         public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.QueueService.ProposeResults.Reader, global::Wetware.Rpc.NoPipeline> Propose(global::System.ReadOnlySpan<byte> command, ulong group, global::System.Threading.CancellationToken cancellationToken = default)
         {
@@ -196,7 +198,8 @@ public static class QueueService
     {
         /// <summary>
         /// Replicates a command and returns its reply. Works on every node, because the command is forwarded to the leader. The other results
-        /// are hints for later commands: the cluster level of the group, and the peer id of its leader if that is another node.
+        /// are hints for later commands: the cluster level of the group, the peer id of its leader if that is another node, and whether
+        /// it has a disk or memory alarm.
         /// </summary>
         global::System.Threading.Tasks.ValueTask ProposeAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.QueueService.ProposeParams.Reader, global::Wetware.Protocol.Wire.QueueService.ProposeResults.Builder> call) => call.UnimplementedAsync();
 
@@ -481,6 +484,9 @@ public static class QueueService
             /// <summary>The field leader.</summary>
             public global::Wetware.Capnp.DataReader Leader => _raw.GetPointer(1).GetData();
 
+            /// <summary>The field alarm.</summary>
+            public bool Alarm => _raw.GetBool(16);
+
             /// <summary>The content, for logs and debuggers.</summary>
             public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
 
@@ -489,6 +495,7 @@ public static class QueueService
                 if (HasOutcome) print("outcome", this.Outcome);
                 print("level", this.Level);
                 if (HasLeader) print("leader", this.Leader);
+                print("alarm", this.Alarm);
             }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
@@ -549,6 +556,13 @@ public static class QueueService
 
             /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
             public global::Wetware.Capnp.Orphan DisownLeader() => _raw.GetPointer(1).Disown();
+
+            /// <summary>The field alarm.</summary>
+            public bool Alarm
+            {
+                get => _raw.GetBool(16);
+                set => _raw.SetBool(16, value);
+            }
 
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.QueueService.ProposeResults.Reader AsReader() => new(_raw.AsReader());

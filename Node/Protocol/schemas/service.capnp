@@ -6,9 +6,10 @@ using Outcome = import "consensus.capnp".Outcome;
 interface QueueService {
   # The replicated queues. Commands and replies are the messages of queue.capnp. `group` is a placement group; 0 means the first one.
 
-  propose @0 (command :Data, group :UInt64) -> (outcome :Outcome, level :UInt16, leader :Data);
+  propose @0 (command :Data, group :UInt64) -> (outcome :Outcome, level :UInt16, leader :Data, alarm :Bool);
   # Replicates a command and returns its reply. Works on every node, because the command is forwarded to the leader. The other results
-  # are hints for later commands: the cluster level of the group, and the peer id of its leader if that is another node.
+  # are hints for later commands: the cluster level of the group, the peer id of its leader if that is another node, and whether
+  # it has a disk or memory alarm.
 
   query @1 (query :Data, group :UInt64, stale :Bool) -> (reply :Data);
   # Answers from the replicated state, after a linearizable read. With `stale`, a replica answers at once from what it has.

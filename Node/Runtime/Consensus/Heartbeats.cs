@@ -30,6 +30,7 @@ internal sealed class Heartbeats(
     private const long AlarmMilliseconds = 1_000;
 
     private volatile MemoryAlarms _heard;
+    private volatile bool _isShortOfRoom;
     private (long Data, long Replies) _heardUntil;
     private long _heardAt;
     private long _fullUntil;
@@ -39,6 +40,9 @@ internal sealed class Heartbeats(
     /// use.
     /// </summary>
     public MemoryAlarms Alarms => _heard | state.Alarms;
+
+    /// <summary>Whether the group has a memory alarm, or had a disk alarm at the last tick. Safe for concurrent use.</summary>
+    public bool HasAlarm => _isShortOfRoom || Alarms != MemoryAlarms.None;
 
     /// <summary>
     /// The group's replicated time, in Unix milliseconds, at the moment when the Raft loop's clock was zero; null while this member does
@@ -50,6 +54,7 @@ internal sealed class Heartbeats(
     public void Tick(long now)
     {
         reserve.IsFollowerFull = now < _fullUntil;
+        _isShortOfRoom = reserve.IsInUse || (reserve.IsNeeded && node.SoftState.Role != Role.Leader);
         _heard = (now < _heardUntil.Data ? MemoryAlarms.Data : 0) | (now < _heardUntil.Replies ? MemoryAlarms.Replies : 0);
     }
 

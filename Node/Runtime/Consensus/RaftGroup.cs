@@ -189,6 +189,9 @@ internal sealed class RaftGroup : IAppendOwner
     /// <inheritdoc cref="Heartbeats.Alarms"/>
     public MemoryAlarms Alarms => _heartbeats.Alarms;
 
+    /// <inheritdoc cref="Heartbeats.HasAlarm"/>
+    public bool HasAlarm => _heartbeats.HasAlarm;
+
     /// <inheritdoc cref="Heartbeats.TimeAtZero"/>
     public ulong? TimeAtZero => _heartbeats.TimeAtZero;
 

@@ -69,6 +69,8 @@ internal sealed class GroupRouter : IGroupRouter
 
     public int LevelOf(GroupId group) => (FindLocal(group) ?? First).Group.Topology.Level;
 
+    public bool HasAlarm(GroupId group) => FindLocal(group)?.Group.HasAlarm == true;
+
     public PeerId LeaderOf(GroupId group) =>
         FindLocal(group)?.Group is { Topology: { IsLeader: false } status } replica && replica.Directory.Find(status.Leader) is { } leader
             ? leader.Peer

@@ -34,6 +34,9 @@ internal interface IGroupRouter
     /// </summary>
     int LevelOf(GroupId group) => 0;
 
+    /// <summary>Whether this node's replica of a group knows of a disk or memory alarm; false if it has no replica.</summary>
+    bool HasAlarm(GroupId group) => false;
+
     /// <summary>The node to which this one forwards the commands of a group; none if it leads the group, or does not know who does.</summary>
     PeerId LeaderOf(GroupId group) => PeerId.None;
 

@@ -33,6 +33,21 @@ internal static class ConsumerDrills
                 await Task.Delay(100);
             }
         });
+        await CountAsync("a message that a copy publishes, at 200 a second", 300, 1.2, () => Task.WhenAll(
+                drill.Nodes.Select(node =>
+                    node.Host.RunAsync(async own =>
+                    {
+                        var local = await own.Session.Queues.OpenAsync(queue.Name);
+                        await Task.Delay(5 * drill.Nodes.IndexOf(node));
+                        for (var i = 0; i < 100; i++)
+                        {
+                            await Task.WhenAll(local.PublishAsync(new byte[1]).AsTask(), Task.Delay(15));
+                        }
+
+                        return true;
+                    })
+                )
+            ));
         await CountAsync("a message of one group", 100, 1.2, () => PublishAsync(queue, 100, new() { Group = "one" }));
         await CountAsync("a message of a backlog", 8_000, 0.02, () => PublishAsync(queue, 8_000));
         await stop.CancelAsync();

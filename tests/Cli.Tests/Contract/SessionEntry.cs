@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using Wetware.Client;
 using Wetware.Core;
+using LeaseSharing = Wetware.Protocol.Queues.LeaseSharing;
 
 namespace Wetware.Cli.Tests.Contract;
 
@@ -60,20 +61,15 @@ internal sealed class SessionEntry(WetwareSession session) : ProgramEntry
     public override async Task<Job[]> ReceiveAsync(string queue, TimeSpan visibility, int max = 1)
     {
         // This repeats the steps of ConsumeAsync, because ConsumeAsync does not show where a batch ends.
-        var (found, leases) = (await FindAsync(queue), new Queue<Lease>());
-        using var source = new LeaseSource(found, new() { Prefetch = max, Visibility = visibility });
-        await source.FillAsync(default);
-        while (source.Waiting.Count == 0)
+        var found = await FindAsync(queue);
+        using var source = new LeaseSource(found, visibility);
+        LeasedBatch reply;
+        while ((reply = await source.LeaseAsync(max, LeaseSharing.Batch, rides: false, default)).Messages.Count == 0)
         {
             await found.RestAsync(default);
-            await source.FillAsync(default);
         }
 
-        while (source.Waiting.TryTake(out var taken))
-        {
-            leases.Enqueue(taken);
-        }
-
+        var leases = reply.Messages.ConvertAll(message => source.Keep(message));
         Array.ForEach([.. leases], static lease => lease.Abandon());
         return [.. leases.Select(static lease => new Job(Text(lease.Payload), lease))];
     }

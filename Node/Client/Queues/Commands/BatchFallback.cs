@@ -7,10 +7,10 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>
-/// Sends the commands of a batch without a <see cref="BatchCommand"/>: merged into transactions below cluster level 9, or each alone. Each
+/// Sends the commands of a batch that cannot go as a <see cref="BatchCommand"/>: merged below cluster level 9, or each alone. Each
 /// method answers or fails all its commands, and does not throw. Safe for concurrent use.
 /// </summary>
-internal sealed class BatchFallback(QueueSender sender)
+internal sealed class BatchFallback(QueueProposer proposer)
 {
     private int _inSteps;
 
@@ -35,19 +35,6 @@ internal sealed class BatchFallback(QueueSender sender)
 
     public static bool CanMerge(PooledCommand command) => KindOf(command) != Kind.Other;
 
-    [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
-    public async ValueTask SendAloneAsync(PooledCommand command)
-    {
-        try
-        {
-            command.Answer(await sender.SendAsync(command, command.Cancellation).ConfigureAwait(false));
-        }
-        catch (Exception failure)
-        {
-            command.Fail(failure);
-        }
-    }
-
     /// <summary>
     /// Handles the failure of a whole batch. A node keeps an entry out of the log if one of its commands lacks a right, a queue or room.
     /// Then each command is sent alone, so that only that one fails.
@@ -68,8 +55,14 @@ internal sealed class BatchFallback(QueueSender sender)
             return SendEachAsync(batch);
         }
 
-        batch.ForEach(command => command.Fail(failure));
-        return Task.CompletedTask;
+        // A full disk refuses the publish, but not the acks and the lease that it has taken along.
+        var spared = failure is WetwareException { Reason: FailureReason.Storage } ? batch.FindAll(static command => command.Rides) : [];
+        foreach (var command in batch.Except(spared))
+        {
+            command.Fail(failure);
+        }
+
+        return SendEachAsync(spared);
     }
 
     /// <summary>Sends the commands in as few transactions as every cluster level allows.</summary>
@@ -126,7 +119,8 @@ internal sealed class BatchFallback(QueueSender sender)
         return Math.Max(1, count);
     }
 
-    private Task SendEachAsync(List<PooledCommand> batch) => Task.WhenAll(batch.ConvertAll(command => SendAloneAsync(command).AsTask()));
+    private Task SendEachAsync(List<PooledCommand> batch) =>
+        Task.WhenAll(batch.ConvertAll(command => proposer.AnswerAsync(command).AsTask()));
 
     private Task SendByKindAsync(List<PooledCommand> batch) =>
         Task.WhenAll(batch.GroupBy(KindOf).Select(kind => SendOfKindAsync(kind.Key, [.. kind])));
@@ -160,7 +154,7 @@ internal sealed class BatchFallback(QueueSender sender)
     {
         if (batch.Count == 1)
         {
-            await SendAloneAsync(batch[0]).ConfigureAwait(false);
+            await proposer.AnswerAsync(batch[0]).ConfigureAwait(false);
             return;
         }
 
@@ -172,7 +166,7 @@ internal sealed class BatchFallback(QueueSender sender)
 
         try
         {
-            await sender.SendAsync(merged, CancellationToken.None).ConfigureAwait(false);
+            await proposer.SendAsync(merged, CancellationToken.None).ConfigureAwait(false);
         }
         catch (Exception failure)
         {

@@ -7,20 +7,30 @@ namespace Wetware.Client;
 internal static class BatchTrace
 {
     /// <summary>
-    /// For a batch of one command, continues that command's trace. For several commands, starts a new span with links to their recorded
+    /// For a batch of one caller's command, continues that command's trace. For several, starts a new span with links to their recorded
     /// traces.
     /// </summary>
+    /// <param name="batch">The commands.</param>
+    /// <param name="traceOf">Returns the trace of a command.</param>
+    /// <param name="rides">Whether a command only rides along with that of a caller; null if none does.</param>
     /// <returns>The new span, if there is one.</returns>
-    public static Activity? Enter<T>(List<T> batch, Func<T, Activity?> traceOf)
+    public static Activity? Enter<T>(List<T> batch, Func<T, Activity?> traceOf, Func<T, bool>? rides = null)
     {
+        var riders = 0;
+        while (riders < batch.Count - 1 && rides?.Invoke(batch[riders]) == true)
+        {
+            riders++;
+        }
+
         // A batched command does not belong to the trace of the caller whose thread sends it.
-        var own = batch.Count == 1 && traceOf(batch[0]) is { IsStopped: false } only ? only : null;
+        var isSingle = riders == batch.Count - 1;
+        var own = isSingle && traceOf(batch[^1]) is { IsStopped: false } only ? only : null;
         if (Activity.Current != own)
         {
             Activity.Current = own;
         }
 
-        if (batch.Count == 1 || !WetwareTelemetry.Activities.HasListeners())
+        if (isSingle || !WetwareTelemetry.Activities.HasListeners())
         {
             return null;
         }

@@ -58,7 +58,9 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>Whether commands wait for a batch, or are about to. Without the lock, this is only a hint.</summary>
-    protected bool IsGathering => Waiting > 0 || Volatile.Read(ref _corks) > 0;
+    protected bool IsGathering => Waiting > 0 || IsCorked;
+
+    public bool IsCorked => Volatile.Read(ref _corks) > 0;
 
     /// <summary>Whether a new batch could overtake the one in flight. The new batch must then wait.</summary>
     protected virtual bool CouldOvertake => false;
@@ -75,7 +77,7 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
     /// and they would be idle while it replicates. So the first 128 leave as soon as they are back, and from then on the two halves take
     /// turns. That costs two commits instead of one, so it is a loss if 128 commands take much less time than a commit.
     /// </remarks>
-    private bool HasGathered => Waiting >= gatheredMax || WaitingBytes >= GatheredBytesMax;
+    protected bool HasGathered => Waiting >= gatheredMax || WaitingBytes >= GatheredBytesMax;
 
     /// <summary>
     /// Sends a command, alone or together with others. After a cancellation, a batch may still be using the command object.
@@ -147,7 +149,7 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
         batch.RemoveAll(static command => TryCancel(command));
         if (batch.Count > 0)
         {
-            using var span = BatchTrace.Enter(batch, static command => command.Trace);
+            using var span = BatchTrace.Enter(batch, static command => command.Trace, static command => command.Rides);
             var started = Time.GetTimestamp();
             await SendAsync(batch).ConfigureAwait(false);
             _isNear = Time.GetElapsedTime(started) < s_nearMax;

@@ -67,10 +67,13 @@ internal abstract class CommandSender<TStatus>
     }
 
     /// <summary>How long a command is retried during an outage.</summary>
-    public TimeSpan OutageMax { get; init; } = WetwareClientOptions.Default.OutageMax;
+    public TimeSpan OutageMax { get; set; } = WetwareClientOptions.Default.OutageMax;
 
     /// <inheritdoc cref="ICommandTarget.LevelOf"/>
     public int Level => _target.LevelOf(_group);
+
+    /// <inheritdoc cref="ICommandTarget.HasAlarm"/>
+    public bool HasAlarm => _target.HasAlarm(_group);
 
     /// <summary>Whether a command can be sent without waiting for a session.</summary>
     public bool HasSession => _sessions.IsOpen;
@@ -119,7 +122,8 @@ internal abstract class CommandSender<TStatus>
                         var attempt = _target.ProposeAsync(_group, bytes, command.ReplyBuffer, deadline.Token);
                         outcome = await attempt.WaitAsync(deadline.Token).ConfigureAwait(false);
                     }
-                    catch (Exception failure) when (deadline.IsOver && failure is OperationCanceledException or WetwareException)
+                    catch (Exception failure)
+                        when (RpcFailures.Mark(failure) || (deadline.IsOver && failure is OperationCanceledException or WetwareException))
                     {
                         throw attempts.Unanswered(cancellationToken);
                     }

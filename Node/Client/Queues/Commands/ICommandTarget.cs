@@ -17,6 +17,9 @@ internal interface ICommandTarget
     /// </summary>
     int LevelOf(GroupId group) => 0;
 
+    /// <summary>Whether a group is likely to refuse commands that add data, because of a disk or memory alarm.</summary>
+    bool HasAlarm(GroupId group) => false;
+
     /// <summary>Sends a command once.</summary>
     /// <param name="group">The placement group.</param>
     /// <param name="command">The command. Borrowed until the task ends.</param>

@@ -39,6 +39,9 @@ internal abstract class PendingCommand<TStatus> : Completion<TStatus>
     /// </summary>
     public int Level { get; set; }
 
+    /// <summary>Whether it is a consumer's ack or lease that shares the batch of a publish, if one is being put together.</summary>
+    public bool Rides { get; set; }
+
     /// <summary>Memory for the reply of an attempt.</summary>
     public PooledBuffer ReplyBuffer => _replyBuffer ??= PooledBuffer.Rent();
 
@@ -90,6 +93,7 @@ internal abstract class PendingCommand<TStatus> : Completion<TStatus>
         Invariant.Check(_batchStage == BatchStage.Outside);
         _replyBuffer?.Return();
         (_replyBuffer, Cancellation, Trace) = (null, default, null);
+        Rides = false;
     }
 
     private void Advance(BatchStage from, BatchStage to)

@@ -92,14 +92,16 @@ internal sealed class PinnedCommands : IQueueCommands
 
     /// <summary>Opens a command session for a caller that numbers its commands itself.</summary>
     public async Task<ulong> OpenSessionAsync(GroupId group, ulong secret, CancellationToken cancellationToken) =>
-        (await SenderOf(group).SendAloneAsync(PooledCommand.OpenSession(secret), cancellationToken).ConfigureAwait(false)).Session;
+        (await SenderOf(group).Proposer.ExecuteAsync(PooledCommand.OpenSession(secret), cancellationToken).ConfigureAwait(false)).Session;
 
     /// <summary>
     /// Like <see cref="TrySendAsync"/>, for a lease with a given session and number. Any client that repeats these gets the same messages.
     /// </summary>
     public async Task<QueueReply?> TryLeaseAtAsync(QueueCommand lease, CommandPlace place, long since, CancellationToken cancellationToken)
     {
-        var reply = await SenderOf(lease.Group).SendAloneAsync(PooledCommand.At(lease, place), cancellationToken).ConfigureAwait(false);
+        var reply = await SenderOf(lease.Group)
+            .Proposer.ExecuteAsync(PooledCommand.At(lease, place), cancellationToken)
+            .ConfigureAwait(false);
         return await IsRedirectedAsync(reply.Status, lease, since, cancellationToken).ConfigureAwait(false)
             ? null
             : await FetchLeftOutAsync(lease, reply, cancellationToken).ConfigureAwait(false);

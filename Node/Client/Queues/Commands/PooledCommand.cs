@@ -96,6 +96,9 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
     /// <summary>Whether a <see cref="HandlerAllowance"/> covers the command. It then joins no batch.</summary>
     public bool IsConsuming { get; set; }
 
+    /// <summary>Whether it waits for its turn among the batches, but then needs a log entry of its own.</summary>
+    public bool IsAlone { get; set; }
+
     /// <summary>Starts a transaction. The caller adds its operations, which must be for one group.</summary>
     /// <param name="operations">Their number.</param>
     /// <param name="isStable">
@@ -327,6 +330,7 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
         _place = null;
         Key = null;
         IsConsuming = false;
+        IsAlone = false;
         Reply = default;
         Messages = 0;
         Reset();

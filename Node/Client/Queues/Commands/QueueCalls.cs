@@ -43,7 +43,7 @@ internal sealed class QueueCalls(PinnedSession source)
                 // here.
                 return await asking.WaitAsync(cancellationToken).ConfigureAwait(false);
             }
-            catch (WetwareException failure) when (cancellationToken.IsCancellationRequested)
+            catch (WetwareException failure) when (RpcFailures.Mark(failure) || cancellationToken.IsCancellationRequested)
             {
                 throw new OperationCanceledException(failure.Message, failure, cancellationToken);
             }

@@ -15,12 +15,14 @@ internal readonly record struct QueueOperationName(string Name, string Type, Que
     /// <summary>The kind of its span.</summary>
     public ActivityKind Kind => Sent > 0 ? ActivityKind.Producer : ActivityKind.Client;
 
+    public static QueueOperationName OfLease(QueueId queue) => new("lease", "receive", queue, 0);
+
     /// <summary>Names a command; null if it does not affect messages.</summary>
     public static QueueOperationName? Of(PooledCommand command) =>
         command.Given switch
         {
             null when !command.Operations.IsEmpty => Of(command.Operations),
-            { Kind: CommandKind.Lease } lease => new QueueOperationName("lease", "receive", lease.Queue, 0),
+            { Kind: CommandKind.Lease } lease => OfLease(lease.Queue),
             { Kind: CommandKind.Transact, Operations: { Count: > 0 } operations } => Of([.. operations]),
             _ => null,
         };
@@ -41,6 +43,7 @@ internal readonly record struct QueueOperationName(string Name, string Type, Que
             {
                 OperationKind.Enqueue => "publish",
                 OperationKind.Ack => "ack",
+                OperationKind.Nack when operations[0].IsUnseen => "return",
                 OperationKind.Nack => "nack",
                 OperationKind.Extend => "extend",
                 OperationKind.Revive => "revive",

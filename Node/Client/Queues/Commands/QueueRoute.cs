@@ -23,12 +23,15 @@ internal sealed class QueueRoute(PinnedSession source) : ICommandTarget
 
     private readonly LeaderChoice _choice = new();
     private volatile int _level;
+    private volatile bool _hasAlarm;
 
     public bool IsRecovering => source.Owner is { IsRecovering: true };
 
     public bool IsRerouting => _choice.IsChanging;
 
     public int LevelOf(GroupId group) => _level;
+
+    public bool HasAlarm(GroupId group) => _hasAlarm;
 
     /// <summary>
     /// Sends a command once. If its node is lost, the outcome is unknown, and the caller sends the command again to the next node.
@@ -51,6 +54,7 @@ internal sealed class QueueRoute(PinnedSession source) : ICommandTarget
             if (QueueCalls.LocalOf(queue) is { } local)
             {
                 _level = local.LevelOf(group);
+                _hasAlarm = local.HasAlarm(group);
                 return await local.ProposeAsync(group, command, reply, cancellationToken).ConfigureAwait(false);
             }
 
@@ -58,6 +62,7 @@ internal sealed class QueueRoute(PinnedSession source) : ICommandTarget
             var results = await answer.ConfigureAwait(false);
             var outcome = OutcomeCodec.Read(results.Outcome, reply);
             _level = results.Level;
+            _hasAlarm = results.Alarm;
             _choice.Learn(services, leader, results.Leader.Span);
             if (outcome.Kind != OutcomeKind.Committed)
             {

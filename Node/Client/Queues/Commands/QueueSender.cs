@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Wetware.Core;
 using Wetware.Core.Threading;
@@ -7,9 +8,10 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>
-/// Sends commands to the queues and keys of one placement group (a shard), so that each takes effect exactly once. Safe for concurrent use.
+/// Takes the commands for the queues and keys of one placement group (a shard), measures them, and puts each into its line of batches.
+/// Safe for concurrent use.
 /// </summary>
-internal sealed class QueueSender : CommandSender<QueueStatus>, IQueueCommands
+internal sealed class QueueSender : IQueueCommands
 {
     private readonly TransactionBatcher _writes;
 
@@ -20,12 +22,14 @@ internal sealed class QueueSender : CommandSender<QueueStatus>, IQueueCommands
     /// <param name="group">The placement group.</param>
     /// <param name="allInFlight">Counts the batches in flight of all the client's senders; null if this is the only sender.</param>
     public QueueSender(ICommandTarget target, GroupId group, StrongBox<int>? allInFlight = null)
-        : base(target, group, QueueLimits.SessionWindow)
     {
-        _writes = new(this, allInFlight ?? new());
-        _renewals = new(this, new());
-        Acks = new(this, new());
+        Proposer = new(target, group);
+        _writes = new(Proposer, allInFlight ?? new());
+        _renewals = new(Proposer, new());
+        Acks = new(Proposer, new());
     }
+
+    public QueueProposer Proposer { get; }
 
     /// <summary>
     /// Batches the commands that add no data, such as acks, leases and deletes. They do not wait behind writes, and a node that is full
@@ -33,9 +37,24 @@ internal sealed class QueueSender : CommandSender<QueueStatus>, IQueueCommands
     /// </summary>
     public TransactionBatcher Acks { get; }
 
+    public LocalConsumers Consumers { get; } = new();
+
     public QueueTelemetry Telemetry { get; } = new();
 
-    protected override string Awaited => "a quorum to take the command";
+    /// <inheritdoc cref="CommandSender{TStatus}.OutageMax"/>
+    public TimeSpan OutageMax
+    {
+        init => Proposer.OutageMax = value;
+    }
+
+    /// <inheritdoc cref="CommandSender{TStatus}.Level"/>
+    public int Level => Proposer.Level;
+
+    /// <inheritdoc cref="CommandSender{TStatus}.HasSession"/>
+    public bool HasSession => Proposer.HasSession;
+
+    /// <inheritdoc cref="CommandSender{TStatus}.HasAlarm"/>
+    public bool HasAlarm => Proposer.HasAlarm;
 
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
     public async ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default)
@@ -58,11 +77,71 @@ internal sealed class QueueSender : CommandSender<QueueStatus>, IQueueCommands
     /// <summary>Executes a command, and stores the reply in the command. It allocates nothing unless an attempt fails.</summary>
     public ValueTask<QueueStatus> ExecuteAsync(PooledCommand command, CancellationToken cancellationToken) =>
         QueueTelemetry.NameIfWatched(command) is { } name
-            ? Telemetry.WatchAsync(name, command, this, cancellationToken)
+            ? MeasureAsync(name, command, cancellationToken)
             : SubmitAsync(command, cancellationToken);
 
-    /// <summary>Sends a command, in a batch if it can share one.</summary>
-    public ValueTask<QueueStatus> SubmitAsync(PooledCommand command, CancellationToken cancellationToken)
+    private static bool IsRenewed(in QueueOperation operation) =>
+        operation is { Kind: OperationKind.Put or OperationKind.Delete, Key: { } key }
+        && (key.Span.StartsWith("locks/"u8) || key.Span.StartsWith("consumers/"u8));
+
+    /// <summary>The queue of a command's first message; null if it publishes none.</summary>
+    private static QueueId? PublishesTo(PooledCommand command)
+    {
+        foreach (ref readonly var operation in command.Operations)
+        {
+            if (operation.Kind == OperationKind.Enqueue)
+            {
+                return operation.Queue;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// Whether a command that cannot share a batch must still wait for the earlier writes. A caller that does not await its publishes and
+    /// puts expects them to take effect in its order, whatever their sizes.
+    /// </summary>
+    private static bool KeepsOrder(PooledCommand command)
+    {
+        if (command.Given is { } given)
+        {
+            return given.Operations.Any(static operation => operation.Kind == OperationKind.Enqueue);
+        }
+
+        foreach (ref readonly var operation in command.Operations)
+        {
+            if (
+                operation.Kind == OperationKind.Enqueue
+                || (operation.Kind == OperationKind.Put && !TransactionBatcher.IsBookkeeping(command))
+            )
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
+    private async ValueTask<QueueStatus> MeasureAsync(QueueOperationName name, PooledCommand command, CancellationToken cancellationToken)
+    {
+        var started = Stopwatch.GetTimestamp();
+        using var span = Telemetry.Begin(name);
+        try
+        {
+            var status = await SubmitAsync(command, cancellationToken).ConfigureAwait(false);
+            Telemetry.End(name, span, started, command, status);
+            return status;
+        }
+        catch (Exception failure)
+        {
+            Telemetry.Fail(name, span, started, failure);
+            throw;
+        }
+    }
+
+    private ValueTask<QueueStatus> SubmitAsync(PooledCommand command, CancellationToken cancellationToken)
     {
         if (TraceHeaders.Current is { } trace)
         {
@@ -70,40 +149,57 @@ internal sealed class QueueSender : CommandSender<QueueStatus>, IQueueCommands
         }
 
         command.IsConsuming = HandlerAllowance.Current?.TrySpend(command.Bytes) == true;
-        return !command.IsConsuming && !cancellationToken.IsCancellationRequested && ChooseBatcher(command) is { } batcher
-            ? batcher.JoinAsync(command, cancellationToken)
-            : SendAsync(command, cancellationToken);
-    }
-
-    /// <summary>Sends a command outside any batch, and then returns the command object to its pool.</summary>
-    public async Task<QueueReply> SendAloneAsync(PooledCommand command, CancellationToken cancellationToken)
-    {
-        await SendAsync(command, cancellationToken).ConfigureAwait(false);
-        var reply = command.CopyReply();
-        command.Return();
-        return reply;
-    }
-
-    protected override async Task<ulong> OpenSessionAsync(ulong secret) =>
-        (await SendAloneAsync(PooledCommand.OpenSession(secret), CancellationToken.None).ConfigureAwait(false)).Session;
-
-    protected override bool IsSessionUnknown(QueueStatus status) => status == QueueStatus.SessionUnknown;
-
-    private static bool IsRenewed(in QueueOperation operation) =>
-        operation is { Kind: OperationKind.Put or OperationKind.Delete, Key: { } key }
-        && (key.Span.StartsWith("locks/"u8) || key.Span.StartsWith("consumers/"u8));
-
-    /// <summary>Returns the batcher that a command must join; null if it goes alone.</summary>
-    private TransactionBatcher? ChooseBatcher(PooledCommand command)
-    {
-        if (command.Given is { JoinsAcks: true })
+        if (command.IsConsuming || cancellationToken.IsCancellationRequested || ChooseBatcher(command) is not { } batcher)
         {
-            return Level >= FeatureLevel.CommandBatches && Acks.TryReserve(command) ? Acks : null;
+            return Proposer.SendAsync(command, cancellationToken);
         }
 
-        if (!TransactionBatcher.CanJoin(command, Level))
+        var riders = PublishesTo(command) is { } queue ? Consumers.Of(queue) : [];
+        if (riders.IsEmpty || batcher != _writes || command.IsAlone || _writes.IsBackedUp || HasAlarm)
         {
-            return null;
+            return batcher.JoinAsync(command, cancellationToken);
+        }
+
+        return JoinWithRidersAsync(command, riders, cancellationToken);
+    }
+
+    /// <summary>Sends a publish in one batch with the deferred acks of the queue's consumers, and with the lease of one that is free.</summary>
+    private ValueTask<QueueStatus> JoinWithRidersAsync(
+        PooledCommand publish,
+        ReadOnlySpan<ILocalConsumer> consumers,
+        CancellationToken cancellationToken
+    )
+    {
+        _writes.Cork();
+        try
+        {
+            foreach (var consumer in consumers)
+            {
+                consumer.OnPublishing(canLease: _writes.HasRoomForLease && Level >= FeatureLevel.CommandBatches);
+            }
+
+            return _writes.JoinAsync(publish, cancellationToken);
+        }
+        finally
+        {
+            _writes.Uncork();
+        }
+    }
+
+    /// <summary>Returns the batcher that a command must join; null if it is sent at once.</summary>
+    private TransactionBatcher? ChooseBatcher(PooledCommand command)
+    {
+        var acks = command.Rides && _writes.IsCorked ? _writes : Acks;
+        if (command.Given is { IsOfConsumer: true })
+        {
+            return Level >= FeatureLevel.CommandBatches && acks.TryReserve(command) ? acks : null;
+        }
+
+        command.IsAlone = !TransactionBatcher.CanJoin(command, Level);
+        if (command.IsAlone)
+        {
+            // A command beyond the limit fails when it is encoded, and is not copied first.
+            return command.Bytes <= QueueLimits.CommandBytesMax && KeepsOrder(command) ? _writes : null;
         }
 
         foreach (ref readonly var operation in command.Operations)
@@ -119,6 +215,6 @@ internal sealed class QueueSender : CommandSender<QueueStatus>, IQueueCommands
             }
         }
 
-        return Acks;
+        return acks;
     }
 }

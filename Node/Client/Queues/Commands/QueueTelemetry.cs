@@ -2,9 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using System.Globalization;
-using System.Runtime.CompilerServices;
 using Wetware.Core;
-using Wetware.Core.Threading;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -27,6 +25,8 @@ internal sealed class QueueTelemetry
     /// </summary>
     public QueueLabels ConsumerLabels { get; } = new();
 
+    public static bool CountsConsumed => Consumed.Enabled;
+
     private static Histogram<double> Duration { get; } =
         WetwareTelemetry.Meter.CreateHistogram(
             "messaging.client.operation.duration",
@@ -40,7 +40,11 @@ internal sealed class QueueTelemetry
         WetwareTelemetry.Meter.CreateCounter<long>("messaging.client.sent.messages", "{message}", "Messages published to queues.");
 
     private static Counter<long> Consumed { get; } =
-        WetwareTelemetry.Meter.CreateCounter<long>("messaging.client.consumed.messages", "{message}", "Messages leased from queues.");
+        WetwareTelemetry.Meter.CreateCounter<long>(
+            "messaging.client.consumed.messages",
+            "{message}",
+            "Messages that consumers have got from queues."
+        );
 
     private static bool IsWatched => WetwareTelemetry.Activities.HasListeners() || Duration.Enabled || Sent.Enabled || Consumed.Enabled;
 
@@ -56,46 +60,42 @@ internal sealed class QueueTelemetry
         }
     }
 
-    /// <summary>Sends a command, and measures it.</summary>
-    [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
-    public async ValueTask<QueueStatus> WatchAsync(
-        QueueOperationName operation,
-        PooledCommand command,
-        QueueSender sender,
-        CancellationToken cancellationToken
-    )
-    {
-        var started = Stopwatch.GetTimestamp();
-        using var span = Begin(operation);
-        string? error = null;
-        try
-        {
-            var status = await sender.SubmitAsync(command, cancellationToken).ConfigureAwait(false);
-            Describe(span, operation, command);
-            if (status != QueueStatus.Ok)
-            {
-                error = SpanErrors.Word(status);
-                span.Fail(error);
-            }
+    /// <summary>Counts a message that a consumer hands to the application.</summary>
+    public void CountConsumed(QueueId queue) => Count(Consumed, QueueOperationName.OfLease(queue), messages: 1, error: null);
 
-            Count(Sent, operation, operation.Sent, error);
+    /// <summary>Records a command that has got its reply.</summary>
+    public void End(in QueueOperationName operation, Activity? span, long started, PooledCommand command, QueueStatus status)
+    {
+        Describe(span, operation, command);
+        string? error = null;
+        if (status != QueueStatus.Ok)
+        {
+            error = SpanErrors.Word(status);
+            span.Fail(error);
+        }
+
+        Count(Sent, operation, operation.Sent, error);
+
+        // A consumer may return its messages unseen, so it counts each when the application gets it.
+        if (command.Given is not { IsOfConsumer: true })
+        {
             Count(Consumed, operation, command.Messages, error);
-            return status;
         }
-        catch (Exception failure)
-        {
-            error = SpanErrors.Word(failure);
-            span.Fail(error, failure.Message);
-            Count(Sent, operation, operation.Sent, error);
-            throw;
-        }
-        finally
-        {
-            Duration.Record(Stopwatch.GetElapsedTime(started).TotalSeconds, Tags(operation, error));
-        }
+
+        Duration.Record(Stopwatch.GetElapsedTime(started).TotalSeconds, Tags(operation, error));
     }
 
-    private Activity? Begin(in QueueOperationName operation)
+    /// <summary>Records a command that has ended without a reply.</summary>
+    public void Fail(in QueueOperationName operation, Activity? span, long started, Exception failure)
+    {
+        var error = SpanErrors.Word(failure);
+        span.Fail(error, failure.Message);
+        Count(Sent, operation, operation.Sent, error);
+        Duration.Record(Stopwatch.GetElapsedTime(started).TotalSeconds, Tags(operation, error));
+    }
+
+    /// <summary>Starts the span of a command; null if nobody listens.</summary>
+    public Activity? Begin(in QueueOperationName operation)
     {
         if (!WetwareTelemetry.Activities.HasListeners())
         {

@@ -6,9 +6,9 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Client;
 
 /// <summary>Sends small commands of any kind as one log entry, in which each succeeds or fails alone. Safe for concurrent use.</summary>
-/// <param name="sender">Sends the commands.</param>
+/// <param name="proposer">Sends the commands.</param>
 /// <param name="allInFlight">The number of batches in flight for all placement groups (shards) of the client.</param>
-internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allInFlight)
+internal sealed class TransactionBatcher(QueueProposer proposer, StrongBox<int> allInFlight)
     : CommandBatcher<PooledCommand, QueueStatus>(allInFlight, GatheredMax)
 {
     /// <summary>With this many waiting transactions, a batch starts without waiting for more.</summary>
@@ -20,7 +20,7 @@ internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allI
     /// <summary>The maximum bytes of payloads in a batch. A larger transaction is sent alone.</summary>
     private const int PayloadBytesMax = 256 << 10;
 
-    private readonly BatchFallback _fallback = new(sender);
+    private readonly BatchFallback _fallback = new(proposer);
 
     // The number of operations of the batch that is being formed. Guarded by the lock of the base class.
     private int _operations;
@@ -28,7 +28,13 @@ internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allI
     // The lease that waits for a batch; null for none. A reply has room for the messages of only one.
     private PooledCommand? _lease;
 
-    protected override bool CouldOvertake => !sender.KeepsOrder || _fallback.HasUnsent;
+    protected override bool CouldOvertake => !proposer.KeepsOrder || _fallback.HasUnsent;
+
+    /// <summary>Whether the next batch has no lease yet. Without the lock, this is only a hint.</summary>
+    public bool HasRoomForLease => Volatile.Read(ref _lease) is null;
+
+    /// <summary>Whether so many commands wait that further ones would miss the next batch. Without the lock, this is only a hint.</summary>
+    public bool IsBackedUp => HasGathered;
 
     /// <summary>Whether a transaction can share a batch at a cluster level.</summary>
     public static bool CanJoin(PooledCommand command, int level) =>
@@ -39,7 +45,7 @@ internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allI
     /// <summary>Reserves the next batch's place for a lease, which must then join. Returns false if the lease should go alone.</summary>
     public bool TryReserve(PooledCommand lease) => IsGathering && Interlocked.CompareExchange(ref _lease, lease, null) is null;
 
-    /// <summary>Sends a transaction that <see cref="CanJoin"/>, or a lease after <see cref="TryReserve"/>.</summary>
+    /// <summary>Sends a transaction that <see cref="CanJoin"/> or <see cref="PooledCommand.IsAlone"/>, or a lease after <see cref="TryReserve"/>.</summary>
     public override ValueTask<QueueStatus> JoinAsync(PooledCommand command, CancellationToken cancellationToken)
     {
         if (cancellationToken.CanBeCanceled)
@@ -50,12 +56,16 @@ internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allI
         return base.JoinAsync(command, cancellationToken);
     }
 
-    protected override int SizeOf(PooledCommand request) => (int)request.Bytes;
+    /// <summary>A command that goes alone gains nothing by waiting for the batches in flight, as long as it cannot overtake them.</summary>
+    protected override bool AllowsBatch(int inFlight, bool hasCompleted) =>
+        (Next.IsAlone && !CouldOvertake) || base.AllowsBatch(inFlight, hasCompleted);
+
+    protected override int SizeOf(PooledCommand request) => (int)Math.Min(request.Bytes, int.MaxValue);
 
     protected override bool Fits(List<PooledCommand> batch, PooledCommand next, long bytes)
     {
         _operations = (batch.Count == 1 ? batch[0].Operations.Length : _operations) + next.Operations.Length;
-        return _operations <= OperationsMax && bytes <= PayloadBytesMax;
+        return !batch[0].IsAlone && !next.IsAlone && _operations <= OperationsMax && bytes <= PayloadBytesMax;
     }
 
     protected override ValueTask StartAsync(List<PooledCommand> batch)
@@ -72,17 +82,17 @@ internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allI
     {
         if (batch.Count == 1)
         {
-            return _fallback.SendAloneAsync(batch[0]);
+            return proposer.AnswerAsync(batch[0]);
         }
 
-        return sender.Level >= FeatureLevel.CommandBatches ? SendTogetherAsync(batch) : _fallback.SendMergedAsync(batch);
+        return proposer.Level >= FeatureLevel.CommandBatches ? SendTogetherAsync(batch) : _fallback.SendMergedAsync(batch);
     }
 
     /// <summary>
     /// Whether a transaction uses a reader's position or a key of the cluster itself. A node with a full disk accepts some of those, but
     /// only in an entry of their own.
     /// </summary>
-    private static bool IsBookkeeping(PooledCommand command)
+    public static bool IsBookkeeping(PooledCommand command)
     {
         foreach (ref readonly var operation in command.Operations)
         {
@@ -105,7 +115,7 @@ internal sealed class TransactionBatcher(QueueSender sender, StrongBox<int> allI
         try
         {
             var joined = BatchCommand.Of(batch);
-            status = await sender.SendAsync(joined, CancellationToken.None).ConfigureAwait(false);
+            status = await proposer.SendAsync(joined, CancellationToken.None).ConfigureAwait(false);
             joined.Return();
         }
         catch (Exception failure)

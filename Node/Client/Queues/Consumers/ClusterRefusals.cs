@@ -1,6 +1,7 @@
 using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
+using Wetware.Rpc;
 
 namespace Wetware.Client;
 
@@ -18,7 +19,7 @@ internal sealed class ClusterRefusals
 
     /// <summary>
     /// Finds the cluster's refusal or absence among the causes of a failure; null if there is none. A limit that the application has set
-    /// on a queue is none: a handler that publishes to its own full queue would wait for ever.
+    /// on a queue is none: a handler that publishes to its own full queue would wait for ever. Nor is the failure of an RPC to another service.
     /// </summary>
     public static WetwareException? CauseOf(Exception? failure) =>
         failure switch
@@ -28,6 +29,7 @@ internal sealed class ClusterRefusals
             {
                 Limit.Name: nameof(QueueOptions.MessagesMax) or nameof(QueueOptions.BytesMax) or nameof(QueueOptions.AcceptedMax),
             } => null,
+            RpcException { IsOfCluster: false } => null,
             UnansweredException
             or WetwareException { Reason: FailureReason.Exhausted or FailureReason.Unavailable or FailureReason.OutcomeUnknown }
             or WetwareException { Reason: FailureReason.Storage, InnerException: StorageException } => (WetwareException)failure,
@@ -41,7 +43,7 @@ internal sealed class ClusterRefusals
     /// </summary>
     public static async ValueTask SettleAsync(Lease lease, QueueOperation operation, CancellationToken stop)
     {
-        for (var retry = QueueProcessor.OutageRetry(); ; )
+        for (var retry = Outages.NewRetry(); ; )
         {
             using var limit = new CancellationTokenSource(Lease.GiveBackMax);
             try

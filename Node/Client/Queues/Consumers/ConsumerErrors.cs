@@ -33,7 +33,7 @@ internal static class ConsumerErrors
             : new(
                 lease,
                 failure is WetwareException known ? known.Reason : FailureReason.Closed,
-                $"it may be delivered again: {failure.Message}",
+                $"it may be delivered again: {ExceptionText.MessageOf(failure)}",
                 failure
             );
 }

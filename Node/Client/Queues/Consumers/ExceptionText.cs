@@ -14,7 +14,7 @@ internal static class ExceptionText
 
     /// <summary>The type and message of the exception and of each cause, such as "A: see the inner exception ---> B: refused".</summary>
     public static string Summary(Exception failure) =>
-        Join(" ---> ", [.. Causes(failure).Select(static one => $"{one.GetType().Name}: {one.Message}")], QueueLimits.ErrorBytesMax);
+        Join(" ---> ", [.. Causes(failure).Select(static one => $"{one.GetType().Name}: {MessageOf(one)}")], QueueLimits.ErrorBytesMax);
 
     /// <summary>
     /// The full type and the top frames of the exception and of each cause. It has no messages, which often name an order or a customer. So
@@ -27,12 +27,42 @@ internal static class ExceptionText
             QueueLimits.StackBytesMax
         );
 
+    /// <summary>The message of an application's exception, whose getter may throw.</summary>
+    public static string MessageOf(Exception failure) => Read(() => failure.Message ?? "") ?? "(its message cannot be read)";
+
+    /// <summary>Returns the exception if a logger can print it, and otherwise one that describes it.</summary>
+    public static Exception? Printable(Exception? failure)
+    {
+        if (
+            failure is null
+            || Read(() => failure + string.Concat(Causes(failure).Select(static one => one.Message + one.StackTrace))) is not null
+        )
+        {
+            return failure;
+        }
+
+        return new InvalidOperationException($"{Summary(failure)}\n{Stack(failure)}");
+    }
+
     /// <summary>Truncates a text between characters, and replaces unpaired surrogates, which UTF-8 cannot encode.</summary>
     public static string Shorten(string text, int bytesMax)
     {
         Span<byte> bytes = stackalloc byte[bytesMax];
         System.Text.Unicode.Utf8.FromUtf16(text, bytes, out _, out var written);
         return Encoding.UTF8.GetString(bytes[..written]);
+    }
+
+    /// <summary>Runs the code of an exception that makes a text; null if that code throws.</summary>
+    private static string? Read(Func<string?> text)
+    {
+        try
+        {
+            return text();
+        }
+        catch (Exception)
+        {
+            return null;
+        }
     }
 
     private static List<Exception> Causes(Exception failure)
@@ -56,7 +86,10 @@ internal static class ExceptionText
     private static IEnumerable<string> Frames(Exception failure)
     {
         const int FirstFrames = 2;
-        var all = (failure.StackTrace ?? "").Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        var all = (Read(() => failure.StackTrace) ?? "").Split(
+            '\n',
+            StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries
+        );
         string[] foreign = ["at System.", "at Microsoft.", "at Wetware.Client.", "--- "];
         var own = all.Skip(FirstFrames).Where(line => !Array.Exists(foreign, start => line.StartsWith(start, StringComparison.Ordinal)));
         return all.Take(FirstFrames).Concat(own).Take(FramesMax);

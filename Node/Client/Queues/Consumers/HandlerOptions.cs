@@ -1,3 +1,4 @@
+using Wetware.Client.Scheduling;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
 
@@ -63,8 +64,7 @@ public sealed record HandlerOptions
     /// <summary>The prefetch that the user has set; null for a <see cref="PrefetchWindow"/>.</summary>
     internal int? FixedPrefetch => _prefetch.Given;
 
-    /// <summary>Whether prefetched messages wait with their partitions, and not in the handler pool.</summary>
-    internal bool IsPartitioned { get; init; }
+    internal ConsumerSettings Settings => new(Concurrency, FixedPrefetch, Visibility, DrainTimeout) { Timeout = Timeout };
 
     /// <summary>When cancelled, stops the wait for running handlers before the drain timeout.</summary>
     internal CancellationToken DrainLimit { get; init; }
@@ -72,8 +72,8 @@ public sealed record HandlerOptions
     /// <summary>Logs that a message has become a dead letter; null for the logger of the session.</summary>
     internal Action<WetwareException>? OnDead { get; init; }
 
-    /// <summary>Called with the handler pool when the consumer starts.</summary>
-    internal Action<HandlerPool>? Observe { get; init; }
+    /// <summary>Called with the consumer when it starts.</summary>
+    internal Action<Consumer>? Observe { get; init; }
 
     /// <summary>The delay after a failed attempt. Attempts are numbered from 1.</summary>
     internal TimeSpan DelayAfter(uint attempt)

@@ -1,5 +1,8 @@
 using System.Numerics;
+using System.Runtime.CompilerServices;
+using Wetware.Client.Scheduling;
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -8,38 +11,19 @@ namespace Wetware.Client;
 /// Takes one message at a time through its handler to its ack or nack. It reuses its async loop, lease and buffer, so a message causes no
 /// allocation.
 /// </summary>
-internal sealed class HandlerSlot
+internal sealed class HandlerSlot : LeaseSlot
 {
-    private readonly HandlerPool _pool;
+    private readonly HandlerConsumer _consumer;
     private readonly AsyncAutoResetEvent _started = new();
     private Lease? _reusable;
     private byte[] _buffer = [];
     private volatile int _version;
 
-    // These two fields are used only with a timeout. An atomic exchange of the phase decides the race between a handler that returns and
-    // the pool's periodic check, which abandons overdue handlers.
-    private volatile Phase _phase;
-    private long _startedAt;
-
-    public HandlerSlot(HandlerPool pool)
+    public HandlerSlot(HandlerConsumer consumer)
     {
-        _pool = pool;
-        _ = RunAsync();
+        _consumer = consumer;
+        RunAsync().Forget();
     }
-
-    private enum Phase
-    {
-        Idle,
-        Running,
-        Overdue,
-        Hung,
-    }
-
-    /// <summary>The lease of the slot's message; null while the slot is free.</summary>
-    public Lease? Lease { get; set; }
-
-    /// <summary>When the message began to wait for a handler, and then when it got one, by the pool's clock. Guarded by the pool's lock.</summary>
-    public TimeSpan Since { get; set; }
 
     /// <summary>The bytes that the slot keeps for its next message.</summary>
     public int SpareBytes => _buffer.Length;
@@ -50,8 +34,8 @@ internal sealed class HandlerSlot
     /// </summary>
     public int Version => _version;
 
-    /// <summary>Makes the lease for a message, with a copy of its bytes.</summary>
-    public Lease Copy(LeaseSource source, in LeasedMessage message)
+    /// <summary>Makes the slot's lease for a message, with a copy of its bytes.</summary>
+    public void Copy(LeaseSource source, in LeasedMessage message)
     {
         var (payload, length) = (message.Payload.Length, message.Payload.Length + message.Headers.Length);
         var buffer =
@@ -67,7 +51,7 @@ internal sealed class HandlerSlot
 
         // Reuse the lease only if it uses the slot's own buffer. Otherwise, an idle slot would keep a large payload alive.
         _reusable = buffer == _buffer ? lease : null;
-        return lease;
+        Lease = lease;
     }
 
     /// <summary>Hands the lease to code that may keep it. The slot then does not reuse the lease or its buffer.</summary>
@@ -77,148 +61,156 @@ internal sealed class HandlerSlot
         return Lease!;
     }
 
-    /// <summary>Starts to handle the slot's message. If the slot has no message, its loop ends.</summary>
+    /// <summary>Starts to handle the slot's message, on the thread pool.</summary>
     public void Start() => _started.Set();
 
-    /// <summary>Interrupts a handler at its timeout. Must be called under the pool's lock.</summary>
-    /// <returns>
-    /// Whether the handler has also outlasted the grace period. The slot is then not reused, and the caller must call
-    /// <see cref="FailHungAsync"/>.
-    /// </returns>
-    public bool CheckTimeout(TimeSpan timeout, TimeSpan grace)
+    /// <summary>Acks the message, whose handler has succeeded.</summary>
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
+    public async ValueTask AckAsync(bool rides)
     {
-        var phase = _phase;
-        var age = TimeProvider.System.GetElapsedTime(_startedAt);
-        if (phase == Phase.Running && age >= timeout && Interlocked.CompareExchange(ref _phase, Phase.Overdue, phase) == phase)
-        {
-            Lease!.Interrupt();
-        }
-
-        return phase == Phase.Overdue && age >= timeout + grace && Interlocked.CompareExchange(ref _phase, Phase.Hung, phase) == phase;
-    }
-
-    /// <summary>Fails the attempt of a handler that has not returned.</summary>
-    public async Task FailHungAsync()
-    {
-        _version++;
         var lease = Lease!;
         try
         {
-            await TimeOutAsync(lease, failure: null).ConfigureAwait(false);
+            if (!lease.IsSettled)
+            {
+                await lease.AckForHandlerAsync(rides).ConfigureAwait(false);
+            }
         }
         catch (Exception unsettled)
         {
-            _pool.Report(ConsumerErrors.Unsettled(lease, unsettled));
-        }
-
-        lease.Abandon();
-    }
-
-    private async Task RunAsync()
-    {
-        do
-        {
-            await _started.WaitAsync().ConfigureAwait(false);
-            if (Lease is not { } lease)
+            _consumer.Report(ConsumerErrors.Unsettled(lease, unsettled));
+            if (ClusterRefusals.CauseOf(unsettled) is not null)
             {
-                return;
+                await ClusterRefusals.SettleAsync(lease, lease.Ack(), _consumer.Stopping).ConfigureAwait(false);
             }
 
-            var isHandled = !_pool.IsStopping && !lease.IsLost;
-            var phase = Phase.Idle;
+            lease.Abandon();
+        }
+
+        _consumer.OnSettled(this);
+    }
+
+    /// <summary>Fails the attempt of a handler that has not returned. The slot is not used again.</summary>
+    public async ValueTask FailHungAsync()
+    {
+        _version++;
+        await EndAsync(Lease!, MessageStage.Overdue, failure: null).ConfigureAwait(false);
+    }
+
+    /// <summary>Handles each message that is started. The loop never ends; the garbage collector takes it together with its slot.</summary>
+    private async ValueTask RunAsync()
+    {
+        while (true)
+        {
+            await _started.WaitAsync().ConfigureAwait(false);
+
+            // A handler that is not async itself leaves its AsyncLocal values and its culture in the context of this loop.
+            ExecutionContext.Restore(_consumer.Context);
+            var lease = Lease!;
             Exception? failure = null;
+            var isHandled = !lease.IsLost;
             if (isHandled)
             {
-                var telemetry = new HandlerTelemetry(lease);
-                if (_pool.Options.Timeout is not null)
-                {
-                    _startedAt = TimeProvider.System.GetTimestamp();
-                    _phase = Phase.Running;
-                }
-
                 try
                 {
-                    using var allowance = _pool.Refusals.Allow(lease);
-                    await _pool.Handler(new(this, _version), lease.Lost).ConfigureAwait(false);
-                }
-                catch (Exception thrown)
-                {
-                    failure = thrown;
-                }
+                    lease.CountConsumed();
+                    var telemetry = new HandlerTelemetry(lease);
+                    try
+                    {
+                        using var allowance = _consumer.Refusals.Allow(lease);
+                        await _consumer.Handler(new(this, _version), lease.Lost).ConfigureAwait(false);
+                    }
+                    catch (Exception thrown)
+                    {
+                        failure = thrown;
+                    }
 
-                phase = Interlocked.Exchange(ref _phase, Phase.Idle);
-                telemetry.End(failure);
-                if (phase == Phase.Hung)
+                    telemetry.End(failure);
+                }
+                catch (Exception listener)
                 {
-                    _pool.OnHungReturned(this);
-                    return;
+                    failure ??= listener;
                 }
 
                 _version++;
             }
 
-            if (ClusterRefusals.CauseOf(failure) is { } refusal)
+            if (failure is not null)
             {
-                await _pool.Refusals.PauseAsync(refusal, _pool.Stopping).ConfigureAwait(false);
+                FailAsync(lease, failure).Forget();
             }
-
-            _pool.OnHandled(this);
-            try
+            else if (isHandled && !lease.IsSettled)
             {
-                if (isHandled)
+                // Work that is done is acked even after the consumer has ended, so that it is not done again.
+                if (_consumer.Finish(this, HandlerEnd.Ack) == MessageStage.Abandoned)
                 {
-                    await SettleAsync(lease, phase, failure).ConfigureAwait(false);
-                }
-                else
-                {
-                    await _pool.ReturnAsync([lease], Lease.GiveBackMax).ConfigureAwait(false);
+                    AckAsync(rides: false).Forget();
                 }
             }
-            catch (Exception unsettled)
+            else if (_consumer.Finish(this, HandlerEnd.Other) != MessageStage.Hung)
             {
-                _pool.Report(ConsumerErrors.Unsettled(lease, unsettled));
-                if (isHandled && failure is null && ClusterRefusals.CauseOf(unsettled) is not null)
-                {
-                    await ClusterRefusals.SettleAsync(lease, lease.Ack(), _pool.Stopping).ConfigureAwait(false);
-                }
+                lease.Abandon();
+                _consumer.OnSettled(this);
             }
-
-            lease.Abandon();
-        } while (_pool.Free(this));
+        }
     }
 
-    private ValueTask SettleAsync(Lease lease, Phase phase, Exception? failure)
+    private async ValueTask FailAsync(Lease lease, Exception failure)
     {
-        if (failure is null && !lease.IsSettled)
+        var refusal = ClusterRefusals.CauseOf(failure);
+        var stage = _consumer.Finish(this, refusal is null ? HandlerEnd.Other : HandlerEnd.Pause);
+        if (stage == MessageStage.Hung)
         {
-            return _pool.Feed?.AckAsync(lease) ?? lease.AckPooledAsync(CancellationToken.None);
+            return;
         }
 
-        if (failure is null)
+        if (refusal is not null)
         {
-            return default;
+            await _consumer.Refusals.PauseAsync(refusal, _consumer.Stopping).ConfigureAwait(false);
+            _consumer.Finish(this, HandlerEnd.Other);
         }
 
-        _pool.Signal();
-        if (ClusterRefusals.CauseOf(failure) is { } refusal && !lease.IsLost)
+        await EndAsync(lease, stage, failure).ConfigureAwait(false);
+        _consumer.OnSettled(this);
+    }
+
+    /// <summary>Ends the lease of a message whose handler has thrown, or is overdue. Does not throw.</summary>
+    private async ValueTask EndAsync(Lease lease, MessageStage stage, Exception? failure)
+    {
+        try
         {
-            return PostponeAsync(lease, refusal.Reason, refusal.Message, failure);
+            if (ClusterRefusals.CauseOf(failure) is { } refusal && !lease.IsLost)
+            {
+                await PostponeAsync(lease, refusal.Reason, refusal.Message, failure).ConfigureAwait(false);
+            }
+            else if (stage == MessageStage.Overdue)
+            {
+                await TimeOutAsync(lease, failure).ConfigureAwait(false);
+            }
+            else
+            {
+                await ChargeAsync(lease, failure!).ConfigureAwait(false);
+            }
+        }
+        catch (Exception unsettled)
+        {
+            _consumer.Report(ConsumerErrors.Unsettled(lease, unsettled));
         }
 
-        return phase == Phase.Overdue ? TimeOutAsync(lease, failure) : FailAsync(lease, failure);
+        lease.Abandon();
     }
 
     private ValueTask PostponeAsync(Lease lease, FailureReason reason, string cause, Exception? failure)
     {
-        _pool.Report(new MessageException(lease, reason, $"it waits, and spends no attempt: {cause}", failure));
+        _consumer.Report(new MessageException(lease, reason, $"it waits, and spends no attempt: {cause}", failure));
 
         // It goes to the end of the queue, because it may need more room than it frees.
-        return ClusterRefusals.SettleAsync(lease, lease.Return() with { KeepsPlace = false }, _pool.Stopping);
+        return ClusterRefusals.SettleAsync(lease, lease.Release(), _consumer.Stopping);
     }
 
     private async ValueTask TimeOutAsync(Lease lease, Exception? failure)
     {
-        var error = $"the handler has exceeded its timeout of {_pool.Options.Timeout}";
+        var error = $"the handler has exceeded its timeout of {_consumer.Options.Timeout}";
         if (await ClusterRefusals.IsAwayAsync(lease).ConfigureAwait(false))
         {
             await PostponeAsync(lease, FailureReason.TimedOut, $"{error} while the cluster is away", failure).ConfigureAwait(false);
@@ -228,11 +220,11 @@ internal sealed class HandlerSlot
         await NackAsync(lease, FailureReason.TimedOut, error, failure).ConfigureAwait(false);
     }
 
-    private ValueTask FailAsync(Lease lease, Exception failure)
+    private ValueTask ChargeAsync(Lease lease, Exception failure)
     {
         if (lease.IsLost)
         {
-            _pool.Report(ConsumerErrors.Lost(lease, failure));
+            _consumer.Report(ConsumerErrors.Lost(lease, failure));
             return default;
         }
 
@@ -247,16 +239,17 @@ internal sealed class HandlerSlot
 
     private async ValueTask NackAsync(Lease lease, FailureReason reason, string error, Exception? failure)
     {
-        _pool.Report(new MessageException(lease, reason, error, failure));
+        _consumer.Report(new MessageException(lease, reason, error, failure));
         if (
-            !lease.IsSettled && await lease.FailAttemptAsync(error, failure, _pool.Options.DelayAfter(lease.Attempts)).ConfigureAwait(false)
+            !lease.IsSettled
+            && await lease.FailAttemptAsync(error, failure, _consumer.Options.DelayAfter(lease.Attempts)).ConfigureAwait(false)
         )
         {
             var dead = new MessageException(lease, reason, $"that was the last attempt, and it is a dead letter: {error}", failure)
             {
                 IsDead = true,
             };
-            (_pool.Options.OnDead ?? lease.Owner?.Log)?.Invoke(dead);
+            (_consumer.Options.OnDead ?? lease.Owner?.Log)?.Invoke(dead);
         }
     }
 }

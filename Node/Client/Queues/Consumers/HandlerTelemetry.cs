@@ -48,7 +48,7 @@ internal readonly struct HandlerTelemetry
         if (failure is not null)
         {
             tags.Add("error.type", SpanErrors.Word(failure));
-            _span.Fail(SpanErrors.Word(failure), failure.Message);
+            _span.Fail(SpanErrors.Word(failure), ExceptionText.MessageOf(failure));
         }
 
         _span?.Dispose();

@@ -27,6 +27,7 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
     private ITimer? _timer;
     private CancellationTokenRegistration _closing;
     private bool _isCompleted;
+    private long _added;
 
     /// <summary>When the consumer's loop ended; null before that, and again after the holders of remaining leases were notified.</summary>
     private long? _leftAt;
@@ -53,7 +54,7 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
     {
         lock (_gate)
         {
-            _leases.Add(token, new(new(holder), time.GetTimestamp(), lost));
+            _leases.Add(token, new(new(holder), ++_added, time.GetTimestamp(), lost));
             if (_timer is null)
             {
                 Start();
@@ -115,7 +116,7 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
     /// <summary>Extends each lease that was granted or extended at least <paramref name="ageMin"/> ago.</summary>
     public Task RenewAsync(TimeSpan ageMin)
     {
-        List<(LeaseToken Token, long Since)>? due = null;
+        List<(LeaseToken Token, Entry Entry)>? due = null;
         lock (_gate)
         {
             foreach (var (token, entry) in _leases)
@@ -126,12 +127,12 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
                 }
                 else if (time.GetElapsedTime(entry.Since) >= ageMin)
                 {
-                    (due ??= []).Add((token, entry.Since));
+                    (due ??= []).Add((token, entry));
                 }
             }
         }
 
-        return due is null ? Task.CompletedTask : Task.WhenAll(due.Select(lease => RenewAsync(lease.Token, lease.Since)));
+        return due is null ? Task.CompletedTask : Task.WhenAll(due.Select(lease => RenewAsync(lease.Token, lease.Entry)));
     }
 
     private void Start()
@@ -241,13 +242,14 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
         TellOutlived();
     }
 
-    private async Task RenewAsync(LeaseToken token, long since)
+    private async Task RenewAsync(LeaseToken token, Entry renewed)
     {
         var asked = time.GetTimestamp();
-        var status = await ExtendAsync(token, visibility - time.GetElapsedTime(since)).ConfigureAwait(false);
+        var status = await ExtendAsync(token, visibility - time.GetElapsedTime(renewed.Since)).ConfigureAwait(false);
         lock (_gate)
         {
-            if (!_leases.TryGetValue(token, out var entry))
+            // A message that has gone back unseen can come again with the same token. The answer is then not about its new lease.
+            if (!_leases.TryGetValue(token, out var entry) || entry.Number != renewed.Number)
             {
                 return;
             }
@@ -290,7 +292,8 @@ internal sealed class LeaseRenewer(IQueueCommands commands, QueueId queue, TimeS
     }
 
     /// <param name="Holder">Who has the lease.</param>
+    /// <param name="Number">Unique among the leases of this renewer.</param>
     /// <param name="Since">The timestamp of its grant or last extension.</param>
     /// <param name="Lost">The source of the lease's Lost token; null if nobody has asked for that token.</param>
-    private readonly record struct Entry(WeakGCHandle<ILeaseHolder> Holder, long Since, CancellationTokenSource? Lost);
+    private readonly record struct Entry(WeakGCHandle<ILeaseHolder> Holder, long Number, long Since, CancellationTokenSource? Lost);
 }

@@ -24,7 +24,7 @@ internal static class LeaseReturn
         }
 
         var commands = held[0].Binding.Commands;
-        var all = Array.ConvertAll(held, lease => lease.Return() with { KeepsPlace = keepsPlace });
+        var all = Array.ConvertAll(held, lease => lease.Release() with { KeepsPlace = keepsPlace, IsUnseen = true });
         using var limit = new CancellationTokenSource(patience);
         try
         {

@@ -1,4 +1,5 @@
 using System.Numerics;
+using Wetware.Client.Scheduling;
 using Wetware.Core;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
@@ -24,8 +25,10 @@ internal sealed class LeasedBatch
     /// <summary>The time from the command to its messages.</summary>
     public TimeSpan Latency { get; set; }
 
+    public LeaseReply Summary => new(Messages.Count, Hint, Messages is [{ IsAlone: true }, ..], Fitting, Latency);
+
     /// <summary>About how many messages like these fit into one reply, rounded up to a power of two.</summary>
-    public int Fitting
+    private int Fitting
     {
         get
         {

@@ -9,8 +9,11 @@ namespace Wetware.Client;
 public sealed class MessageException : WetwareException
 {
     internal MessageException(Lease lease, FailureReason reason, string what, Exception? inner = null)
-        : base(reason, $"message {lease.Offset} of queue '{lease.Queue.Name}', attempt {lease.Attempts}: {what}", inner) =>
-        (Queue, Offset, Attempts) = (lease.Queue.Name, lease.Offset, lease.Attempts);
+        : base(
+            reason,
+            $"message {lease.Offset} of queue '{lease.Queue.Name}', attempt {lease.Attempts}: {what}",
+            ExceptionText.Printable(inner)
+        ) => (Queue, Offset, Attempts) = (lease.Queue.Name, lease.Offset, lease.Attempts);
 
     /// <summary>The name of the queue or partition.</summary>
     public string Queue { get; }

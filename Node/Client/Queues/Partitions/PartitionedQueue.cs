@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 using Wetware.Core;
@@ -71,7 +70,7 @@ public sealed class PartitionedQueue : IMessageQueue
     ) =>
         Partitions is [var only]
             ? only.ProcessAsync(handler, options, cancellationToken)
-            : QueueProcessor.RunAsync(this, handler, options ?? HandlerOptions.Default, cancellationToken);
+            : HandlerConsumer.RunAsync(Partitions, this, handler, options ?? HandlerOptions.Default, cancellationToken);
 
     /// <summary>
     /// Leases the messages of this consumer's share of the partitions, until the token is cancelled. The shares change when a consumer
@@ -82,63 +81,8 @@ public sealed class PartitionedQueue : IMessageQueue
     public IAsyncEnumerable<Lease> ConsumeAsync(ConsumeOptions? options = null, CancellationToken cancellationToken = default) =>
         Partitions is [var only]
             ? only.ConsumeAsync(options, cancellationToken)
-            : ShareAsync(options ?? ConsumeOptions.Default, cancellationToken);
+            : LoopConsumer.RunAsync(Partitions, this, options ?? ConsumeOptions.Default, cancellationToken);
 
-    /// <summary>Leases from each partition in turn until the set of partitions that is assigned to this consumer changes.</summary>
-    private static async IAsyncEnumerable<Lease> LeaseAsync(
-        MessageQueue[] share,
-        Task changed,
-        ConsumeOptions options,
-        [EnumeratorCancellation] CancellationToken cancellationToken
-    )
-    {
-        var feeds = Array.ConvertAll(share, partition => new PartitionFeed(partition, options, cancellationToken));
-        try
-        {
-            while (
-                await Task.WhenAny([changed, .. feeds.Select(static feed => feed.Due)]).WaitAsync(cancellationToken).ConfigureAwait(false)
-                != changed
-            )
-            {
-                cancellationToken.ThrowIfCancellationRequested();
-                foreach (var feed in feeds.Where(feed => feed.Due.IsCompleted && !changed.IsCompleted))
-                {
-                    var waiting = await feed.NextBatchAsync().ConfigureAwait(false);
-                    if (Array.TrueForAll(feeds, static one => one.Outage is not null))
-                    {
-                        throw feed.Outage!;
-                    }
-
-                    while (waiting is not null && waiting.TryTake(out var lease))
-                    {
-                        yield return lease;
-                    }
-                }
-            }
-        }
-        finally
-        {
-            await Task.WhenAll(feeds.Select(static feed => feed.DisposeAsync().AsTask())).ConfigureAwait(false);
-        }
-    }
-
-    private async IAsyncEnumerable<Lease> ShareAsync(ConsumeOptions options, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        options.Validate();
-        var consumers = new ConsumerGroup(_keys, Name, options.Visibility);
-        await using (consumers.ConfigureAwait(false))
-        {
-            while (true)
-            {
-                var (place, count, changed) = consumers.Read();
-                MessageQueue[] share = [.. Partitions.Where((_, number) => place >= 0 && number % count == place)];
-                await foreach (var lease in LeaseAsync(share, changed, options, cancellationToken).ConfigureAwait(false))
-                {
-                    yield return lease;
-                }
-
-                await changed.ConfigureAwait(false);
-            }
-        }
-    }
+    /// <summary>Joins the consumers that share the partitions.</summary>
+    internal ConsumerGroup Join(TimeSpan timeToLive) => new(_keys, Name, timeToLive);
 }

@@ -1,6 +1,7 @@
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Threading;
+using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Services.Processes;
 
@@ -10,7 +11,7 @@ namespace Wetware.Host.Services.Processes;
 /// </summary>
 internal sealed class ProgramLeases : IAsyncDisposable
 {
-    private static readonly ConsumeOptions s_options = new() { Prefetch = 1, Visibility = TimeSpan.FromSeconds(5) };
+    private static readonly TimeSpan s_visibility = TimeSpan.FromSeconds(5);
     private readonly Dictionary<ulong, Lease> _held = [];
     private ulong _last;
 
@@ -25,13 +26,20 @@ internal sealed class ProgramLeases : IAsyncDisposable
             );
         }
 
-        using var source = new LeaseSource(queue, s_options);
+        using var source = new LeaseSource(queue, s_visibility);
         using var patience = stop.WithTimeout(wait);
         do
         {
-            await source.FillAsync(stop).ConfigureAwait(false);
-            if (source.Waiting.TryTake(out var lease))
+            var reply = await source.LeaseAsync(count: 1, LeaseSharing.Batch, rides: false, stop).ConfigureAwait(false);
+            foreach (var damage in reply.Damaged)
             {
+                ConsumerErrors.Report(callback: null, source.Binding.Commands.Session.Owner, damage);
+            }
+
+            if (reply.Messages is [var message])
+            {
+                var lease = source.Keep(message);
+                lease.CountConsumed();
                 _held.Add(++_last, lease);
                 return (_last, lease);
             }

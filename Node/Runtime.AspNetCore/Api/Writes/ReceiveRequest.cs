@@ -102,7 +102,7 @@ internal sealed class ReceiveRequest(ApiCall call, PartitionedQueue source, int 
         }
 
         using var patience = call.BeginWaiting();
-        patience.CancelAfter(PartitionFeed.Patience);
+        patience.CancelAfter(Client.Scheduling.ConsumerLimits.PartitionPatience);
         var replies = await Task.WhenAll(source.Partitions.DistinctBy(static partition => partition.Group).Select(AskAsync));
         return Array.Find(replies, static reply => reply.IsReplayed) is { } first ? await CompleteAsync(source.Partitions[0], first) : null;
 

@@ -65,6 +65,7 @@ internal sealed class QueueServer(
         var outcome = await sending.ConfigureAwait(false);
         OutcomeCodec.Write(call.Results.InitOutcome(), outcome);
         call.Results.Level = (ushort)queues.LevelOf(group);
+        call.Results.Alarm = queues.HasAlarm(group);
         if (queues.LeaderOf(group) is { IsNone: false } leader)
         {
             call.Results.SetLeader(leader.Bytes);
@@ -73,6 +74,8 @@ internal sealed class QueueServer(
     }
 
     int ICommandTarget.LevelOf(GroupId group) => queues.LevelOf(GroupOf(group.Value));
+
+    bool ICommandTarget.HasAlarm(GroupId group) => queues.HasAlarm(GroupOf(group.Value));
 
     ValueTask<Outcome> ICommandTarget.ProposeAsync(GroupId group, ReadOnlyMemory<byte> command, PooledBuffer reply, CancellationToken stop)
     {

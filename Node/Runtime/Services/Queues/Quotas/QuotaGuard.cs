@@ -36,6 +36,8 @@ internal sealed class QuotaGuard(IGroupRouter queues, TenantUsage usage, long qu
     /// </summary>
     public int LevelOf(GroupId group) => queues.LevelOf(group);
 
+    public bool HasAlarm(GroupId group) => queues.HasAlarm(group);
+
     public Task<Outcome> SendAsync(GroupRequest request, CancellationToken cancellationToken) =>
         RequestAsync(request, default, cancellationToken).AsTask();
 

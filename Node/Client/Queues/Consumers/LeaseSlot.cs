@@ -1,0 +1,12 @@
+using Wetware.Client.Scheduling;
+
+namespace Wetware.Client;
+
+/// <summary>A message that a <see cref="Consumer"/> holds, with its lease.</summary>
+internal class LeaseSlot : HeldMessage
+{
+    /// <summary>Null while the slot is free, and once a loop has taken the lease.</summary>
+    public Lease? Lease { get; set; }
+
+    public override bool IsLost => Lease?.IsLost == true;
+}

@@ -1,0 +1,11 @@
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Client.Scheduling;
+
+/// <summary>The answer to a <see cref="LeaseRequest"/>.</summary>
+/// <param name="Count">The number of its messages.</param>
+/// <param name="Hint">What it has left in the queue.</param>
+/// <param name="HasSuspects">Whether its messages are suspects.</param>
+/// <param name="Fitting">About how many messages of their size fit into one reply.</param>
+/// <param name="Latency">The time from the command to its messages.</param>
+internal readonly record struct LeaseReply(int Count, LeaseHint Hint, bool HasSuspects, int Fitting, TimeSpan Latency);

@@ -1,0 +1,173 @@
+using FsCheck.Fluent;
+using Wetware.Client.Scheduling;
+using Wetware.Testing;
+using Kind = Wetware.Host.Tests.Consumers.ConsumerWorld.Kind;
+
+namespace Wetware.Host.Tests.Consumers;
+
+/// <summary>The consumer's core under generated publishes, replies, failures, handlers and times. <see cref="ConsumerWorld"/> has the rules.</summary>
+public sealed class ConsumerCoreTests
+{
+    private static readonly ConsumerSettings s_usual = new(16, null, TimeSpan.FromSeconds(30), TimeSpan.FromSeconds(20));
+
+    private static readonly FsCheck.Gen<Move> s_moves =
+        from verb in Gen.Frequency(
+            (8, Gen.Constant(Verb.Publish)),
+            (16, Gen.Constant(Verb.Deliver)),
+            (12, Gen.Constant(Verb.Finish)),
+            (6, Gen.Constant(Verb.Wait)),
+            (6, Gen.Constant(Verb.Settle)),
+            (3, Gen.Constant(Verb.Rush)),
+            (2, Gen.Elements(Verb.Fail, Verb.Assign)),
+            (1, Gen.Constant(Verb.Stop))
+        )
+        from a in Gen.Choose(0, 59)
+        from b in Gen.Choose(0, 59)
+        select new Move(verb, a, b);
+
+    private enum Verb
+    {
+        Publish,
+        Deliver,
+        Fail,
+        Finish,
+        Wait,
+        Settle,
+
+        /// <summary>Fast handlers and a fast network, which open the window.</summary>
+        Rush,
+        Assign,
+        Stop,
+    }
+
+    public static TheoryData<int, int?, int, bool, int?> Consumers() =>
+        new()
+        {
+            { 1, null, 1, false, null },
+            { 1, null, 3, false, 500 },
+            { 1, 0, 1, false, null },
+            { 1, 8, 1, false, 500 },
+            { 4, null, 1, false, 500 },
+            { 4, 0, 1, false, null },
+            { 4, 2, 3, false, null },
+            { 64, null, 1, false, null },
+            { 64, null, 3, false, null },
+            { 1, null, 1, true, null },
+            { 1, 1, 1, true, null },
+            { 1, 8, 3, true, null },
+            { 1, null, 3, true, null },
+        };
+
+    [Theory]
+    [MemberData(nameof(Consumers))]
+    public void No_message_is_lost_repeated_reordered_or_left_waiting(
+        int concurrency,
+        int? prefetch,
+        int partitions,
+        bool isLoop,
+        int? timeout
+    ) => Check(concurrency, prefetch, partitions, isLoop, timeout, cases: 150);
+
+    [Theory]
+    [MemberData(nameof(Consumers))]
+    [Long]
+    public void The_same_holds_for_many_more_programs(int concurrency, int? prefetch, int partitions, bool isLoop, int? timeout) =>
+        Check(concurrency, prefetch, partitions, isLoop, timeout, cases: 5_000);
+
+    [Theory]
+    [InlineData(false, true, 1)]
+    [InlineData(false, false, 2)]
+    [InlineData(true, true, 2)]
+    public void A_message_at_a_light_load_costs_so_many_entries(bool isGrouped, bool isLocal, int entries)
+    {
+        var world = new ConsumerWorld(s_usual);
+        world.Settle();
+        var before = world.Entries;
+        for (var i = 0; i < 100; i++)
+        {
+            world.Publish(0, 1, isGrouped ? Kind.Grouped : Kind.Plain, isLocal);
+            world.Settle();
+            world.Finish(1, HandlerEnd.Ack);
+            world.Settle();
+            world.Wait(TimeSpan.FromMilliseconds(15));
+        }
+
+        Assert.Equal(100 * entries, world.Entries - before);
+        world.Complete();
+    }
+
+    private static void Check(int concurrency, int? prefetch, int partitions, bool isLoop, int? timeout, int cases)
+    {
+        var settings = new ConsumerSettings(concurrency, prefetch, TimeSpan.FromSeconds(3), TimeSpan.FromSeconds(1))
+        {
+            Partitions = partitions,
+            IsLoop = isLoop,
+            Timeout = timeout is { } milliseconds ? TimeSpan.FromMilliseconds(milliseconds) : null,
+        };
+        Property.Check(s_moves, moves => Run(new(settings), moves), cases, steps: 150);
+    }
+
+    private static void Run(ConsumerWorld world, Move[] moves)
+    {
+        int[] counts = [1, 1, 2, 5, 40, 100];
+        int[] waits = [1, 1, 10, 44, 60, 150, 700, 1_100, 2_500, 7_000];
+        Kind[] kinds =
+        [
+            Kind.Plain,
+            Kind.Plain,
+            Kind.Plain,
+            Kind.Plain,
+            Kind.Plain,
+            Kind.Plain,
+            Kind.Grouped,
+            Kind.Grouped,
+            Kind.Large,
+            Kind.Suspect,
+        ];
+        HandlerEnd[] ends = [HandlerEnd.Ack, HandlerEnd.Ack, HandlerEnd.Ack, HandlerEnd.Other, HandlerEnd.Pause];
+        foreach (var (verb, a, b) in moves)
+        {
+            switch (verb)
+            {
+                case Verb.Publish:
+                    world.Publish(a, counts[a / 10], kinds[b % 10], isLocal: b >= 30);
+                    break;
+                case Verb.Deliver or Verb.Fail:
+                    world.Deliver(a, fails: verb == Verb.Fail);
+                    break;
+                case Verb.Finish:
+                    world.Finish(a, ends[b % 5]);
+                    break;
+                case Verb.Wait:
+                    world.Wait(TimeSpan.FromMilliseconds(waits[a % 10]));
+                    break;
+                case Verb.Settle:
+                    world.Settle();
+                    break;
+                case Verb.Rush:
+                    Rush(world, a);
+                    break;
+                case Verb.Assign:
+                    world.Assign(a);
+                    break;
+                case Verb.Stop when a < 20:
+                    world.Stop();
+                    break;
+            }
+        }
+
+        world.Complete();
+    }
+
+    private static void Rush(ConsumerWorld world, int rounds)
+    {
+        for (var i = 0; i < rounds; i++)
+        {
+            world.Deliver(0, fails: false);
+            world.Wait(TimeSpan.FromMicroseconds(50));
+            world.Finish(1, HandlerEnd.Ack);
+        }
+    }
+
+    private sealed record Move(Verb Verb, int A, int B);
+}

@@ -1,0 +1,479 @@
+using Wetware.Client.Scheduling;
+using Wetware.Protocol.Queues;
+
+namespace Wetware.Host.Tests.Consumers;
+
+/// <summary>
+/// Plays the queues, the network, the handlers and the clock around a <see cref="ConsumerCore"/>, and judges each order by its own
+/// records. It shares no code with the core.
+/// </summary>
+internal sealed class ConsumerWorld
+{
+    private readonly ConsumerSettings _settings;
+    private readonly ConsumerCore _core;
+    private readonly List<Stored>[] _ready;
+    private readonly bool[] _isAssigned;
+    private readonly bool[] _isPolled;
+    private readonly TimeSpan[] _downUntil;
+    private readonly int[] _lastStarted;
+    private readonly List<Stored> _all = [];
+    private readonly List<Held> _held = [];
+    private readonly List<Held> _running = [];
+    private readonly List<Held> _hung = [];
+
+    /// <summary>What is on its way to the queues or back. Running an item can add another.</summary>
+    private readonly List<Packet> _network = [];
+
+    private TimeSpan _now;
+    private TimeSpan? _stoppedAt;
+    private TimeSpan _suspectsUntil;
+    private int _leasesInFlight;
+    private bool _hasEnded;
+    private bool _wasLate;
+
+    public ConsumerWorld(ConsumerSettings settings)
+    {
+        _settings = settings;
+        _core = new(settings);
+        _ready = [.. Enumerable.Range(0, settings.Partitions).Select(static _ => new List<Stored>())];
+        _isAssigned = new bool[settings.Partitions];
+        _isPolled = new bool[settings.Partitions];
+        _downUntil = new TimeSpan[settings.Partitions];
+        _lastStarted = [.. Enumerable.Repeat(-1, settings.Partitions)];
+        Assign(-1);
+    }
+
+    public enum Kind
+    {
+        Plain,
+        Grouped,
+        Large,
+        Suspect,
+    }
+
+    /// <summary>The number of log entries, if acks and leases that leave in one step, or with a publish, share one.</summary>
+    public int Entries { get; private set; }
+
+    public void Publish(int partition, int count, Kind kind, bool isLocal)
+    {
+        partition %= _ready.Length;
+        Entries++;
+        for (var i = 0; i < count; i++)
+        {
+            _all.Add(new(_all.Count, partition, kind));
+            _ready[partition].Add(_all[^1]);
+        }
+
+        if (isLocal && _isPolled[partition])
+        {
+            var wantsRide = _core.WantsRide;
+            Step(() =>
+            {
+                _core.Publishing(partition, canLease: true);
+                Assert.True(wantsRide || _core.Orders.Count == 0, "a publish would have missed its riders");
+            });
+        }
+    }
+
+    /// <summary>Assigns the partitions whose bits are set.</summary>
+    public void Assign(int mask) =>
+        Step(() =>
+        {
+            for (var i = 0; i < _ready.Length; i++)
+            {
+                _isAssigned[i] = _ready.Length == 1 || (mask & (1 << i)) != 0;
+                _core.Assign(i, _isAssigned[i]);
+            }
+        });
+
+    public void Deliver(int choice, bool fails)
+    {
+        var possible = _network.FindAll(static packet => packet.CanRun());
+        if (possible.Count > 0)
+        {
+            var packet = possible[choice % possible.Count];
+            _network.Remove(packet);
+            (fails && packet.Fail is { } fail ? fail : packet.Run)();
+        }
+    }
+
+    /// <summary>Runs the network until nothing moves. No time passes, so the consumer must then be busy, or have nothing to do.</summary>
+    public void Settle()
+    {
+        for (var steps = 0; _network.Exists(static packet => packet.CanRun()); steps++)
+        {
+            Assert.True(steps < 10_000, "the consumer spins");
+            Deliver(0, fails: false);
+        }
+
+        var hasWork = Enumerable.Range(0, _ready.Length).Any(i => _isAssigned[i] && _now >= _downUntil[i] && _ready[i].Count > 0);
+        var isExcused = _stoppedAt is not null || (_held.Count > 0 && (_now < _suspectsUntil || _settings.IsSerial));
+        Assert.False(hasWork && _running.Count < _settings.Concurrency && !isExcused, "a handler is free while a message is ready");
+    }
+
+    public void Finish(int choice, HandlerEnd end)
+    {
+        if (_hung.Count > 0 && choice % 5 == 0)
+        {
+            Step(() => Assert.Equal(MessageStage.Hung, _core.Finish(_hung[0], end)));
+            _hung.RemoveAt(0);
+            return;
+        }
+
+        if (_running.Count == 0 || _hasEnded)
+        {
+            return;
+        }
+
+        var message = _running[choice % _running.Count];
+        if (_settings.IsLoop)
+        {
+            _running.Remove(message);
+            Step(() =>
+            {
+                _core.Finish(message, HandlerEnd.Other);
+                End(message);
+            });
+            return;
+        }
+
+        if (end == HandlerEnd.Pause || message.IsPausing)
+        {
+            end = message.IsPausing ? HandlerEnd.Other : end;
+            message.IsPausing = true;
+        }
+
+        if (end != HandlerEnd.Pause)
+        {
+            _running.Remove(message);
+        }
+
+        if (end == HandlerEnd.Ack)
+        {
+            message.SucceededAt = _now;
+        }
+        else if (end == HandlerEnd.Other)
+        {
+            _network.Add(new(() => Step(() => End(message))));
+        }
+
+        Step(() => _core.Finish(message, end));
+    }
+
+    /// <summary>Lets time pass. The core gets a step only at the times that it has asked for.</summary>
+    public void Wait(TimeSpan time)
+    {
+        var end = _now + time;
+        _wasLate |= _leasesInFlight > 0 && _ready.Length > 1;
+        while (_core.Due <= end && !_hasEnded)
+        {
+            Assert.True(_core.Due > _now);
+            _now = _core.Due;
+            Step(static () => { });
+        }
+
+        _now = end;
+        CheckDeadlines();
+    }
+
+    public void Stop()
+    {
+        _stoppedAt ??= _now;
+        Step(_core.Stop);
+    }
+
+    /// <summary>Lets all succeed from here on. Each message must be handled once, or be back in its queue after a stop.</summary>
+    public void Complete()
+    {
+        Assign(-1);
+        for (var rounds = 0; _stoppedAt is null ? !_all.TrueForAll(static one => one.IsDone) : !_hasEnded; rounds++)
+        {
+            Assert.True(rounds < 100_000, "the consumer does not finish");
+            Settle();
+            if (_running.Count > 0)
+            {
+                Finish(1, HandlerEnd.Ack);
+            }
+            else
+            {
+                Wait(TimeSpan.FromMilliseconds(20));
+            }
+        }
+
+        Stop();
+        Settle();
+        Assert.True(_hasEnded);
+        Assert.All(_all, one => Assert.True(one.IsDone || one.IsGivenUp || _ready[one.Partition].Contains(one), $"{one.Number} is lost"));
+    }
+
+    private void Step(Action input)
+    {
+        _core.Advance(_now);
+        input();
+        _core.Decide();
+        var orders = _core.Orders;
+        _core.Orders = [];
+        Entries += orders.Exists(static order => order is { Kind: OrderKind.Lease or OrderKind.Ack, Rides: false }) ? 1 : 0;
+        orders.ForEach(CarryOut);
+        CheckDeadlines();
+        Assert.InRange(_running.Count, 0, _settings.Concurrency);
+        if (!_hasEnded)
+        {
+            Assert.Equal(_held.Count, _core.Held);
+        }
+    }
+
+    private void CheckDeadlines()
+    {
+        if (_hasEnded)
+        {
+            return;
+        }
+
+        Assert.False(_now > _stoppedAt + _settings.DrainTimeout + TimeSpan.FromSeconds(5), "the stop takes too long");
+        foreach (var message in _held)
+        {
+            var mayWait = message.AckCanWait && _stoppedAt is null && _now - message.SucceededAt < TimeSpan.FromMilliseconds(50);
+            Assert.True(message.SucceededAt is null || message.IsLeaving || mayWait, "an ack is late");
+        }
+
+        Assert.All(_running, one => Assert.True(one.IsInterrupted || one.IsPausing || !(_now - one.StartedAt >= _settings.Timeout)));
+    }
+
+    private void CarryOut(Order order)
+    {
+        Assert.False(_hasEnded, "an order follows the end");
+        var message = (Held)order.Message!;
+        switch (order.Kind)
+        {
+            case OrderKind.Lease:
+                Lease(order.Lease, order.Rides);
+                break;
+            case OrderKind.Poll:
+                Poll(order.Partition);
+                break;
+            case OrderKind.CancelPoll:
+                Assert.True(_isPolled[order.Partition]);
+                _network.RemoveAll(packet => packet.Polled == order.Partition);
+                _network.Add(new(() => EndPoll(order.Partition, () => _core.Polled(order.Partition, isReady: false))));
+                break;
+            case OrderKind.Start:
+                Start(message);
+                break;
+            case OrderKind.Ack:
+                Assert.True(message is { SucceededAt: not null, IsLeaving: false });
+                message.IsLeaving = true;
+                _network.Add(new(() => Step(() => End(message))));
+                break;
+            case OrderKind.Return:
+                Return([.. order.Returned!.Cast<Held>()]);
+                break;
+            case OrderKind.Interrupt:
+                Assert.True(_now - message.StartedAt >= _settings.Timeout || _now - _stoppedAt >= _settings.DrainTimeout);
+                message.IsInterrupted = true;
+                break;
+            case OrderKind.TimeOut:
+                Assert.True(message.IsInterrupted && _running.Remove(message) && _held.Remove(message));
+                message.Stored.IsDone = true;
+                _hung.Add(message);
+                break;
+            case OrderKind.Abandon:
+                Assert.True(_now - _stoppedAt >= _settings.DrainTimeout + TimeSpan.FromSeconds(5));
+                break;
+            case OrderKind.End:
+                EndConsumer();
+                break;
+        }
+    }
+
+    private void Lease(LeaseRequest request, bool rides)
+    {
+        var partition = request.Partition;
+        Assert.True(_stoppedAt is null && _isAssigned[partition] && _now >= _downUntil[partition]);
+        Assert.InRange(request.Count, 1, QueueLimits.LeaseCountMax);
+        Assert.True(!rides || _running.Count < Math.Min(_settings.Concurrency, 32), "a busy consumer takes a publish");
+        Assert.True(!_settings.IsLoop || _running.Count == 0, "a loop leases while it works");
+        Assert.True(request.Sharing != LeaseSharing.Batch || _held.TrueForAll(static one => one is { StartedAt: null, IsLeaving: true }));
+        var bytes = _held.Sum(static one => (long)one.Bytes);
+        var wanted = _held.Count(static one => one.StartedAt is null && !one.IsLeaving) + _running.Count + request.Count;
+        var window = _settings.FixedPrefetch ?? (bytes >= 8 << 20 ? 0 : QueueLimits.LeaseCountMax);
+        Assert.True(wanted <= _settings.Concurrency + window, "the lease exceeds the window");
+        _leasesInFlight++;
+        _network.Add(
+            new(() => Apply(request))
+            {
+                Fail = () =>
+                {
+                    _leasesInFlight--;
+                    _downUntil[partition] = _now + TimeSpan.FromMilliseconds(200);
+                    Step(() => _core.LeaseFailed(request, TimeSpan.FromMilliseconds(200)));
+                },
+            }
+        );
+    }
+
+    private void Apply(LeaseRequest request)
+    {
+        var ready = _ready[request.Partition];
+        var areSuspects = ready is [{ Kind: Kind.Suspect }, ..];
+        var isBlocked = areSuspects && request.Sharing == LeaseSharing.Busy;
+        var taken = ready
+            .TakeWhile((one, i) => !isBlocked && areSuspects == (one.Kind == Kind.Suspect) && (i == 0 || one.Kind != Kind.Large))
+            .Take(request.Count)
+            .Select(static one => new Held(one))
+            .ToList();
+        ready.RemoveRange(0, taken.Count);
+        var hint = ready.Count > 0 ? LeaseHint.Backlog : LeaseHint.Drained;
+        var reply = new LeaseReply(
+            taken.Count,
+            isBlocked ? LeaseHint.NeedsIdleConsumer : hint,
+            areSuspects && !isBlocked,
+            1024,
+            TimeSpan.FromMilliseconds(3)
+        );
+        _network.Add(
+            new(() =>
+                Step(() =>
+                {
+                    _leasesInFlight--;
+                    if (areSuspects)
+                    {
+                        Assert.True(isBlocked || _wasLate || !_held.Exists(static one => one.IsSuspect), "two leases of suspects are held");
+                        _suspectsUntil = _now + _settings.Visibility;
+                    }
+
+                    if (_hasEnded)
+                    {
+                        taken.ForEach(static one => one.Stored.IsGivenUp = true);
+                        return;
+                    }
+
+                    _held.AddRange(taken);
+                    taken.ForEach(_core.Add);
+                    _core.Leased(request, reply);
+                })
+            )
+        );
+    }
+
+    private void Poll(int partition)
+    {
+        Assert.False(_isPolled[partition]);
+        _isPolled[partition] = true;
+        _network.Add(
+            new(() => EndPoll(partition, () => _core.Polled(partition, isReady: true)))
+            {
+                Polled = partition,
+                CanRun = () => _ready[partition].Count > 0,
+                Fail = () =>
+                {
+                    _downUntil[partition] = _now + TimeSpan.FromMilliseconds(200);
+                    EndPoll(partition, () => _core.PollFailed(partition, TimeSpan.FromMilliseconds(200)));
+                },
+            }
+        );
+    }
+
+    private void EndPoll(int partition, Action input)
+    {
+        _isPolled[partition] = false;
+        Step(input);
+    }
+
+    private void Start(Held message)
+    {
+        Assert.True(_stoppedAt is null, "a handler starts after the stop");
+        Assert.True(message is { StartedAt: null, IsLeaving: false } && _held.Contains(message), "a message starts twice under one lease");
+        if (_settings is { Concurrency: 1, FixedPrefetch: null })
+        {
+            Assert.True(message.Stored.Number > _lastStarted[message.Partition], "a single handler gets messages out of order");
+        }
+
+        _lastStarted[message.Partition] = message.Stored.Number;
+        message.StartedAt = _now;
+        _running.Add(message);
+    }
+
+    private void Return(Held[] messages)
+    {
+        Assert.All(messages, static one => Assert.True(one is { StartedAt: null, IsLeaving: false }));
+        Array.ForEach(messages, static one => one.IsLeaving = true);
+        var (ready, keepsPlaces) = (_ready[messages[0].Partition], _core.KeepsPlaces);
+        _network.Add(
+            new(() =>
+            {
+                ready.InsertRange(keepsPlaces ? 0 : ready.Count, messages.Select(static one => one.Stored));
+                Step(() => Array.ForEach(messages, Free));
+            })
+        );
+    }
+
+    private void End(Held message)
+    {
+        Assert.False(message.Stored.IsDone, "a message is handled twice");
+        message.Stored.IsDone = true;
+        Free(message);
+    }
+
+    private void Free(Held message)
+    {
+        Assert.True(_held.Remove(message));
+        _core.Settled(message);
+    }
+
+    private void EndConsumer()
+    {
+        var isForced = _now - _stoppedAt >= _settings.DrainTimeout + TimeSpan.FromSeconds(5);
+        Assert.True(isForced || (_stoppedAt is not null && _held.Count == 0 && _leasesInFlight == 0), "the stop leaves messages leased");
+        _held.ForEach(static one => one.Stored.IsGivenUp = true);
+        _hasEnded = true;
+    }
+
+    private sealed record Packet(Action Run)
+    {
+        public Func<bool> CanRun { get; init; } = static () => true;
+
+        public Action? Fail { get; init; }
+
+        public int? Polled { get; init; }
+    }
+
+    private sealed class Stored(int number, int partition, Kind kind)
+    {
+        public int Number => number;
+
+        public int Partition => partition;
+
+        public Kind Kind => kind;
+
+        public bool IsDone { get; set; }
+
+        /// <summary>Whether the consumer had to end while it held the message.</summary>
+        public bool IsGivenUp { get; set; }
+    }
+
+    private sealed class Held : HeldMessage
+    {
+        public Held(Stored stored)
+        {
+            Stored = stored;
+            Partition = stored.Partition;
+            Bytes = stored.Kind == Kind.Large ? 5 << 20 : 100;
+            IsSuspect = stored.Kind == Kind.Suspect;
+            AckCanWait = stored.Kind is Kind.Plain or Kind.Large;
+        }
+
+        public Stored Stored { get; }
+
+        public TimeSpan? StartedAt { get; set; }
+
+        public TimeSpan? SucceededAt { get; set; }
+
+        public bool IsInterrupted { get; set; }
+
+        public bool IsPausing { get; set; }
+
+        /// <summary>Whether its ack or its return was ordered.</summary>
+        public bool IsLeaving { get; set; }
+    }
+}
