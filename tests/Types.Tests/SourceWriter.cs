@@ -85,21 +85,13 @@ internal sealed class SourceWriter(TypeSpec spec)
             Container.DictionaryKey when HasKey => $"(\"Type{spec.Id} found\", () => c.Content.ContainsKey({Closed}.Create(n, s))),",
             _ => "",
         };
-        var probes = spec.Members.Select(one =>
-            $"(\"{one.Id}\", () => {{ var v = ({Closed})(object){unwrap}!; return {Fill(one, one.Form.Probe)}; }}),"
-        );
-        var hashes = HasKey ? $"(\"Type{spec.Id} hash\", () => {unwrap}.GetHashCode() == {Closed}.Create(n, s).GetHashCode())," : "";
-        var indexes = spec.HasCallback ? $"(\"Type{spec.Id} index\", () => (({Closed})(object){unwrap}!).Indexed{spec.Id}(0))," : "";
         return $$"""
             namespace Generated.Of{{spec.Id}};
             {{WriteTypes()}}
             public static class {{spec.Case}}
             {
                 public static {{container}} Make(int n, string s) { {{Declared}} v = {{Closed}}.Create(n, s); return {{wrap}}; }
-                public static (string, Func<object?>)[] Probe({{container}} c, int n, string s) => [{{finds}} {{hashes}} {{indexes}} {{string.Join(
-                ' ',
-                probes
-            )}}];
+                public static (string, Func<object?>)[] Probe({{container}} c, int n, string s) => [{{finds}} {{WriteProbes(unwrap, "")}}];
             }
             """;
     }
@@ -124,6 +116,22 @@ internal sealed class SourceWriter(TypeSpec spec)
         Edit(member, template.Replace("#", $"{member.Id}", StringComparison.Ordinal))
             .Replace("@", type, StringComparison.Ordinal)
             .Replace("$", value, StringComparison.Ordinal);
+
+    /// <summary>The probes of an object, and those of the generated types in its members.</summary>
+    /// <param name="source">The expression of the object.</param>
+    /// <param name="path">The id of the member that holds it, if it is nested.</param>
+    private string WriteProbes(string source, string path)
+    {
+        var typed = $"(({Closed})(object){source}!)";
+        var hash = HasKey ? $"(\"{path}{Name} hash\", () => {typed}.GetHashCode() == {Closed}.Create(n, s).GetHashCode())," : "";
+        var index = spec.HasCallback ? $"(\"{path}{Name} index\", () => {typed}.Indexed{spec.Id}(0))," : "";
+        var own = spec.Members.Select(one => $"(\"{path}{one.Id}\", () => {{ var v = {typed}; return {Fill(one, one.Form.Probe)}; }}),");
+        var nested =
+            from one in spec.Members
+            where one is { Nested: not null, Form.Probe: "v.P#" or "v.Get#(0)", Form.IsCollection: false }
+            select new SourceWriter(one.Nested!).WriteProbes(typed + Fill(one, one.Form.Probe)[1..], $"{one.Id} ");
+        return string.Join(' ', [hash, index, .. own, .. nested]);
+    }
 
     private string OwnTypeOf(MemberSpec member) => IsGeneric && member == spec.Members[0] ? "T" : TypeOf(member);
 
