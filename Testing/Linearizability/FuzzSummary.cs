@@ -26,7 +26,7 @@ public sealed record FuzzSummary(ulong Seed, long Runs, long OverlappingRuns, Ca
     public override string ToString() =>
         $"seed {Seed}: {Runs} runs, {OverlappingRuns} of them with overlap; calls: {Calls}"
         + string.Concat(Operations.Select(static one => $"\ncompared: {one}"))
-        + string.Concat(Unchecked.Select(static gap => $"\nunchecked: {gap}"))
+        + string.Concat(Unchecked.Select(static gap => $"\n{gap.Line}"))
         + string.Concat(Unreached.Select(static lines => $"\nnever reached: {lines}"))
         + string.Concat(NeverOverlapped.Select(static lines => $"\nnever overlapped: {lines}"));
 

@@ -8,6 +8,11 @@ public sealed record Gap(GapKinds Kind, string Name)
     internal static Gap OfDisposal =>
         new(GapKinds.UnobservedWork, "the disposal of the object hung or threw after some calls, as it does with one thread");
 
+    /// <summary>Its line in a summary, with the name that <c>Accepts</c> and <c>Rejects</c> take.</summary>
+    internal string Line => $"unchecked: {this} [{nameof(GapKinds)}.{Kind}]";
+
+    private string? Advice { get; init; }
+
     /// <inheritdoc/>
     public override string ToString() =>
         Kind switch
@@ -21,7 +26,7 @@ public sealed record Gap(GapKinds Kind, string Name)
             GapKinds.SingleThread => $"{Name} had no second thread",
             GapKinds.CaughtAssertion => $"a failed assertion ({Name}) was caught",
             GapKinds.HostWithoutFault => $"no fault hit {Name}",
-            GapKinds.TimeAssumption => $"runs in which only the passing of much time caused {Name} were not judged",
+            GapKinds.TimeAssumption => $"runs in which only the passing of much time caused {Name} were not judged{Advice}",
             GapKinds.CapturedObject => $"the captured {Name} kept its state between runs; create it inside the test's function",
             GapKinds.UndecidedHistory => $"{Name} had too many possible orders, and were not judged",
             GapKinds.ReachableObjects => $"some objects that one {Name} reaches were not checked for races",
@@ -29,6 +34,13 @@ public sealed record Gap(GapKinds Kind, string Name)
             GapKinds.ResetVariable => $"runs changed the captured {Name}, and it was reset after them",
             GapKinds.UnobservedWork or GapKinds.UncomparedResult => Name,
             _ => $"{Kind}: {Name}",
+        };
+
+    /// <summary>The gap of a test without a model in which an operation had another result after much time than with one thread.</summary>
+    internal static Gap OfTimedResult(string operation) =>
+        new(GapKinds.TimeAssumption, $"a wrong result of {operation}")
+        {
+            Advice = "; if time must not change that result, check it in an Invariant",
         };
 
     internal static string Remedy(GapKinds kind) => $"to accept that, set Accepts = {nameof(GapKinds)}.{kind} in the options";

@@ -46,7 +46,7 @@ public sealed class ClockTests
     {
         Assert.Contains("throws InvalidOperationException", Classes.Fails(TestOf(readsEarly: true)), StringComparison.Ordinal);
         Assert.Contains(Classes.Passes(TestOf(readsEarly: false)).Unchecked, static gap =>
-            gap.Name.EndsWith("the value, which differs between runs", StringComparison.Ordinal)
+            gap.Name.EndsWith("as an id, it was checked only for duplicates", StringComparison.Ordinal)
         );
 
         static Linearizable<Ids> TestOf(bool readsEarly) => Linearizable.Of(() => new Ids(readsEarly)).Operation(ids => ids.Next());

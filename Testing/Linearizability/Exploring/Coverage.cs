@@ -101,7 +101,9 @@ internal sealed class Coverage(Sandbox sandbox, RaceDetector races, CodeGenerato
         return bug;
     }
 
-    public void Add(GapKinds kind, string name) => _others.Add(new(kind, name));
+    public void Add(GapKinds kind, string name) => Add(new(kind, name));
+
+    public void Add(Gap gap) => _others.Add(gap);
 
     public bool IsInTest(SiteId site) =>
         _isInTest.TryGetValue(site, out var known)

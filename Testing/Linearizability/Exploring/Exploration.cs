@@ -128,7 +128,9 @@ internal sealed class Exploration<TInput, TOutput>(ProgramRunner<TInput, TOutput
 
         // A loop that catches up on each skipped moment would make all further idle times as slow as this one.
         runner.Scheduler.AllowsIdleTime &= failure.Kind.Type != typeof(Hang) || _shrunk is not null;
-        runner.Coverage.Add(GapKinds.TimeAssumption, failure.Kind.ToString());
+        runner.Coverage.Add(
+            failure.WrongOperation is { } name ? Gap.OfTimedResult(name) : new(GapKinds.TimeAssumption, failure.Kind.ToString())
+        );
         return null;
     }
 
@@ -259,7 +261,7 @@ internal sealed class Exploration<TInput, TOutput>(ProgramRunner<TInput, TOutput
 
         foreach (var gap in runner.OtherGaps)
         {
-            runner.Coverage.Add(gap.Kind, gap.Name);
+            runner.Coverage.Add(gap);
         }
 
         var summary = runner.Summary with

@@ -19,4 +19,7 @@ internal sealed record Failure<TInput>(
 {
     /// <inheritdoc cref="IJudge{TInput, TOutput}.MayBeChance"/>
     public bool MayBeChance { get; init; }
+
+    /// <inheritdoc cref="IJudge{TInput, TOutput}.WrongOperation"/>
+    public string? WrongOperation { get; init; }
 }

@@ -7,7 +7,7 @@ namespace Wetware.Linearizability.Exploring;
 /// <summary>Describes a run that cannot end: the states of its threads, captured before the scheduler aborts them.</summary>
 /// <param name="threads">The scheduler's threads.</param>
 /// <param name="steps">The number of steps without progress, for a livelock; null if all threads are blocked.</param>
-/// <param name="hasModel">Whether the test has a model; false for a test that only runs a scenario function.</param>
+/// <param name="hasModel">Whether the user has given a model; false for a scenario, and for a class that is its own model.</param>
 internal sealed class Hang(List<ControlledThread> threads, long? steps, bool hasModel)
 {
     public string Headline { get; } =

@@ -196,7 +196,7 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
         var wrong = (thrown is null || isOfDisposal) && isComparable ? _judge.FindWrong(history, run.Waits, isCrossing) : null;
         if (isOfDisposal && (wrong is not null || FailsAlone(run.Disposal, history)))
         {
-            Coverage.Add(Gap.OfDisposal.Kind, Gap.OfDisposal.Name);
+            Coverage.Add(Gap.OfDisposal);
             thrown = null;
             hang = null;
         }
@@ -231,13 +231,14 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
             && !run.IsChecking
             && !FailedAssertions.IsAssertion(kind.Type);
         return new(program, [.. Scheduler.Switches], seed, isUnhandled ? kind with { IsCrash = true, MayFollowExpiry = false } : kind, () =>
-            (IsScenario ? Describe() : Describe().With(program, history)).With(trace.Write()) with
+            (IsScenario ? Describe() : Describe().With(program, history, run.Waits)).With(trace.Write()) with
             {
                 Advice = AdviceOn(jumped),
             }
         )
         {
             MayBeChance = wrong is not null && _judge.MayBeChance,
+            WrongOperation = kind.Type == typeof(CheckResult) ? _judge.WrongOperation : null,
         };
 
         Finding Describe() =>
@@ -403,7 +404,9 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
 
                 var limit = (long)_options.StepsMax * (run.IsCreated ? 1 : CreationFactor);
                 hang =
-                    halt == Halt.Idle || patience >= limit ? new(scheduler.Threads, halt == Halt.Idle ? null : limit, !IsScenario) : null;
+                    halt == Halt.Idle || patience >= limit
+                        ? new(scheduler.Threads, halt == Halt.Idle ? null : limit, !IsScenario && !IsOwnModel)
+                        : null;
                 patience = Math.Min(limit, 8 * patience);
             }
 

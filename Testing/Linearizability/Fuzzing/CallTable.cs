@@ -1,20 +1,29 @@
 namespace Wetware.Linearizability.Fuzzing;
 
-/// <summary>Shows a run as a table, with a column for each client. Lines separate the concurrent calls from those before and after them.</summary>
+/// <summary>
+/// Shows a run as a table, with a column for each client. Lines separate the concurrent calls from those before and after them. Time that
+/// passes has a row of its own, below the calls that had begun. A long cell is wrapped, because any part of it may be the wrong one.
+/// </summary>
 internal static class CallTable
 {
     private const int CellCharsMax = 60;
+    private const string Indent = "  ";
 
-    public static string Of<TCall, TInput, TOutput>(ConcurrentProgram<TCall> program, Operation<TInput, TOutput>[] history)
+    public static string Of<TCall, TInput, TOutput>(
+        ConcurrentProgram<TCall> program,
+        Operation<TInput, TOutput>[] history,
+        IReadOnlyList<Wait> waits
+    )
     {
         var clients = Enumerable.Range(0, Math.Max(1, program.Clients.Length)).ToArray();
         var (start, end) = (program.Before.Length, program.Count - program.After.Length);
+        var waitsBefore = waits.ToLookup(wait => Array.FindIndex(history, call => call.Invoked >= wait.At));
         List<string[]>[] parts =
         [
             [Array.ConvertAll(clients, static client => $"client {client}")],
-            Rows(history.Take(start)),
-            Rows(history.Take(start..end)),
-            Rows(history.Skip(end)),
+            Part(0, start),
+            Part(start, end),
+            Part(end, history.Length),
         ];
         var widths = Array.ConvertAll(clients, client => parts.SelectMany(static rows => rows).Max(row => row[client].Length));
         var rule = $"\n{Line(Array.ConvertAll(widths, static width => new string('-', width)))}\n";
@@ -22,17 +31,49 @@ internal static class CallTable
 
         string Line(string[] cells) => $"  | {string.Join(" | ", cells.Select((cell, client) => cell.PadRight(widths[client])))} |";
 
-        List<string[]> Rows(IEnumerable<Operation<TInput, TOutput>> calls)
+        List<string[]> Part(int first, int last)
         {
-            var columns = calls.ToLookup(static call => call.Client, CellOf);
-            var rows = Enumerable.Range(0, clients.Max(client => columns[client].Count()));
-            return [.. rows.Select(row => Array.ConvertAll(clients, client => columns[client].ElementAtOrDefault(row) ?? ""))];
+            var rows = new List<string[]>();
+            for (var at = first; at < last; at++)
+            {
+                foreach (var wait in waitsBefore[at])
+                {
+                    rows.AddRange(Rows(history.Take(first..at)));
+                    rows.Add(Array.ConvertAll(clients, client => client == history[at].Client ? wait.ToString() : ""));
+                    first = at;
+                }
+            }
+
+            return [.. rows, .. Rows(history.Take(first..last))];
+        }
+
+        IEnumerable<string[]> Rows(IEnumerable<Operation<TInput, TOutput>> calls)
+        {
+            var columns = calls.ToLookup(static call => call.Client, LinesOf);
+            for (var row = 0; row < clients.Max(client => columns[client].Count()); row++)
+            {
+                var cells = Array.ConvertAll(clients, client => columns[client].ElementAtOrDefault(row) ?? []);
+                for (var line = 0; line < cells.Max(static cell => cell.Count); line++)
+                {
+                    yield return Array.ConvertAll(cells, cell => cell.ElementAtOrDefault(line) ?? "");
+                }
+            }
         }
     }
 
-    private static string CellOf<TInput, TOutput>(Operation<TInput, TOutput> call)
+    /// <summary>The text of a call, wrapped at spaces where it has some. Later lines are indented.</summary>
+    private static List<string> LinesOf<TInput, TOutput>(Operation<TInput, TOutput> call)
     {
         var text = call.Returned == long.MaxValue ? $"{ValueText.Of(call.Input)} (has not returned)" : call.ToString();
-        return text.Length > CellCharsMax ? $"{text[..(CellCharsMax / 2)]}...{text[^(CellCharsMax / 2)..]}" : text;
+        var lines = new List<string>();
+        while (text.Length > CellCharsMax)
+        {
+            var space = text.LastIndexOf(' ', CellCharsMax);
+            var length = space > Indent.Length ? space : CellCharsMax;
+            lines.Add(text[..length]);
+            text = Indent + text[length..].TrimStart(' ');
+        }
+
+        return [.. lines, text];
     }
 }

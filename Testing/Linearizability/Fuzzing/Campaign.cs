@@ -137,7 +137,9 @@ internal sealed class Campaign<TInput, TOutput, TSystem>(
             cancellationToken.ThrowIfCancellationRequested();
             var executions = runner.Run(program, (int)Math.Min(left, int.MaxValue), judge.MayWait);
             if (
-                executions.Select(one => Judge(one)?.With(program, one.History)).FirstOrDefault(static finding => finding is not null) is
+                executions
+                    .Select(one => Judge(one)?.With(program, one.History, []))
+                    .FirstOrDefault(static finding => finding is not null) is
                 { } finding
             )
             {

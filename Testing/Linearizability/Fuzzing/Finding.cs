@@ -20,11 +20,11 @@ internal sealed record Finding(string? Text, CheckResult? Result = null, Excepti
     /// <summary>The calls and their results; null for a scenario, which has none.</summary>
     private string? Table { get; init; }
 
-    public Finding With<TCall, TInput, TOutput>(ConcurrentProgram<TCall> program, Operation<TInput, TOutput>[] history) =>
-        this with
-        {
-            Table = CallTable.Of(program, history),
-        };
+    public Finding With<TCall, TInput, TOutput>(
+        ConcurrentProgram<TCall> program,
+        Operation<TInput, TOutput>[] history,
+        IReadOnlyList<Wait> waits
+    ) => this with { Table = CallTable.Of(program, history, waits) };
 
     public Finding With(Interleaving steps) => this with { Interleaving = steps, Result = Result?.With(steps) };
 

@@ -15,6 +15,9 @@ internal interface IJudge<TInput, TOutput>
     /// <summary>Whether the last history may have failed only because of the random numbers that it has drawn.</summary>
     bool MayBeChance => false;
 
+    /// <summary>The operation whose result has not fitted in the last history that failed; null if the judge names none.</summary>
+    string? WrongOperation => null;
+
     /// <summary>Returns the result of a history that fails, and null for one that passes.</summary>
     CheckResult? FindWrong(Operation<TInput, TOutput>[] history);
 

@@ -11,6 +11,8 @@ internal sealed class OperationTally(string name)
     private readonly SortedSet<string> _thrown = new(StringComparer.Ordinal);
     private long _calls;
 
+    public string Name => name;
+
     /// <summary>Whether a call has ended without an exception.</summary>
     public bool HasReturned { get; private set; }
 

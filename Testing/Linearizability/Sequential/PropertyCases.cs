@@ -34,7 +34,7 @@ internal static class PropertyCases
                 $"\n  compared: {one.Name}: {(one.DistinctResults > 1 ? "2 or more distinct results" : $"{one.DistinctResults} distinct result")}"
             )
         )
-        + string.Concat(summary.Unchecked.Select(static gap => $"\n  unchecked: {gap}"));
+        + string.Concat(summary.Unchecked.Select(static gap => $"\n  {gap.Line}"));
 
     /// <summary>
     /// A property is a function of the configured generators, but FsCheck 3 has no public way to write one. Its public combinators give

@@ -25,6 +25,8 @@ internal sealed class RandomParts
 
     public bool HasWholeValue => _aspects.ContainsKey("");
 
+    public bool IsId(string path) => (_drawn.Contains(path) || _dated.Contains(path)) && !_sharedByChance.Contains(path);
+
     /// <summary>Whether some aspect of the part is random, or a member that contains it is.</summary>
     public bool Touches(Content.Difference part) =>
         _aspects.Count > 0 && _aspects.Keys.Any(path => path.Length > 0 ? part.IsWithin(path) : part.Path.Length == 0);

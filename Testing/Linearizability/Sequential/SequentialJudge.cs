@@ -42,7 +42,7 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
     {
         _unstable = Array.ConvertAll(test.Operations, _ => new UnstableParts(accepted.HasFlag(GapKinds.UncomparedResult)));
         _tallies = Array.ConvertAll(test.Operations, static one => new OperationTally(one.Name.ToString()));
-        _runs = new(reader, runAlone, _unstable);
+        _runs = new(reader, runAlone, _unstable, Array.ConvertAll(_tallies, static one => one.Name));
         _hasInvariant = test.Invariants.Length > 0;
     }
 
@@ -61,6 +61,8 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
     public IReadOnlyList<OperationSummary> Operations => new ValueList<OperationSummary>(_tallies.Select(static one => one.Summary));
 
     public bool MayBeChance { get; private set; }
+
+    public string? WrongOperation { get; private set; }
 
     /// <summary>Whether each operation has ended without an exception at least once.</summary>
     public bool HasEachReturned => Array.TrueForAll(_tallies, static one => one.HasReturned);
@@ -86,6 +88,7 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
         }
 
         MayBeChance = search.MayBeChance;
+        WrongOperation = search.Closest is [.., { Input: { IsOperation: true } last }] ? _tallies[last.Operation].Name : null;
         const string Headline = "not linearizable: no order of these calls gives these results with one thread";
         return CheckResult.Of(Verdict.NotLinearizable, history, () =>
             new(Headline, $"{Headline}\n{search.Explain()}", [.. Enumerable.Range(0, history.Length)], [])

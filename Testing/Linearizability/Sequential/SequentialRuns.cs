@@ -4,7 +4,12 @@ using Wetware.Linearizability.Fuzzing;
 namespace Wetware.Linearizability.Sequential;
 
 /// <summary>Runs calls with one thread, and learns from such runs which parts of their results are unstable.</summary>
-internal sealed class SequentialRuns(ResultReader reader, RunAlone<Invocation, CallResult> runAlone, UnstableParts[] unstable)
+internal sealed class SequentialRuns(
+    ResultReader reader,
+    RunAlone<Invocation, CallResult> runAlone,
+    UnstableParts[] unstable,
+    string[] names
+)
 {
     /// <summary>The number of runs that look for each cause of a difference.</summary>
     private const int Trials = 16;
@@ -93,7 +98,7 @@ internal sealed class SequentialRuns(ResultReader reader, RunAlone<Invocation, C
                 && HasPause(calls, at)
             )
             {
-                GiveUpPauses();
+                GiveUpPauses(calls[at]);
             }
         }
     }
@@ -103,7 +108,7 @@ internal sealed class SequentialRuns(ResultReader reader, RunAlone<Invocation, C
 
     private static bool HasPause(Invocation[] calls, int length) => calls.Take(length).Any(static call => call.Pause is not null);
 
-    private void GiveUpPauses() => PauseGap = new(GapKinds.TimeAssumption, "a wrong result");
+    private void GiveUpPauses(Invocation call) => PauseGap = Gap.OfTimedResult(names[call.Operation]);
 
     private void FindIds(Invocation[] calls, CallResult[] usual, List<CallResult[]> others)
     {
@@ -162,7 +167,7 @@ internal sealed class SequentialRuns(ResultReader reader, RunAlone<Invocation, C
 
             if (HasPause(calls, at))
             {
-                GiveUpPauses();
+                GiveUpPauses(calls[at]);
                 return;
             }
 
@@ -204,7 +209,7 @@ internal sealed class SequentialRuns(ResultReader reader, RunAlone<Invocation, C
 
         if (HasPause(calls, at))
         {
-            GiveUpPauses();
+            GiveUpPauses(calls[at]);
             return;
         }
 

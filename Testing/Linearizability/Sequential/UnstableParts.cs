@@ -47,7 +47,7 @@ internal sealed class UnstableParts(bool acceptsProgress)
             :
             [
                 .. from path in Random.IdPaths
-                where !Has(_live, new(path, IsPrivate: false))
+                where !IsLive(path)
                 let part = result.Content.Find(path)
                 where part is not null
                 select new SharedIds.Id(path, part.Text),
@@ -80,7 +80,7 @@ internal sealed class UnstableParts(bool acceptsProgress)
     {
         if (AreRandomValues(expected, actual))
         {
-            leftOut.Add("the value, which differs between runs");
+            leftOut.Add(DescribeRandom("the value", ""));
             return Match.Same;
         }
 
@@ -89,7 +89,7 @@ internal sealed class UnstableParts(bool acceptsProgress)
         {
             if (IsRandomMember(part))
             {
-                leftOut.Add($"{part}, which differs between runs");
+                leftOut.Add(DescribeRandom(part.ToString(), part.Path));
             }
             else if (IsPrivateState(part))
             {
@@ -114,6 +114,13 @@ internal sealed class UnstableParts(bool acceptsProgress)
     }
 
     private static bool Has(HashSet<string> paths, Content.Difference part) => paths.Count > 0 && paths.Any(part.IsWithin);
+
+    private bool IsLive(string path) => Has(_live, new(path, IsPrivate: false));
+
+    private string DescribeRandom(string name, string path) =>
+        Random.IsId(path) && !ShowsProgress && !IsLive(path)
+            ? $"{name}, which differs between runs; as an id, it was checked only for duplicates"
+            : $"{name}, which differs between runs";
 
     private bool IsRandomMember(Content.Difference part) => part.Path.Length > 0 && Random.Touches(part) && Random.Explains(part);
 

@@ -14,7 +14,7 @@ public sealed class TutorialTests(ITestOutputHelper output)
                 .Of(() => new Queue<int>())
                 .Operation((Queue<int> queue, int item) => queue.Enqueue(item))
                 .Operation(queue => queue.Dequeue())
-                .Explore();
+                .Explore(new() { Strict = true, Rejects = GapKinds.MissingBarrier });
         });
         Expect(failure, "data race");
     }
