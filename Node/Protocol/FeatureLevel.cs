@@ -174,6 +174,9 @@ internal static class FeatureLevel
     /// <summary>Messages that may have crashed a consumer are leased in cohorts, which each further crash halves. A failure clears one.</summary>
     public const int SuspectCohorts = ClusterLevel.Tenth;
 
+    /// <summary>A queue can have subscribers: other queues, each of which gets a copy of its new messages.</summary>
+    public const int Subscribers = ClusterLevel.Tenth;
+
     /// <summary>A delayed message is removed when it expires, and not when its delay ends.</summary>
     public const int DelayedExpiry = ClusterLevel.Tenth;
 }

@@ -116,6 +116,13 @@ struct Command {
       queue @34 :UInt32;
       isPaused @35 :Bool;
     }
+
+    subscribe @38 :Subscription;
+    # From cluster level 10 on.
+
+    passOn @39 :UInt32;
+    # Moves the oldest messages of a queue to its subscribers, except for leased and dead ones. The reply counts them as purged. From
+    # cluster level 10 on.
   }
 
   account @18 :UInt32;
@@ -229,6 +236,30 @@ struct Redrive {
   source @1 :UInt32;
   offsets @2 :List(UInt64);
   # In the dead-letter queue.
+}
+
+struct Subscription {
+  # A queue with subscribers stores no new message. Each subscriber gets a copy instead, in the same command.
+
+  queue @0 :UInt32;
+
+  subscriber @1 :Subscriber;
+  # It replaces the subscriber with the same name.
+
+  ends @2 :Bool;
+  # Removes the subscriber with that name instead.
+}
+
+struct Subscriber {
+  name @0 :Text;
+
+  queue @1 :UInt32;
+  group @2 :UInt32;
+  # Its id when it subscribed. Unless the group of the source has a queue with this name and number, the copies go to an outbox.
+
+  inlet @3 :UInt32;
+  # In an answer: the queue of the source's group that takes the copies; 0 if there is none yet. If that queue has no room for a
+  # command, the status is `queueMessagesFull`, and `failed` is this number.
 }
 
 struct DeadLetter {
@@ -773,6 +804,19 @@ struct Answer {
 
     due @8 :UInt64;
     # With `lastFailure`: the date at which the delay ends; 0 if it has ended.
+
+    terms @9 :Terms;
+    # Null unless the message is a copy in the outbox of a subscriber.
+  }
+
+  struct Terms {
+    group @0 :UInt64;
+
+    due @1 :UInt64;
+    # The date at which its delay ends; 0 if it has none.
+
+    timeToLive @2 :UInt64;
+    # The milliseconds that are left; 0 for no limit.
   }
 
   struct QueueInfo {
@@ -797,6 +841,8 @@ struct Answer {
 
     level @14 :UInt16;
     # The cluster level of its group; 0 from releases up to 0.7.0.
+
+    subscribers @15 :List(Subscriber);
   }
 }
 

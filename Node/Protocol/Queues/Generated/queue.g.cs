@@ -71,6 +71,15 @@ internal static class Command
 
         /// <summary>A paused queue leases nothing, and a lease that ends there is no attempt. From cluster level 9 on.</summary>
         Pause = 17,
+
+        /// <summary>From cluster level 10 on.</summary>
+        Subscribe = 18,
+
+        /// <summary>
+        /// Moves the oldest messages of a queue to its subscribers, except for leased and dead ones. The reply counts them as purged. From
+        /// cluster level 10 on.
+        /// </summary>
+        PassOn = 19,
     }
 
     /// <summary>Reads Command. Valid while its message is open.</summary>
@@ -165,6 +174,18 @@ internal static class Command
         /// <summary>A paused queue leases nothing, and a lease that ends there is no attempt. From cluster level 9 on.</summary>
         public global::Wetware.Protocol.Queues.Generated.Command.Pause.Reader Pause => new(_raw);
 
+        /// <summary>Whether subscribe is set.</summary>
+        public bool HasSubscribe => _raw.GetUInt16(8) == 18 && _raw.HasPointer(0);
+
+        /// <summary>From cluster level 10 on.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Subscription.Reader Subscribe => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Subscription.Reader>();
+
+        /// <summary>
+        /// Moves the oldest messages of a queue to its subscribers, except for leased and dead ones. The reply counts them as purged. From
+        /// cluster level 10 on.
+        /// </summary>
+        public uint PassOn => _raw.GetUInt32(5);
+
         /// <summary>
         /// The number of the account that gave the command; 0 for the cluster itself. The node of a client sets it. What an account creates counts
         /// for it.
@@ -199,6 +220,8 @@ internal static class Command
             if (_raw.GetUInt16(8) == 15) print("idempotent", this.Idempotent);
             if (_raw.GetUInt16(8) == 16) print("batch", this.Batch);
             if (_raw.GetUInt16(8) == 17) print("pause", this.Pause);
+            if (_raw.GetUInt16(8) == 18) print("subscribe", this.Subscribe);
+            if (_raw.GetUInt16(8) == 19) print("passOn", this.PassOn);
             print("account", this.Account);
             print("isConsuming", this.IsConsuming);
         }
@@ -566,6 +589,50 @@ internal static class Command
             _raw.SetBool(144, false);
             _raw.SetUInt32(5, 0);
             return new(_raw);
+        }
+
+        /// <summary>Whether subscribe is set.</summary>
+        public bool HasSubscribe => _raw.GetUInt16(8) == 18 && _raw.HasPointer(0);
+
+        /// <summary>From cluster level 10 on.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Subscription.Builder Subscribe => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Subscription.Builder>();
+
+        /// <summary>Copies a struct in.</summary>
+        public void SetSubscribe(global::Wetware.Protocol.Queues.Generated.Subscription.Reader value)
+        {
+            _raw.SetUInt16(8, 18);
+            _raw.GetPointer(0).Set(value.Raw);
+        }
+
+        /// <summary>Creates a new struct of zeros.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Subscription.Builder InitSubscribe()
+        {
+            _raw.SetUInt16(8, 18);
+            return _raw.GetPointer(0).Init<global::Wetware.Protocol.Queues.Generated.Subscription.Builder>();
+        }
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptSubscribe(global::Wetware.Capnp.Orphan value)
+        {
+            _raw.SetUInt16(8, 18);
+            _raw.GetPointer(0).Adopt(value);
+        }
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownSubscribe() => _raw.GetPointer(0).Disown();
+
+        /// <summary>
+        /// Moves the oldest messages of a queue to its subscribers, except for leased and dead ones. The reply counts them as purged. From
+        /// cluster level 10 on.
+        /// </summary>
+        public uint PassOn
+        {
+            get => _raw.GetUInt32(5);
+            set
+            {
+                _raw.SetUInt16(8, 19);
+                _raw.SetUInt32(5, value);
+            }
         }
 
         /// <summary>
@@ -2197,6 +2264,225 @@ internal static class Redrive
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
         static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 1)));
+    }
+}
+
+/// <summary>A queue with subscribers stores no new message. Each subscriber gets a copy instead, in the same command.</summary>
+internal static class Subscription
+{
+    /// <summary>The id of the type.</summary>
+    public const ulong TypeId = 0x85b7935d3ef5bb2fUL;
+
+    /// <summary>Reads Subscription. Valid while its message is open.</summary>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
+    {
+        private readonly global::Wetware.Capnp.StructReader _raw;
+
+        /// <summary>Views a struct as this type.</summary>
+        public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructReader Raw => _raw;
+
+        /// <summary>The field queue.</summary>
+        public uint Queue => _raw.GetUInt32(0);
+
+        /// <summary>Whether subscriber is set.</summary>
+        public bool HasSubscriber => _raw.HasPointer(0);
+
+        /// <summary>It replaces the subscriber with the same name.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Subscriber.Reader Subscriber => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Subscriber.Reader>();
+
+        /// <summary>Removes the subscriber with that name instead.</summary>
+        public bool Ends => _raw.GetBool(32);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("queue", this.Queue);
+            if (HasSubscriber) print("subscriber", this.Subscriber);
+            print("ends", this.Ends);
+        }
+
+        static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+        static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+    }
+
+    /// <summary>Writes Subscription. Valid until its message is reset or disposed.</summary>
+    public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+    {
+        private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+        /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+        public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+        /// <summary>The field queue.</summary>
+        public uint Queue
+        {
+            get => _raw.GetUInt32(0);
+            set => _raw.SetUInt32(0, value);
+        }
+
+        /// <summary>Whether subscriber is set.</summary>
+        public bool HasSubscriber => _raw.HasPointer(0);
+
+        /// <summary>It replaces the subscriber with the same name.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Subscriber.Builder Subscriber => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Subscriber.Builder>();
+
+        /// <summary>Copies a struct in.</summary>
+        public void SetSubscriber(global::Wetware.Protocol.Queues.Generated.Subscriber.Reader value) => _raw.GetPointer(0).Set(value.Raw);
+
+        /// <summary>Creates a new struct of zeros.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Subscriber.Builder InitSubscriber() => _raw.GetPointer(0).Init<global::Wetware.Protocol.Queues.Generated.Subscriber.Builder>();
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptSubscriber(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownSubscriber() => _raw.GetPointer(0).Disown();
+
+        /// <summary>Removes the subscriber with that name instead.</summary>
+        public bool Ends
+        {
+            get => _raw.GetBool(32);
+            set => _raw.SetBool(32, value);
+        }
+
+        /// <summary>A reader of the current content.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Subscription.Reader AsReader() => new(_raw.AsReader());
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 1);
+
+        static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 1)));
+    }
+}
+
+/// <summary>The struct Subscriber.</summary>
+internal static class Subscriber
+{
+    /// <summary>The id of the type.</summary>
+    public const ulong TypeId = 0xdeaa20f51005c7c0UL;
+
+    /// <summary>Reads Subscriber. Valid while its message is open.</summary>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
+    {
+        private readonly global::Wetware.Capnp.StructReader _raw;
+
+        /// <summary>Views a struct as this type.</summary>
+        public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructReader Raw => _raw;
+
+        /// <summary>Whether name is set.</summary>
+        public bool HasName => _raw.HasPointer(0);
+
+        /// <summary>The field name.</summary>
+        public global::Wetware.Capnp.TextReader Name => _raw.GetPointer(0).GetText();
+
+        /// <summary>The field queue.</summary>
+        public uint Queue => _raw.GetUInt32(0);
+
+        /// <summary>Its id when it subscribed. Unless the group of the source has a queue with this name and number, the copies go to an outbox.</summary>
+        public uint Group => _raw.GetUInt32(1);
+
+        /// <summary>
+        /// In an answer: the queue of the source's group that takes the copies; 0 if there is none yet. If that queue has no room for a
+        /// command, the status is `queueMessagesFull`, and `failed` is this number.
+        /// </summary>
+        public uint Inlet => _raw.GetUInt32(2);
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            if (HasName) print("name", this.Name);
+            print("queue", this.Queue);
+            print("group", this.Group);
+            print("inlet", this.Inlet);
+        }
+
+        static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+        static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+    }
+
+    /// <summary>Writes Subscriber. Valid until its message is reset or disposed.</summary>
+    public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+    {
+        private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+        /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+        public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+        /// <summary>Whether name is set.</summary>
+        public bool HasName => _raw.HasPointer(0);
+
+        /// <summary>The field name.</summary>
+        public global::Wetware.Capnp.TextBuilder Name => _raw.GetPointer(0).Get<global::Wetware.Capnp.TextBuilder>();
+
+        /// <summary>Copies text into the field.</summary>
+        public void SetName(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(0).SetText(value);
+
+        /// <summary>Copies UTF-8 text into the field.</summary>
+        public void SetName(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetText(value);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptName(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownName() => _raw.GetPointer(0).Disown();
+
+        /// <summary>The field queue.</summary>
+        public uint Queue
+        {
+            get => _raw.GetUInt32(0);
+            set => _raw.SetUInt32(0, value);
+        }
+
+        /// <summary>Its id when it subscribed. Unless the group of the source has a queue with this name and number, the copies go to an outbox.</summary>
+        public uint Group
+        {
+            get => _raw.GetUInt32(1);
+            set => _raw.SetUInt32(1, value);
+        }
+
+        /// <summary>
+        /// In an answer: the queue of the source's group that takes the copies; 0 if there is none yet. If that queue has no room for a
+        /// command, the status is `queueMessagesFull`, and `failed` is this number.
+        /// </summary>
+        public uint Inlet
+        {
+            get => _raw.GetUInt32(2);
+            set => _raw.SetUInt32(2, value);
+        }
+
+        /// <summary>A reader of the current content.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Subscriber.Reader AsReader() => new(_raw.AsReader());
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(2, 1);
+
+        static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(2, 1)));
     }
 }
 
@@ -7475,6 +7761,12 @@ internal static class Answer
             /// <summary>With `lastFailure`: the date at which the delay ends; 0 if it has ended.</summary>
             public ulong Due => _raw.GetUInt64(2);
 
+            /// <summary>Whether terms is set.</summary>
+            public bool HasTerms => _raw.HasPointer(4);
+
+            /// <summary>Null unless the message is a copy in the outbox of a subscriber.</summary>
+            public global::Wetware.Protocol.Queues.Generated.Answer.Terms.Reader Terms => _raw.GetPointer(4).Get<global::Wetware.Protocol.Queues.Generated.Answer.Terms.Reader>();
+
             /// <summary>The content, for logs and debuggers.</summary>
             public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
 
@@ -7489,6 +7781,7 @@ internal static class Answer
                 if (HasDeadLetter) print("deadLetter", this.DeadLetter);
                 if (HasLastFailure) print("lastFailure", this.LastFailure);
                 print("due", this.Due);
+                if (HasTerms) print("terms", this.Terms);
             }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
@@ -7614,17 +7907,122 @@ internal static class Answer
                 set => _raw.SetUInt64(2, value);
             }
 
+            /// <summary>Whether terms is set.</summary>
+            public bool HasTerms => _raw.HasPointer(4);
+
+            /// <summary>Null unless the message is a copy in the outbox of a subscriber.</summary>
+            public global::Wetware.Protocol.Queues.Generated.Answer.Terms.Builder Terms => _raw.GetPointer(4).Get<global::Wetware.Protocol.Queues.Generated.Answer.Terms.Builder>();
+
+            /// <summary>Copies a struct in.</summary>
+            public void SetTerms(global::Wetware.Protocol.Queues.Generated.Answer.Terms.Reader value) => _raw.GetPointer(4).Set(value.Raw);
+
+            /// <summary>Creates a new struct of zeros.</summary>
+            public global::Wetware.Protocol.Queues.Generated.Answer.Terms.Builder InitTerms() => _raw.GetPointer(4).Init<global::Wetware.Protocol.Queues.Generated.Answer.Terms.Builder>();
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptTerms(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(4).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownTerms() => _raw.GetPointer(4).Disown();
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Answer.Entry.Reader AsReader() => new(_raw.AsReader());
 
             /// <summary>The content, for logs and debuggers.</summary>
             public override string ToString() => AsReader().ToString();
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 4);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 5);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(3, 4)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(3, 5)));
+        }
+    }
+
+    /// <summary>The struct Terms.</summary>
+    public static class Terms
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xe443c15d039d7819UL;
+
+        /// <summary>Reads Terms. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The field group.</summary>
+            public ulong Group => _raw.GetUInt64(0);
+
+            /// <summary>The date at which its delay ends; 0 if it has none.</summary>
+            public ulong Due => _raw.GetUInt64(1);
+
+            /// <summary>The milliseconds that are left; 0 for no limit.</summary>
+            public ulong TimeToLive => _raw.GetUInt64(2);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("group", this.Group);
+                print("due", this.Due);
+                print("timeToLive", this.TimeToLive);
+            }
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes Terms. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>The field group.</summary>
+            public ulong Group
+            {
+                get => _raw.GetUInt64(0);
+                set => _raw.SetUInt64(0, value);
+            }
+
+            /// <summary>The date at which its delay ends; 0 if it has none.</summary>
+            public ulong Due
+            {
+                get => _raw.GetUInt64(1);
+                set => _raw.SetUInt64(1, value);
+            }
+
+            /// <summary>The milliseconds that are left; 0 for no limit.</summary>
+            public ulong TimeToLive
+            {
+                get => _raw.GetUInt64(2);
+                set => _raw.SetUInt64(2, value);
+            }
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Protocol.Queues.Generated.Answer.Terms.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(3, 0);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(3, 0)));
         }
     }
 
@@ -7699,6 +8097,12 @@ internal static class Answer
             /// <summary>The cluster level of its group; 0 from releases up to 0.7.0.</summary>
             public ushort Level => _raw.GetUInt16(3);
 
+            /// <summary>Whether subscribers is set.</summary>
+            public bool HasSubscribers => _raw.HasPointer(3);
+
+            /// <summary>The field subscribers.</summary>
+            public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Subscriber.Reader> Subscribers => _raw.GetPointer(3).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Subscriber.Reader>>();
+
             /// <summary>The content, for logs and debuggers.</summary>
             public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
 
@@ -7719,6 +8123,7 @@ internal static class Answer
                 print("retrying", this.Retrying);
                 print("received", this.Received);
                 print("level", this.Level);
+                if (HasSubscribers) print("subscribers", this.Subscribers);
             }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
@@ -7875,17 +8280,35 @@ internal static class Answer
                 set => _raw.SetUInt16(3, value);
             }
 
+            /// <summary>Whether subscribers is set.</summary>
+            public bool HasSubscribers => _raw.HasPointer(3);
+
+            /// <summary>The field subscribers.</summary>
+            public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Subscriber.Builder> Subscribers => _raw.GetPointer(3).Get<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Subscriber.Builder>>();
+
+            /// <summary>Copies a list in.</summary>
+            public void SetSubscribers(global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Subscriber.Reader> value) => _raw.GetPointer(3).Set(value);
+
+            /// <summary>Creates a new list of zeros.</summary>
+            public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Subscriber.Builder> InitSubscribers(int count) => _raw.GetPointer(3).Init<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Subscriber.Builder>>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptSubscribers(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(3).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownSubscribers() => _raw.GetPointer(3).Disown();
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Answer.QueueInfo.Reader AsReader() => new(_raw.AsReader());
 
             /// <summary>The content, for logs and debuggers.</summary>
             public override string ToString() => AsReader().ToString();
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(7, 3);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(7, 4);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(7, 3)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(7, 4)));
         }
     }
 
