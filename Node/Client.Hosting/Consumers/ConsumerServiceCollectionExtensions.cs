@@ -27,7 +27,9 @@ public static class ConsumerServiceCollectionExtensions
     {
         var valid = Validate(queue, options);
         services.AddConsumer(_ =>
-            new(queue, valid, typeof(THandler), static (handler, message, stop) => ((THandler)handler).HandleAsync(message, stop))
+            ConsumerPlan.Of(queue, valid, typeof(THandler), static (handler, message, stop) =>
+                ((THandler)handler).HandleAsync(message, stop)
+            )
         );
         services.TryAddScoped<THandler>();
         return services;

@@ -1,9 +1,7 @@
-using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Wetware.Core;
-using Wetware.Core.Threading;
 
 namespace Wetware.Client.Hosting;
 
@@ -166,10 +164,7 @@ internal sealed partial class HostedConsumer : BackgroundService
     private async Task RunAsync(PartitionedQueue queue, HandlerOptions handling, CancellationToken stop)
     {
         using var run = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        Func<QueueMessage, CancellationToken, ValueTask> handle = _shared is { } shared
-            ? (message, token) => _plan.Handle(shared, message, token)
-            : (message, token) => HandleInScopeAsync(message, run, token);
-        await queue.ProcessAsync(handle, handling, run.Token).ConfigureAwait(false);
+        await _plan.Process(queue, new(_plan.Handler, _shared, _scopes, _health, run), handling, run.Token).ConfigureAwait(false);
     }
 
     /// <summary>Creates a handler without giving it a message, to check that it can be created.</summary>
@@ -196,37 +191,6 @@ internal sealed partial class HostedConsumer : BackgroundService
             Interlocked.CompareExchange(ref _failure, failure, null);
             _health.OnHandlerFailed(failure);
             return failure;
-        }
-    }
-
-    [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
-    private async ValueTask HandleInScopeAsync(QueueMessage message, CancellationTokenSource run, CancellationToken cancellationToken)
-    {
-        var scope = _scopes.CreateAsyncScope();
-        try
-        {
-            object handler;
-            try
-            {
-                handler = scope.ServiceProvider.GetRequiredService(_plan.Handler);
-                _health.OnHandlerCreated();
-            }
-            catch (Exception failure)
-            {
-                // The handler could not be created, which is not the message's fault. Release the message without counting an attempt, so
-                // that another instance of the application can handle it.
-                _health.OnHandlerFailed(failure);
-                await run.CancelAsync().ConfigureAwait(false);
-                await message.Lease.ReleaseAsync().ConfigureAwait(false);
-                throw;
-            }
-
-            await _plan.Handle(handler, message, cancellationToken).ConfigureAwait(false);
-        }
-        finally
-        {
-            // ConfigureAwait in an 'await using' would box the scope.
-            await scope.DisposeAsync().ConfigureAwait(false);
         }
     }
 

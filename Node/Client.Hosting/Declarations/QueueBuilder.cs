@@ -10,6 +10,11 @@ namespace Wetware.Client;
 /// <summary>Adds handlers and recurring publishes to a queue that <see cref="WetwareBuilder.AddQueue"/> has declared.</summary>
 public sealed class QueueBuilder<T>
 {
+    private const DynamicallyAccessedMemberTypes HandlerMembers =
+        DynamicallyAccessedMemberTypes.PublicConstructors
+        | DynamicallyAccessedMemberTypes.PublicFields
+        | DynamicallyAccessedMemberTypes.NonPublicFields;
+
     private readonly IServiceCollection _services;
     private readonly string _name;
     private readonly Func<IServiceProvider, IPayloadSerializer<T>> _serializer;
@@ -30,35 +35,28 @@ public sealed class QueueBuilder<T>
     /// <typeparam name="THandler">Implements <see cref="IMessageHandler{T}"/>.</typeparam>
     /// <param name="options">Its concurrency, timeout, retries and drain; the defaults if null. Errors also go to the host's log.</param>
     /// <exception cref="WetwareOptionsException">An option is invalid, or the queue has a handler already.</exception>
-    public QueueBuilder<T> AddHandler<
-        [DynamicallyAccessedMembers(
-            DynamicallyAccessedMemberTypes.PublicConstructors
-                | DynamicallyAccessedMemberTypes.PublicFields
-                | DynamicallyAccessedMemberTypes.NonPublicFields
-        )]
-            THandler
-    >(HandlerOptions? options = null)
-        where THandler : class, IQueueHandler<T>
-    {
-        var consumer = new QueueConsumerOptions { Handling = options ?? HandlerOptions.Default, CreateWith = null };
-        Check($"the handler of queue '{_name}'", consumer.Handling.Validate);
-        if (_hasHandler)
-        {
-            throw new WetwareOptionsException(
-                $"queue '{_name}' has a handler already, and only one gets each message; use a queue for each"
-            );
-        }
+    public QueueBuilder<T> AddHandler<[DynamicallyAccessedMembers(HandlerMembers)] THandler>(HandlerOptions? options = null)
+        where THandler : class, IQueueHandler<T> =>
+        AddConsumer<THandler>(options, (consumer, serializer) => ConsumerPlan.Of<T, THandler>(_name, consumer, serializer));
 
-        _hasHandler = true;
-        _services.TryAddScoped<THandler>();
-        _services.AddConsumer(provider =>
-            ConsumerPlan.Of<T, THandler>(_name, consumer, _serializer(provider)) with
-            {
-                IsDeclared = true,
-                IsShared = provider.GetRequiredService<ServiceGraph>().IsShareable(typeof(THandler)),
-            }
+    /// <summary>Like <see cref="AddHandler"/>, but the handler gets several messages in each call, and each call gets one scope.</summary>
+    /// <typeparam name="THandler">Implements <see cref="IBatchHandler{T}"/>.</typeparam>
+    /// <param name="size">The most messages in a batch, 1 to 1,024.</param>
+    /// <param name="wait">How long a message waits for its batch to fill, up to an hour; 50 ms if null.</param>
+    /// <param name="options">Its retries and drain; the defaults if null. <c>Concurrency</c> and <c>Timeout</c> apply to calls.</param>
+    /// <inheritdoc cref="AddHandler" path="/exception"/>
+    public QueueBuilder<T> AddBatchHandler<[DynamicallyAccessedMembers(HandlerMembers)] THandler>(
+        int size,
+        TimeSpan? wait = null,
+        HandlerOptions? options = null
+    )
+        where THandler : class, IBatchHandler<T>
+    {
+        var batches = new BatchOptions(size, wait ?? BatchOptions.WaitDefault);
+        Check($"the handler of queue '{_name}'", () => batches.Validate(options?.Concurrency ?? 1));
+        return AddConsumer<THandler>(options, (consumer, serializer) =>
+            ConsumerPlan.OfBatches<T, THandler>(_name, consumer, batches, serializer)
         );
-        return this;
     }
 
     /// <summary>
@@ -120,6 +118,33 @@ public sealed class QueueBuilder<T>
         {
             throw new WetwareOptionsException($"cannot declare {part}: {failure.Message}");
         }
+    }
+
+    private QueueBuilder<T> AddConsumer<[DynamicallyAccessedMembers(HandlerMembers)] THandler>(
+        HandlerOptions? options,
+        Func<QueueConsumerOptions, IPayloadSerializer<T>, ConsumerPlan> plan
+    )
+        where THandler : class
+    {
+        var consumer = new QueueConsumerOptions { Handling = options ?? HandlerOptions.Default, CreateWith = null };
+        Check($"the handler of queue '{_name}'", consumer.Handling.Validate);
+        if (_hasHandler)
+        {
+            throw new WetwareOptionsException(
+                $"queue '{_name}' has a handler already, and only one gets each message; use a queue for each"
+            );
+        }
+
+        _hasHandler = true;
+        _services.TryAddScoped<THandler>();
+        _services.AddConsumer(provider =>
+            plan(consumer, _serializer(provider)) with
+            {
+                IsDeclared = true,
+                IsShared = provider.GetRequiredService<ServiceGraph>().IsShareable(typeof(THandler)),
+            }
+        );
+        return this;
     }
 
     private QueueBuilder<T> Add(RecurringPublish definition, T value, Func<RecurringPublish, RecurringPublish>? configure)

@@ -25,7 +25,8 @@ internal sealed class HandlerAllowance : IDisposable
     /// <summary>The allowance of the calling handler; null outside a handler, and unless the cluster has lately refused its consumer.</summary>
     public static HandlerAllowance? Current => s_current.Value;
 
-    public static HandlerAllowance Begin(int messageBytes) => s_current.Value = new(messageBytes + MarginBytes);
+    public static HandlerAllowance Begin(long messageBytes, int messages = 1) =>
+        s_current.Value = new(messageBytes + (messages * MarginBytes));
 
     /// <summary>Charges a command, and returns whether the allowance covers it.</summary>
     public bool TrySpend(long bytes) => Interlocked.Add(ref _bytes, -(bytes + CommandBytes)) >= 0;

@@ -12,7 +12,7 @@ public sealed record HandlerOptions
     /// <summary>The defaults.</summary>
     public static HandlerOptions Default { get; } = new();
 
-    /// <summary>The number of messages that are handled at the same time, 1 to 1,024.</summary>
+    /// <summary>The number of messages, or of batches, that are handled at the same time, 1 to 1,024.</summary>
     public int Concurrency { get; init; } = 1;
 
     /// <summary>
@@ -64,7 +64,10 @@ public sealed record HandlerOptions
     /// <summary>The prefetch that the user has set; null for a <see cref="PrefetchWindow"/>.</summary>
     internal int? FixedPrefetch => _prefetch.Given;
 
-    internal ConsumerSettings Settings => new(Concurrency, FixedPrefetch, Visibility, DrainTimeout) { Timeout = Timeout };
+    /// <summary>The most messages that one handler takes at a time.</summary>
+    internal int BatchSize { get; init; } = 1;
+
+    internal ConsumerSettings Settings => new(Concurrency * BatchSize, FixedPrefetch, Visibility, DrainTimeout) { Timeout = Timeout };
 
     /// <summary>When cancelled, stops the wait for running handlers before the drain timeout.</summary>
     internal CancellationToken DrainLimit { get; init; }
