@@ -171,7 +171,7 @@ public sealed class RemedyTests
     [Fact]
     public void An_ignored_owner_that_a_callback_sets_for_a_cycle()
     {
-        var complaint = Complaint(new Parent(1).Grow());
+        var complaint = Assert.Throws<System.Text.Json.JsonException>(() => Whole(new Parent(1).Grow())).Message;
         Assert.StartsWith("Parent.Children[].Owner closes a cycle", complaint, StringComparison.Ordinal);
         Assert.EndsWith("[JsonIgnore], and set it in that owner's IJsonOnDeserialized", complaint, StringComparison.Ordinal);
         var root = new Folder();

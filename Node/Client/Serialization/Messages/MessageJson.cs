@@ -219,7 +219,9 @@ internal sealed class MessageJson
             var loss = failure is JsonException ? UnsupportedMembers.CycleIn(_shape, value) : UnsupportedMembers.InMessage(_shape, value);
             if (loss is { Kind: LossKind.Damage })
             {
-                throw Refuse(loss.In(_shape));
+                // Programs catch the JsonException of a cycle by its type.
+                var refusal = Refuse(loss.In(_shape));
+                throw failure is JsonException ? new JsonException(refusal.Message, failure) : refusal;
             }
 
             throw;
