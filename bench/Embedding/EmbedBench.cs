@@ -18,8 +18,12 @@ internal static class EmbedBench
 
     public static Command Command()
     {
-        var chosen = new Argument<string[]>("part") { Description = "The parts to run. [default: all]", Arity = ArgumentArity.ZeroOrMore };
-        chosen.AcceptOnlyFromAmong(s_parts);
+        var chosen = new Argument<string[]>("part")
+        {
+            Description = "The parts to run. [default: all but rows]",
+            Arity = ArgumentArity.ZeroOrMore,
+        };
+        chosen.AcceptOnlyFromAmong([.. s_parts, "rows"]);
         var builds = new BuildsOption();
         var command = new Command(
             "embed",
@@ -39,6 +43,11 @@ internal static class EmbedBench
                 var isRight = !parts.ContainsAny("bytes", "latency") || await RunAsync(parts, isSmoke, stop);
                 isRight &= !parts.Contains("calls") || await CallBench.RunAsync(isSmoke, stop);
                 isRight &= !parts.Contains("declared") || await DeclaredBench.RunAsync(isSmoke, stop);
+                if (parts.Contains("rows"))
+                {
+                    await RowsBench.RunAsync(isSmoke, stop);
+                }
+
                 foreach (var part in parts.Intersect(["client", "host"]))
                 {
                     await RequestBench.RunAsync(isWebHost: part == "host", builds.Read(parsed), schedule.Read(parsed), stop);
