@@ -223,6 +223,38 @@ internal sealed class MessageLifecycle(QueueState owner)
         EndLease(queue, slot, delay: 0, givesBack: true, failure: default);
     }
 
+    /// <summary>Makes a message that awaits its retry ready now, or a dead letter with its last failure.</summary>
+    public void EndRetryWait(LiveQueue queue, int slot, bool givesUp)
+    {
+        var isReady = _messages.Read(slot).State == MessageState.Ready;
+        Invariant.Check(queue.Lanes is null && (isReady || _messages.Read(slot).State == MessageState.Delayed));
+        if (isReady && !givesUp)
+        {
+            return;
+        }
+
+        if (_messages.DueOf(slot) > 0)
+        {
+            _timers.Remove(queue, slot);
+        }
+
+        if (isReady)
+        {
+            queue.Line.Remove(slot);
+        }
+
+        _messages.Unseal(slot);
+        if (!givesUp)
+        {
+            Schedule(queue, slot, delay: 0);
+            return;
+        }
+
+        _messages.SetTries(slot, AfterNack(_messages.TriesOf(slot), wasHandled: true));
+        var last = queue.Retries.Find(_messages.OffsetOf(slot));
+        Kill(queue, slot, new(last?.Error, last?.Stack?.Text));
+    }
+
     /// <summary>Makes a dead message ready and resets its attempts. It does not expire any more.</summary>
     public void Revive(LiveQueue queue, int slot)
     {
@@ -415,7 +447,8 @@ internal sealed class MessageLifecycle(QueueState owner)
     private NackFate EndLease(LiveQueue queue, int slot, ulong delay, bool givesBack, AttemptFailure failure)
     {
         // A consumer can hold a thousand prefetched messages when an operator pauses the queue. Their failures must not cost attempts.
-        givesBack |= queue.IsPaused;
+        var isFinal = failure.IsFinal && queue.Lanes is null;
+        givesBack |= queue.IsPaused && !isFinal;
         if (givesBack)
         {
             var tries = _messages.TriesOf(slot);
@@ -426,22 +459,28 @@ internal sealed class MessageLifecycle(QueueState owner)
 
         // From cluster level 2 on, a lease that is given back never kills its message, even if an update of the queue has lowered the limit
         // on attempts below the message's count.
-        if (!(givesBack && owner.IsBounded) && IsLastAttempt(queue, slot))
+        if (isFinal || (!(givesBack && owner.IsBounded) && IsLastAttempt(queue, slot)))
         {
-            Become(queue, slot, MessageState.Dead, sortKey: 0);
-            Pass(queue, slot);
-            owner.Letters.RemoveRetry(queue, _messages.OffsetOf(slot));
-            if (!failure.IsLogged && queue.IsOfClients)
-            {
-                owner.Letters.Unlogged = new(owner.Letters.Unlogged.Count + 1, queue.Name, _messages.OffsetOf(slot));
-            }
-
-            Bury(queue, slot, failure);
+            Kill(queue, slot, failure);
             return NackFate.Dead;
         }
 
         Schedule(queue, slot, delay);
         return NackFate.Retried;
+    }
+
+    /// <summary>Makes a message dead. The caller must have taken its hash out of the digest, and the message out of its timer and list.</summary>
+    private void Kill(LiveQueue queue, int slot, AttemptFailure failure)
+    {
+        Become(queue, slot, MessageState.Dead, sortKey: 0);
+        Pass(queue, slot);
+        owner.Letters.RemoveRetry(queue, _messages.OffsetOf(slot));
+        if (!failure.IsLogged && queue.IsOfClients)
+        {
+            owner.Letters.Unlogged = new(owner.Letters.Unlogged.Count + 1, queue.Name, _messages.OffsetOf(slot));
+        }
+
+        Bury(queue, slot, failure);
     }
 
     /// <summary>

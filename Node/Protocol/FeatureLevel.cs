@@ -179,4 +179,7 @@ internal static class FeatureLevel
 
     /// <summary>A delayed message is removed when it expires, and not when its delay ends.</summary>
     public const int DelayedExpiry = ClusterLevel.Tenth;
+
+    /// <summary>A consumer can end a message as a dead letter at once, and an operator can run a pending retry now, or give it up.</summary>
+    public const int Verdicts = ClusterLevel.Tenth;
 }

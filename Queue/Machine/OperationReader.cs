@@ -83,6 +83,10 @@ internal readonly struct OperationReader(Wire.Operation.Reader raw)
 
     public bool IsUnseen => raw.Nack.IsUnseen && GivesBack && NackDelay == 0;
 
+    public bool IsFinal => raw.Nack.IsFinal && !GivesBack;
+
+    public RetryAction RetryAction => (RetryAction)raw.PendingRetry;
+
     /// <summary>The error text of a nack (a negative acknowledgement, which gives a leased message back).</summary>
     public ReadOnlySpan<byte> Error => raw.Nack.Error.Utf8;
 

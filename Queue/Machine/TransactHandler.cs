@@ -218,6 +218,9 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
             OperationKind.Extend => operation.Visibility is 0 or > QueueLimits.DelayMillisecondsMax
                 ? QueueStatus.Malformed
                 : _transaction.CheckKeep(operation.Queue, operation.Token, operation.Visibility),
+            OperationKind.Revive when IsForRetry(operation) => Enum.IsDefined(operation.RetryAction)
+                ? _transaction.CheckPending(operation.Queue, operation.Offset)
+                : QueueStatus.Malformed,
             OperationKind.Revive => _transaction.CheckDead(operation.Queue, operation.Offset, leaves: false),
             OperationKind.Drop => _transaction.CheckDead(operation.Queue, operation.Offset, leaves: true),
             OperationKind.Expect or OperationKind.Put or OperationKind.Delete => CheckKey(operation),
@@ -238,7 +241,10 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
         new(state.IsBounded ? operation.Error : default, state.Level >= FeatureLevel.FailureRecords ? operation.Stack : default)
         {
             IsLogged = operation.ReportsFate,
+            IsFinal = operation.IsFinal && state.Level >= FeatureLevel.Verdicts,
         };
+
+    private bool IsForRetry(in OperationReader revive) => revive.RetryAction != RetryAction.None && state.Level >= FeatureLevel.Verdicts;
 
     private QueueStatus CheckKey(in OperationReader operation)
     {
@@ -324,6 +330,9 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
                 return operation.ReportsFate && state.Level >= FeatureLevel.FailureRecords ? fate : NackFate.Unknown;
             case OperationKind.Extend:
                 state.Lifecycle.Extend(queue, slot, operation.Visibility);
+                break;
+            case OperationKind.Revive when IsForRetry(operation):
+                state.Lifecycle.EndRetryWait(queue, slot, givesUp: operation.RetryAction == RetryAction.GiveUp);
                 break;
             case OperationKind.Revive:
                 state.Lifecycle.Revive(queue, slot);

@@ -178,6 +178,22 @@ internal sealed class Transaction(QueueState state)
         return slot == 0 || state.Messages.Read(slot).State != MessageState.Dead ? QueueStatus.NotDead : Claim(queue, slot, leaves);
     }
 
+    /// <summary>Checks an operation on a message that was leased before, and awaits its retry.</summary>
+    public QueueStatus CheckPending(QueueId id, ulong offset)
+    {
+        if (state.Queues.Find(id) is not { } queue)
+        {
+            return state.Queues.WhyAbsent(id);
+        }
+
+        var slot = queue.Lanes is null ? queue.Index.Find(offset) : 0;
+        var isPending =
+            slot != 0
+            && state.Messages.Read(slot).State is MessageState.Delayed or MessageState.Ready
+            && state.Messages.TriesOf(slot).Lease > 0;
+        return isPending ? Claim(queue, slot, leaves: false) : QueueStatus.NotDead;
+    }
+
     /// <summary>
     /// Checks the limits on messages and bytes for the state after all operations, so what they remove makes room for what they add.
     /// </summary>

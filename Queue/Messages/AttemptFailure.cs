@@ -9,4 +9,7 @@ internal readonly ref struct AttemptFailure(ReadOnlySpan<byte> error, ReadOnlySp
 
     /// <summary>Whether the consumer learns that this was the last attempt, and logs that itself.</summary>
     public bool IsLogged { get; init; }
+
+    /// <summary>Whether another attempt would fail too, so that the message dies now.</summary>
+    public bool IsFinal { get; init; }
 }

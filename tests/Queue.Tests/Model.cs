@@ -435,6 +435,16 @@ internal class Model
         }
 
         var message = queue.Messages.Find(m => m.Offset == operation.Token.Offset);
+        if (_level >= 10 && operation.RetryAction != RetryAction.None)
+        {
+            if (message is not { State: MessageState.Delayed or MessageState.Ready, Lease: > 0 })
+            {
+                return QueueStatus.NotDead;
+            }
+
+            return claimed.Add((operation.Queue, operation.Token.Offset)) ? QueueStatus.Ok : QueueStatus.Conflict;
+        }
+
         var wantsDead = operation.Kind is OperationKind.Revive or OperationKind.Drop;
         if (wantsDead && message?.State != MessageState.Dead)
         {
@@ -501,10 +511,27 @@ internal class Model
                     message.LastError = operation.Error ?? "";
                 }
 
+                if (_level >= 10 && operation is { IsFinal: true, GivesBack: false })
+                {
+                    Kill(queue, message, operation.Error ?? "");
+                    break;
+                }
+
                 End(queue, message, operation.Milliseconds, operation.GivesBack, operation.Error ?? "");
                 break;
             case OperationKind.Extend:
                 message.At = Clock + operation.Milliseconds;
+                break;
+            case OperationKind.Revive when _level >= 10 && operation.RetryAction == RetryAction.GiveUp:
+                message.IsReturned = false;
+                Kill(queue, message, message.LastError ?? "");
+                break;
+            case OperationKind.Revive when _level >= 10 && operation.RetryAction == RetryAction.RunNow:
+                if (message.State == MessageState.Delayed)
+                {
+                    Line(queue, message, 0);
+                }
+
                 break;
             case OperationKind.Revive:
                 (message.Attempts, message.Expires, message.IsSuspect) = (0, 0, false);
@@ -607,15 +634,20 @@ internal class Model
         message.Attempts -= givesBack ? 1u : 0;
         if (!givesBack && queue.Options.AttemptsMax > 0 && message.Attempts >= queue.Options.AttemptsMax)
         {
-            (message.State, message.At) = (MessageState.Dead, 0);
-            message.LastError = null;
-            Bury(queue, message, error);
-            Pass(queue, message.Group);
+            Kill(queue, message, error);
         }
         else
         {
             Line(queue, message, delay);
         }
+    }
+
+    private void Kill(ModelQueue queue, ModelMessage message, string error)
+    {
+        (message.State, message.At) = (MessageState.Dead, 0);
+        message.LastError = null;
+        Bury(queue, message, error);
+        Pass(queue, message.Group);
     }
 
     private void Bury(ModelQueue queue, ModelMessage message, string error)

@@ -13,6 +13,7 @@ internal static class FailureCodec
         wire.GivesBack = operation.GivesBack;
         wire.KeepsPlace = operation.KeepsPlace;
         wire.IsUnseen = operation.IsUnseen;
+        wire.IsFinal = operation.IsFinal;
         wire.ReportsFate = operation.ReportsFate;
         if (operation.Error is { Length: > 0 } error)
         {

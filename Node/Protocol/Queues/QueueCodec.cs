@@ -465,6 +465,7 @@ public static class QueueCodec
                 break;
             case OperationKind.Revive:
                 wire.Revive = operation.DeadOffset;
+                wire.PendingRetry = (byte)operation.RetryAction;
                 break;
             default:
                 wire.Drop = operation.DeadOffset;

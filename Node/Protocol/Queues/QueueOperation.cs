@@ -73,6 +73,12 @@ public readonly record struct QueueOperation
     /// </summary>
     internal bool IsUnseen { get; init; }
 
+    /// <summary>Whether the message of a nack dies, whatever attempts it has left. From cluster level 10 on.</summary>
+    internal bool IsFinal { get; init; }
+
+    /// <summary>Makes a revive act on a pending retry instead of a dead message. From cluster level 10 on.</summary>
+    internal RetryAction RetryAction { get; init; }
+
     /// <summary>
     /// Whether the whole transaction fails if the queue has reached its limit of accepted messages, instead of only this message being
     /// skipped. From cluster level 5 (the version of the replicated behaviour) on.

@@ -436,6 +436,9 @@ struct Operation {
       isUnseen @47 :Bool;
       # With `givesBack` and no delay, from cluster level 10 on: no handler saw the message. It does not count as nacked, and its next
       # lease gets this lease's number. So the consumer must send nothing more with that number. Queues with lanes ignore it.
+
+      isFinal @48 :Bool;
+      # Without `givesBack`, from cluster level 10 on: the message dies, whatever attempts it has left. Queues with lanes ignore it.
     }
 
     extend :group {
@@ -514,6 +517,10 @@ struct Operation {
 
   checksum @34 :UInt32;
   # The CRC-32C of the payload or value; 0 for none. If the only copy of the log entry is damaged, it tells which messages are sound.
+
+  pendingRetry @49 :UInt8;
+  # Of a `revive`, from cluster level 10 on: the offset is that of a message that was leased before, and is delayed or ready. With 1, its
+  # delay ends. With 2, it dies of its last failure.
 }
 
 enum Status {

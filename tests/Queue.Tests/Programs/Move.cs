@@ -82,7 +82,15 @@ internal sealed record Enqueue(
 /// <param name="Milliseconds">The delay of a nack, the visibility of an extension.</param>
 /// <param name="GivesBack">Whether a nack gives the attempt back.</param>
 /// <param name="IsUnseen">Whether a nack says that no handler saw the message.</param>
-internal sealed record OnLease(OperationKind Kind, int Back, int Milliseconds, bool GivesBack, bool IsUnseen = false) : Move
+/// <param name="Verdict">What a revive does with a pending retry. A nack is final if this gives up.</param>
+internal sealed record OnLease(
+    OperationKind Kind,
+    int Back,
+    int Milliseconds,
+    bool GivesBack,
+    bool IsUnseen = false,
+    RetryAction Verdict = default
+) : Move
 {
     public override IEnumerable<Move> Simpler => Shrinking.Number(Back).Select(less => this with { Back = less });
 
@@ -99,9 +107,10 @@ internal sealed record OnLease(OperationKind Kind, int Back, int Milliseconds, b
                 Error = Back == 1 ? null : $"{token}",
                 KeepsPlace = Back != 2,
                 IsUnseen = IsUnseen,
+                IsFinal = Verdict == RetryAction.GiveUp,
             },
             OperationKind.Extend => QueueOperation.Extend(queue, token, (uint)Milliseconds),
-            OperationKind.Revive => QueueOperation.Revive(queue, token.Offset),
+            OperationKind.Revive => QueueOperation.Revive(queue, token.Offset) with { RetryAction = Verdict },
             _ => QueueOperation.Drop(queue, token.Offset),
         };
     }
@@ -109,6 +118,7 @@ internal sealed record OnLease(OperationKind Kind, int Back, int Milliseconds, b
     public override string ToString() =>
         $"{Kind} {(Back == 0 ? "the last lease" : $"the lease {Back} before the last")}"
         + (Milliseconds == 0 ? "" : $" for {Milliseconds} ms")
+        + (Verdict == default ? "" : $" to {Verdict}")
         + (GivesBack ? " without counting the attempt" : "")
         + (IsUnseen ? ", unseen" : "");
 }

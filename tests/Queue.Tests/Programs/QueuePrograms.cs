@@ -75,13 +75,15 @@ internal sealed class QueuePrograms(Func<Model> model, int level = 1) : ModelMac
         from isAtOnce in Gen.Elements(true, false)
         from givesBack in Gen.Frequency((2, Gen.Constant(false)), (1, Gen.Constant(true)))
         from isUnseen in Gen.Elements(true, false)
+        from verdict in Gen.Elements(RetryAction.None, RetryAction.None, RetryAction.RunNow, RetryAction.GiveUp)
         select (Move)
             new OnLease(
                 kind,
                 back,
                 kind == OperationKind.Extend || (kind == OperationKind.Nack && !isAtOnce) ? milliseconds : 0,
                 kind == OperationKind.Nack && givesBack,
-                kind == OperationKind.Nack && isUnseen
+                kind == OperationKind.Nack && isUnseen,
+                kind is OperationKind.Nack or OperationKind.Revive ? verdict : default
             );
 
     private static readonly Gen<Move> s_onKey =

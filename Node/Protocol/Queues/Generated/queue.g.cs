@@ -3683,6 +3683,12 @@ internal static class Operation
         /// <summary>The CRC-32C of the payload or value; 0 for none. If the only copy of the log entry is damaged, it tells which messages are sound.</summary>
         public uint Checksum => _raw.GetUInt32(9);
 
+        /// <summary>
+        /// Of a `revive`, from cluster level 10 on: the offset is that of a message that was leased before, and is delayed or ready. With 1, its
+        /// delay ends. With 2, it dies of its last failure.
+        /// </summary>
+        public byte PendingRetry => _raw.GetUInt8(33);
+
         /// <summary>The content, for logs and debuggers.</summary>
         public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
 
@@ -3706,6 +3712,7 @@ internal static class Operation
             print("isRequired", this.IsRequired);
             print("isTied", this.IsTied);
             print("checksum", this.Checksum);
+            print("pendingRetry", this.PendingRetry);
         }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
@@ -3779,6 +3786,7 @@ internal static class Operation
             _raw.SetBool(81, false);
             _raw.SetBool(82, false);
             _raw.SetBool(83, false);
+            _raw.SetBool(84, false);
             _raw.SetUInt32(1, 0);
             _raw.SetUInt32(3, 0);
             _raw.SetUInt32(6, 0);
@@ -4003,6 +4011,16 @@ internal static class Operation
         {
             get => _raw.GetUInt32(9);
             set => _raw.SetUInt32(9, value);
+        }
+
+        /// <summary>
+        /// Of a `revive`, from cluster level 10 on: the offset is that of a message that was leased before, and is delayed or ready. With 1, its
+        /// delay ends. With 2, it dies of its last failure.
+        /// </summary>
+        public byte PendingRetry
+        {
+            get => _raw.GetUInt8(33);
+            set => _raw.SetUInt8(33, value);
         }
 
         /// <summary>A reader of the current content.</summary>
@@ -4362,6 +4380,9 @@ internal static class Operation
             /// </summary>
             public bool IsUnseen => _raw.GetBool(83);
 
+            /// <summary>Without `givesBack`, from cluster level 10 on: the message dies, whatever attempts it has left. Queues with lanes ignore it.</summary>
+            public bool IsFinal => _raw.GetBool(84);
+
             /// <summary>The content, for logs and debuggers.</summary>
             public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
 
@@ -4377,6 +4398,7 @@ internal static class Operation
                 if (HasStack) print("stack", this.Stack);
                 print("reportsFate", this.ReportsFate);
                 print("isUnseen", this.IsUnseen);
+                print("isFinal", this.IsFinal);
             }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
@@ -4488,6 +4510,13 @@ internal static class Operation
             {
                 get => _raw.GetBool(83);
                 set => _raw.SetBool(83, value);
+            }
+
+            /// <summary>Without `givesBack`, from cluster level 10 on: the message dies, whatever attempts it has left. Queues with lanes ignore it.</summary>
+            public bool IsFinal
+            {
+                get => _raw.GetBool(84);
+                set => _raw.SetBool(84, value);
             }
 
             /// <summary>A reader of the current content.</summary>
