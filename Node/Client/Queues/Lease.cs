@@ -174,6 +174,28 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
             .Preserve();
     }
 
+    /// <summary>Makes the message a dead letter now, whatever attempts it has left. The next message of its group is delivered.</summary>
+    /// <param name="reason">Why no attempt can succeed. Its <see cref="DeadLetter"/> keeps the first 512 bytes.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <exception cref="WetwareException">The cluster is below level 10, or the call has failed as <see cref="AckAsync"/> can.</exception>
+    /// <exception cref="InvalidOperationException">The lease was already acked, nacked or disposed.</exception>
+    public ValueTask RejectAsync(string reason, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(reason);
+        var nack = Nack(TimeSpan.Zero) with { Error = ExceptionText.Shorten(reason, QueueLimits.ErrorBytesMax), IsFinal = true };
+        return JudgeAsync(nack, nameof(RejectAsync), cancellationToken);
+    }
+
+    /// <summary>Delivers the message again after a delay, without counting the attempt. Its message group waits meanwhile.</summary>
+    /// <param name="delay">Anything under a second counts as a second, so that no consumer can spin.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <inheritdoc cref="RejectAsync" path="/exception"/>
+    public ValueTask PostponeAsync(TimeSpan delay, CancellationToken cancellationToken = default)
+    {
+        var nack = Nack(delay > Verdicts.PostponementMin ? delay : Verdicts.PostponementMin, givesBack: true);
+        return JudgeAsync(nack with { Error = "postponed by its consumer" }, nameof(PostponeAsync), cancellationToken);
+    }
+
     /// <summary>Asks in which queue and why the message used up its attempts. This is for the consumer of a dead-letter queue.</summary>
     /// <returns>Null if the message has not come from another queue, or has been removed.</returns>
     /// <exception cref="WetwareException">The queue was deleted, or no quorum answered.</exception>
@@ -227,10 +249,10 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     }
 
     /// <summary>Nacks the message with a handler's exception, and returns whether it has become a dead letter.</summary>
-    internal async ValueTask<bool> FailAttemptAsync(string error, Exception? failure, TimeSpan delay)
+    internal async ValueTask<bool> FailAttemptAsync(string error, Exception? failure, TimeSpan delay, bool isFinal)
     {
         var stack = failure is null ? [] : System.Text.Encoding.UTF8.GetBytes(ExceptionText.Stack(failure));
-        await SettleAsync(Nack(delay) with { Error = error, Stack = stack, ReportsFate = true }, CancellationToken.None)
+        await SettleAsync(Nack(delay) with { Error = error, Stack = stack, ReportsFate = true, IsFinal = isFinal }, CancellationToken.None)
             .ConfigureAwait(false);
 
         // Below cluster level 9, only the handle's options tell, which miss an update since it was opened.
@@ -239,8 +261,8 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
 
     internal QueueOperation Ack() => QueueOperation.Ack(_binding?.Id ?? default, _token);
 
-    internal QueueOperation Nack(TimeSpan delay) =>
-        QueueOperation.Nack(_binding?.Id ?? default, _token, QueueFailures.LongMilliseconds(delay, "a message's delay"));
+    internal QueueOperation Nack(TimeSpan delay, bool givesBack = false) =>
+        QueueOperation.Nack(_binding?.Id ?? default, _token, QueueFailures.LongMilliseconds(delay, "a message's delay"), givesBack);
 
     /// <summary>The operation that gives the message back without counting the attempt.</summary>
     internal QueueOperation Release() => QueueOperation.Nack(Binding.Id, _token, delayMilliseconds: 0, givesBack: true);
@@ -290,6 +312,25 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
         }
     }
 
+    private static LeaseState EndingOf(in QueueOperation operation) =>
+        operation switch
+        {
+            { Kind: OperationKind.Ack } => LeaseState.Acked,
+            { GivesBack: true } => LeaseState.Released,
+            _ => LeaseState.Nacked,
+        };
+
+    private async ValueTask JudgeAsync(QueueOperation verdict, string name, CancellationToken cancellationToken)
+    {
+        RequireHeld();
+        if (_binding is not null)
+        {
+            await Verdicts.RequireAsync(_binding, name, cancellationToken).ConfigureAwait(false);
+        }
+
+        await SettleAsync(verdict, cancellationToken).ConfigureAwait(false);
+    }
+
     /// <summary>Gives the message back.</summary>
     /// <param name="isTry">Whether the attempt counts.</param>
     private async ValueTask GiveBackAsync(bool isTry)
@@ -316,7 +357,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     private async ValueTask SettleAsync(QueueOperation operation, CancellationToken cancellationToken, bool rides = false)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        BeginSettling(operation.Kind == OperationKind.Ack ? LeaseState.Acked : LeaseState.Nacked);
+        BeginSettling(EndingOf(operation));
         if (_binding is null)
         {
             return;

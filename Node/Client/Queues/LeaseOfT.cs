@@ -29,6 +29,14 @@ public sealed class Lease<T> : IAsyncDisposable
     public ValueTask NackAsync(TimeSpan delay = default, CancellationToken cancellationToken = default) =>
         Message.NackAsync(delay, cancellationToken);
 
+    /// <inheritdoc cref="Lease.RejectAsync"/>
+    public ValueTask RejectAsync(string reason, CancellationToken cancellationToken = default) =>
+        Message.RejectAsync(reason, cancellationToken);
+
+    /// <inheritdoc cref="Lease.PostponeAsync"/>
+    public ValueTask PostponeAsync(TimeSpan delay, CancellationToken cancellationToken = default) =>
+        Message.PostponeAsync(delay, cancellationToken);
+
     /// <inheritdoc cref="Lease.DisposeAsync"/>
     public ValueTask DisposeAsync() => Message.DisposeAsync();
 }

@@ -9,9 +9,9 @@ public enum LeaseState
     /// <summary>The work is done.</summary>
     Acked,
 
-    /// <summary>The lease was nacked, failed or disposed, and the attempt counts.</summary>
+    /// <summary>The lease was nacked, failed, rejected or disposed, and the attempt counts.</summary>
     Nacked,
 
-    /// <summary>The message was returned to the queue, and the attempt does not count.</summary>
+    /// <summary>The message was released or postponed, and the attempt does not count.</summary>
     Released,
 }

@@ -109,6 +109,9 @@ internal abstract class Consumer : IDisposable
     /// <param name="areAllDown">Whether no other partition of the consumer answers.</param>
     public abstract bool WaitsOut(Exception failure, bool areAllDown);
 
+    /// <summary>Fails the consumer if its options need a higher cluster level than that of a reply.</summary>
+    public virtual void CheckLevel(QueueBinding binding) { }
+
     /// <summary>Stops the consumer, which then throws the first such failure.</summary>
     public void Fail(Exception failure)
     {
@@ -140,7 +143,7 @@ internal abstract class Consumer : IDisposable
     public void OnLeased(in LeaseRequest request, LeaseSource source, LeasedBatch reply)
     {
         using var step = Enter();
-        HasLeased = true;
+        HasLeased |= !Stopping.IsCancellationRequested;
         var acksCanWait = !source.Binding.Sender.HasAlarm;
         for (var i = 0; i < reply.Messages.Count && !_core.HasEnded; i++)
         {

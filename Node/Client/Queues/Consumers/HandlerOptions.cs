@@ -45,6 +45,12 @@ public sealed record HandlerOptions
     public TimeSpan RetryDelayMax { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>
+    /// The types of exceptions that no retry can mend. If a handler throws one of them, or of a derived type, its message becomes a dead
+    /// letter at once. Needs cluster level 10.
+    /// </summary>
+    public IReadOnlyList<Type> PermanentExceptions { get; init; } = [];
+
+    /// <summary>
     /// How long a handler can take, from 10 ms to 30 days; null for no limit. At the timeout, the handler's token is cancelled, and the
     /// attempt fails if the handler throws. The handler then gets a grace period as long as the timeout, but at most 5 s. If it is still
     /// running after that, the attempt fails anyway, and the next handler starts while this one runs on.
@@ -101,6 +107,11 @@ public sealed record HandlerOptions
         if (problem is not null)
         {
             throw new WetwareOptionsException(problem);
+        }
+
+        if (PermanentExceptions?.All(typeof(Exception).IsAssignableFrom) != true)
+        {
+            throw new WetwareOptionsException("PermanentExceptions must be a list of types that derive from Exception");
         }
 
         new ConsumeOptions { Visibility = Visibility }.Validate();

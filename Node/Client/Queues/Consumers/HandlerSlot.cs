@@ -240,16 +240,16 @@ internal sealed class HandlerSlot : LeaseSlot
     private async ValueTask NackAsync(Lease lease, FailureReason reason, string error, Exception? failure)
     {
         _consumer.Report(new MessageException(lease, reason, error, failure));
+        var options = _consumer.Options;
+        var isFinal = reason == FailureReason.Failed && options.PermanentExceptions.Any(type => type.IsInstanceOfType(failure));
         if (
             !lease.IsSettled
-            && await lease.FailAttemptAsync(error, failure, _consumer.Options.DelayAfter(lease.Attempts)).ConfigureAwait(false)
+            && await lease.FailAttemptAsync(error, failure, options.DelayAfter(lease.Attempts), isFinal).ConfigureAwait(false)
         )
         {
-            var dead = new MessageException(lease, reason, $"that was the last attempt, and it is a dead letter: {error}", failure)
-            {
-                IsDead = true,
-            };
-            (_consumer.Options.OnDead ?? lease.Owner?.Log)?.Invoke(dead);
+            var cause = isFinal ? "the failure is permanent" : "that was the last attempt";
+            var dead = new MessageException(lease, reason, $"{cause}, and it is a dead letter: {error}", failure) { IsDead = true };
+            (options.OnDead ?? lease.Owner?.Log)?.Invoke(dead);
         }
     }
 }

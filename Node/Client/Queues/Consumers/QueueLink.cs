@@ -47,6 +47,7 @@ internal sealed class QueueLink(Consumer consumer, int partition, MessageQueue q
         }
 
         _retry = null;
+        consumer.CheckLevel(source.Binding);
         for (var i = 0; i < reply.Damaged.Count; i++)
         {
             consumer.Report(reply.Damaged[i]);

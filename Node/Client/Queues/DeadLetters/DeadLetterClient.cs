@@ -59,6 +59,21 @@ public sealed class DeadLetterClient
         }
     }
 
+    /// <summary>Ends the delay of a pending retry, so that a consumer gets it now. It keeps its count of attempts.</summary>
+    /// <param name="offset">Its offset, as <see cref="ListPendingRetriesAsync"/> returns it.</param>
+    /// <param name="cancellationToken">Stops waiting. The call may still take effect.</param>
+    /// <returns>False if the message awaits no retry, such as when a consumer has it already.</returns>
+    /// <exception cref="WetwareException">
+    /// The cluster is below level 10, the session lacks the right to manage the queue, or no quorum answered.
+    /// </exception>
+    public Task<bool> RunRetryNowAsync(ulong offset, CancellationToken cancellationToken = default) =>
+        EndWaitAsync(offset, RetryAction.RunNow, "running a retry now", cancellationToken);
+
+    /// <summary>Makes a pending retry a dead letter, with its last failure. The next message of its group is delivered.</summary>
+    /// <inheritdoc cref="RunRetryNowAsync" path="/param|/returns|/exception"/>
+    public Task<bool> GiveUpRetryAsync(ulong offset, CancellationToken cancellationToken = default) =>
+        EndWaitAsync(offset, RetryAction.GiveUp, "giving up a retry", cancellationToken);
+
     /// <summary>
     /// Delivers all dead letters in their source queue again, each exactly once, even if several callers retry at the same time. Their
     /// attempts start from zero, and they keep their headers, priority and group. A dead letter that had moved to the dead-letter queue
@@ -159,6 +174,21 @@ public sealed class DeadLetterClient
     /// <summary>The command that removes a dead letter.</summary>
     internal async Task<QueueCommand> PlanDropAsync(ulong offset, CancellationToken stop) =>
         (await FindAsync([offset], stop).ConfigureAwait(false)).Pages.SelectMany(DropsOf).Single();
+
+    private async Task<bool> EndWaitAsync(ulong offset, RetryAction action, string what, CancellationToken stop)
+    {
+        var binding = await _queue.BindAsync(stop).ConfigureAwait(false);
+        await Verdicts.RequireAsync(binding, what, stop).ConfigureAwait(false);
+        var operation = QueueOperation.Revive(binding.Id, offset) with { RetryAction = action };
+        var reply = await binding.Commands.ExecuteAsync(QueueCommand.Transact(operation), stop).ConfigureAwait(false);
+        if (reply.Status == QueueStatus.NotDead)
+        {
+            return false;
+        }
+
+        QueueFailures.ThrowUnlessOk(reply.Status, _queue.Name);
+        return true;
+    }
 
     private static IEnumerable<QueueCommand> DropsOf(List<FoundLetter> page)
     {
