@@ -180,6 +180,9 @@ internal static class FeatureLevel
     /// <summary>A delayed message is removed when it expires, and not when its delay ends.</summary>
     public const int DelayedExpiry = ClusterLevel.Tenth;
 
-    /// <summary>A consumer can end a message as a dead letter at once, and an operator can run a pending retry now, or give it up.</summary>
+    /// <summary>
+    /// A consumer can end a message as a dead letter at once, an operator can run a pending retry now or give it up, and a publisher can
+    /// cancel a message that was never leased.
+    /// </summary>
     public const int Verdicts = ClusterLevel.Tenth;
 }

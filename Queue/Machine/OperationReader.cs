@@ -87,6 +87,8 @@ internal readonly struct OperationReader(Wire.Operation.Reader raw)
 
     public RetryAction RetryAction => (RetryAction)raw.PendingRetry;
 
+    public bool Cancels => raw.Cancels;
+
     /// <summary>The error text of a nack (a negative acknowledgement, which gives a leased message back).</summary>
     public ReadOnlySpan<byte> Error => raw.Nack.Error.Utf8;
 

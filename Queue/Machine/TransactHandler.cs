@@ -222,6 +222,7 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
                 ? _transaction.CheckPending(operation.Queue, operation.Offset)
                 : QueueStatus.Malformed,
             OperationKind.Revive => _transaction.CheckDead(operation.Queue, operation.Offset, leaves: false),
+            OperationKind.Drop when IsCancellation(operation) => _transaction.CheckUndelivered(operation.Queue, operation.Offset),
             OperationKind.Drop => _transaction.CheckDead(operation.Queue, operation.Offset, leaves: true),
             OperationKind.Expect or OperationKind.Put or OperationKind.Delete => CheckKey(operation),
             OperationKind.MarkDead when state.Level >= FeatureLevel.FailureRecords => DeadLetterMarks.Check(state, operation),
@@ -243,6 +244,8 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
             IsLogged = operation.ReportsFate,
             IsFinal = operation.IsFinal && state.Level >= FeatureLevel.Verdicts,
         };
+
+    private bool IsCancellation(in OperationReader drop) => drop.Cancels && state.Level >= FeatureLevel.Verdicts;
 
     private bool IsForRetry(in OperationReader revive) => revive.RetryAction != RetryAction.None && state.Level >= FeatureLevel.Verdicts;
 
@@ -333,6 +336,9 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
                 break;
             case OperationKind.Revive when IsForRetry(operation):
                 state.Lifecycle.EndRetryWait(queue, slot, givesUp: operation.RetryAction == RetryAction.GiveUp);
+                break;
+            case OperationKind.Drop when IsCancellation(operation):
+                state.Lifecycle.Discard(queue, slot);
                 break;
             case OperationKind.Revive:
                 state.Lifecycle.Revive(queue, slot);

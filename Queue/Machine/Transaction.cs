@@ -178,6 +178,18 @@ internal sealed class Transaction(QueueState state)
         return slot == 0 || state.Messages.Read(slot).State != MessageState.Dead ? QueueStatus.NotDead : Claim(queue, slot, leaves);
     }
 
+    /// <summary>Checks the removal of a message that no consumer has had.</summary>
+    public QueueStatus CheckUndelivered(QueueId id, ulong offset)
+    {
+        if (state.Queues.Find(id) is not { } queue)
+        {
+            return state.Queues.WhyAbsent(id);
+        }
+
+        var slot = queue.Lanes is null ? queue.Index.Find(offset) : 0;
+        return slot != 0 && state.Messages.TriesOf(slot).Lease == 0 ? Claim(queue, slot, leaves: true) : QueueStatus.NotDead;
+    }
+
     /// <summary>Checks an operation on a message that was leased before, and awaits its retry.</summary>
     public QueueStatus CheckPending(QueueId id, ulong offset)
     {

@@ -435,9 +435,12 @@ internal class Model
         }
 
         var message = queue.Messages.Find(m => m.Offset == operation.Token.Offset);
-        if (_level >= 10 && operation.RetryAction != RetryAction.None)
+        if (_level >= 10 && (operation.RetryAction != RetryAction.None || operation.Cancels))
         {
-            if (message is not { State: MessageState.Delayed or MessageState.Ready, Lease: > 0 })
+            var fits = operation.Cancels
+                ? message is { Lease: 0 }
+                : message is { State: MessageState.Delayed or MessageState.Ready, Lease: > 0 };
+            if (!fits)
             {
                 return QueueStatus.NotDead;
             }

@@ -49,6 +49,24 @@ internal sealed class DeclaredQueue<T>(QueueReconciler reconciler, IPayloadSeria
         }
     }
 
+    public async Task<bool> CancelAsync(
+        PublishResult published,
+        PublishOptions options = default,
+        CancellationToken cancellationToken = default
+    )
+    {
+        var queue = await reconciler.OpenAsync(cancellationToken).ConfigureAwait(false);
+        if (queue.Partitions.Count > 1 && options is { Group: null, Key: null, IdempotencyKey: null })
+        {
+            throw new ArgumentException(
+                $"queue '{queue.Name}' has partitions; publish the message with a Group or an IdempotencyKey, and pass the same options here",
+                nameof(options)
+            );
+        }
+
+        return await Choose(options).CancelAsync(published, options, cancellationToken).ConfigureAwait(false);
+    }
+
     public async Task ProcessAsync(
         Func<QueueMessage<T>, CancellationToken, ValueTask> handler,
         HandlerOptions? options = null,

@@ -57,6 +57,13 @@ public sealed class MessageQueue<T> : IMessageQueue<T>
         return Messages.PublishBatchAsync([.. values.Select(Serialize)], results, options with { Json = Json }, cancellationToken);
     }
 
+    /// <inheritdoc cref="IMessageQueue{T}.CancelAsync" path="/summary|/param|/returns|/exception"/>
+    public Task<bool> CancelAsync(
+        PublishResult published,
+        PublishOptions options = default,
+        CancellationToken cancellationToken = default
+    ) => Verdicts.CancelAsync(Messages, published, cancellationToken);
+
     /// <summary>Calls a handler for each value. A payload that is not a valid value fails as if the handler had thrown.</summary>
     /// <inheritdoc cref="MessageQueue.ProcessAsync"/>
     public Task ProcessAsync(

@@ -469,6 +469,7 @@ public static class QueueCodec
                 break;
             default:
                 wire.Drop = operation.DeadOffset;
+                wire.Cancels = operation.Cancels;
                 break;
         }
     }

@@ -79,6 +79,9 @@ public readonly record struct QueueOperation
     /// <summary>Makes a revive act on a pending retry instead of a dead message. From cluster level 10 on.</summary>
     internal RetryAction RetryAction { get; init; }
 
+    /// <summary>Makes a drop act on a message that was never leased, instead of a dead one. From cluster level 10 on.</summary>
+    internal bool Cancels { get; init; }
+
     /// <summary>
     /// Whether the whole transaction fails if the queue has reached its limit of accepted messages, instead of only this message being
     /// skipped. From cluster level 5 (the version of the replicated behaviour) on.

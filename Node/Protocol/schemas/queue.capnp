@@ -521,6 +521,9 @@ struct Operation {
   pendingRetry @49 :UInt8;
   # Of a `revive`, from cluster level 10 on: the offset is that of a message that was leased before, and is delayed or ready. With 1, its
   # delay ends. With 2, it dies of its last failure.
+
+  cancels @50 :Bool;
+  # Of a `drop`, from cluster level 10 on: the offset is that of a message that was never leased. If it was, the status is `notDead`.
 }
 
 enum Status {

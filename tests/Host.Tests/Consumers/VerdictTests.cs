@@ -98,6 +98,42 @@ public sealed class VerdictTests
         Assert.True((await letters.ListAsync(Stop).SingleAsync(Stop)).DeadLetter is { Offset: 0, Attempts: 2, Error: "second" });
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(4)]
+    public async Task A_cancellation_that_races_the_delay_says_truly_whether_the_handler_runs(int partitions)
+    {
+        await using var copies = new Copies();
+        await copies.StartAsync();
+        await copies.Queues.OpenPartitionedAsync("reminders", partitions, default, Stop);
+        var (handled, late) = (new List<int>(), new List<int>());
+        var host = await copies.StartReadyAsync(wetware =>
+        {
+            wetware.Services.AddSingleton<Func<QueueMessage<Parcel>, ValueTask>>(message =>
+            {
+                handled.Add(message.Value.Count);
+                return default;
+            });
+            wetware.AddQueue<Parcel>("reminders").AddHandler<ParcelHandler>();
+        });
+        var reminders = host.Services.GetRequiredService<IMessageQueue<Parcel>>();
+        for (var i = 0; i < 50; i++)
+        {
+            var options = new PublishOptions { Delay = TimeSpan.FromMilliseconds(100), Group = $"customer {i}" };
+            var published = await reminders.PublishAsync(new("tea", i), options, Stop);
+            await Task.Delay(5 * i, Stop);
+            var wasInTime = await reminders.CancelAsync(published, options, Stop);
+            late.AddRange(wasInTime ? [] : [i]);
+            Assert.False(await reminders.CancelAsync(published, options, Stop));
+        }
+
+        await Task.Delay(1_000, Stop);
+        Assert.Equal(late, handled);
+        Assert.InRange(late.Count, 1, 49);
+        var vague = partitions > 1 ? new PublishResult(PublishOutcome.Accepted, 0) : new(PublishOutcome.Duplicate, 0);
+        await Assert.ThrowsAsync<ArgumentException>(() => reminders.CancelAsync(vague, default, Stop));
+    }
+
     [Fact]
     public async Task Below_their_level_each_is_refused_by_name_and_the_message_keeps_its_attempts()
     {
@@ -116,6 +152,7 @@ public sealed class VerdictTests
         await RefusesAsync("PostponeAsync", () => lease.PostponeAsync(TimeSpan.FromMinutes(1), Stop).AsTask());
         await RefusesAsync("running a retry now", () => letters.RunRetryNowAsync(0, Stop));
         await RefusesAsync("giving up a retry", () => letters.GiveUpRetryAsync(0, Stop));
+        await RefusesAsync("cancelling a message", () => Verdicts.CancelAsync(queue, default, Stop));
         Assert.Equal((LeaseState.Held, 1U), (lease.State, lease.Attempts));
 
         static async Task RefusesAsync(string name, Func<Task> call) =>

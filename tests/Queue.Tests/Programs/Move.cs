@@ -82,7 +82,7 @@ internal sealed record Enqueue(
 /// <param name="Milliseconds">The delay of a nack, the visibility of an extension.</param>
 /// <param name="GivesBack">Whether a nack gives the attempt back.</param>
 /// <param name="IsUnseen">Whether a nack says that no handler saw the message.</param>
-/// <param name="Verdict">What a revive does with a pending retry. A nack is final if this gives up.</param>
+/// <param name="Verdict">What a revive does with a pending retry. A nack is final if this gives up. With any, a drop cancels the message or its successor.</param>
 internal sealed record OnLease(
     OperationKind Kind,
     int Back,
@@ -111,6 +111,7 @@ internal sealed record OnLease(
             },
             OperationKind.Extend => QueueOperation.Extend(queue, token, (uint)Milliseconds),
             OperationKind.Revive => QueueOperation.Revive(queue, token.Offset) with { RetryAction = Verdict },
+            _ when Verdict != RetryAction.None => QueueOperation.Drop(queue, token.Offset + (ulong)Verdict - 1) with { Cancels = true },
             _ => QueueOperation.Drop(queue, token.Offset),
         };
     }

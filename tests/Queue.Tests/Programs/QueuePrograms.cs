@@ -83,7 +83,7 @@ internal sealed class QueuePrograms(Func<Model> model, int level = 1) : ModelMac
                 kind == OperationKind.Extend || (kind == OperationKind.Nack && !isAtOnce) ? milliseconds : 0,
                 kind == OperationKind.Nack && givesBack,
                 kind == OperationKind.Nack && isUnseen,
-                kind is OperationKind.Nack or OperationKind.Revive ? verdict : default
+                kind is OperationKind.Nack or OperationKind.Revive or OperationKind.Drop ? verdict : default
             );
 
     private static readonly Gen<Move> s_onKey =

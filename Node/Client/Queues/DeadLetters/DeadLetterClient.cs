@@ -175,20 +175,8 @@ public sealed class DeadLetterClient
     internal async Task<QueueCommand> PlanDropAsync(ulong offset, CancellationToken stop) =>
         (await FindAsync([offset], stop).ConfigureAwait(false)).Pages.SelectMany(DropsOf).Single();
 
-    private async Task<bool> EndWaitAsync(ulong offset, RetryAction action, string what, CancellationToken stop)
-    {
-        var binding = await _queue.BindAsync(stop).ConfigureAwait(false);
-        await Verdicts.RequireAsync(binding, what, stop).ConfigureAwait(false);
-        var operation = QueueOperation.Revive(binding.Id, offset) with { RetryAction = action };
-        var reply = await binding.Commands.ExecuteAsync(QueueCommand.Transact(operation), stop).ConfigureAwait(false);
-        if (reply.Status == QueueStatus.NotDead)
-        {
-            return false;
-        }
-
-        QueueFailures.ThrowUnlessOk(reply.Status, _queue.Name);
-        return true;
-    }
+    private Task<bool> EndWaitAsync(ulong offset, RetryAction action, string what, CancellationToken stop) =>
+        Verdicts.TryAsync(_queue, id => QueueOperation.Revive(id, offset) with { RetryAction = action }, what, stop);
 
     private static IEnumerable<QueueCommand> DropsOf(List<FoundLetter> page)
     {

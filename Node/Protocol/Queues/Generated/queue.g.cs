@@ -3689,6 +3689,9 @@ internal static class Operation
         /// </summary>
         public byte PendingRetry => _raw.GetUInt8(33);
 
+        /// <summary>Of a `drop`, from cluster level 10 on: the offset is that of a message that was never leased. If it was, the status is `notDead`.</summary>
+        public bool Cancels => _raw.GetBool(258);
+
         /// <summary>The content, for logs and debuggers.</summary>
         public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
 
@@ -3713,6 +3716,7 @@ internal static class Operation
             print("isTied", this.IsTied);
             print("checksum", this.Checksum);
             print("pendingRetry", this.PendingRetry);
+            print("cancels", this.Cancels);
         }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
@@ -4021,6 +4025,13 @@ internal static class Operation
         {
             get => _raw.GetUInt8(33);
             set => _raw.SetUInt8(33, value);
+        }
+
+        /// <summary>Of a `drop`, from cluster level 10 on: the offset is that of a message that was never leased. If it was, the status is `notDead`.</summary>
+        public bool Cancels
+        {
+            get => _raw.GetBool(258);
+            set => _raw.SetBool(258, value);
         }
 
         /// <summary>A reader of the current content.</summary>
