@@ -59,7 +59,7 @@ internal sealed class DeclaredQueue<T>(QueueReconciler reconciler, IPayloadSeria
         if (queue.Partitions.Count > 1 && options is { Group: null, Key: null, IdempotencyKey: null })
         {
             throw new ArgumentException(
-                $"queue '{queue.Name}' has partitions; publish the message with a Group or an IdempotencyKey, and pass the same options here",
+                $"queue '{queue.Name}' has partitions; publish the message with an IdempotencyKey, and pass the same options here",
                 nameof(options)
             );
         }

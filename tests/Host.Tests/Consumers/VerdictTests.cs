@@ -119,7 +119,7 @@ public sealed class VerdictTests
         var reminders = host.Services.GetRequiredService<IMessageQueue<Parcel>>();
         for (var i = 0; i < 50; i++)
         {
-            var options = new PublishOptions { Delay = TimeSpan.FromMilliseconds(100), Group = $"customer {i}" };
+            var options = new PublishOptions { Delay = TimeSpan.FromMilliseconds(100), IdempotencyKey = $"reminder {i}" };
             var published = await reminders.PublishAsync(new("tea", i), options, Stop);
             await Task.Delay(5 * i, Stop);
             var wasInTime = await reminders.CancelAsync(published, options, Stop);

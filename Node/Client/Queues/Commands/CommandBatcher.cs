@@ -35,6 +35,7 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
     private static readonly TimeSpan s_nearMax = TimeSpan.FromMilliseconds(10);
 
     private readonly WorkQueue _continuations = new();
+    private Predicate<TCommand>? _tryCancel;
 
     // The number of batches whose callers are being resumed. Most of these callers send their next command at once, so a small batch waits
     // for them.
@@ -129,8 +130,11 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
     /// <summary>Sends a batch of at least one command, and answers or fails each of them once. Must not throw.</summary>
     protected abstract ValueTask SendAsync(List<TCommand> batch);
 
+    /// <summary>Hands a command back to its caller, with its result or failure.</summary>
+    protected virtual void Leave(TCommand command) => command.LeaveBatch();
+
     /// <summary>Ends a command whose caller has given up before it was sent.</summary>
-    private static bool TryCancel(TCommand command)
+    private bool TryCancel(TCommand command)
     {
         if (!command.Cancellation.IsCancellationRequested)
         {
@@ -138,7 +142,7 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
         }
 
         command.Fail(new OperationCanceledException(command.Cancellation));
-        command.LeaveBatch();
+        Leave(command);
         command.ResumeOnPool();
         return true;
     }
@@ -146,7 +150,7 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
     private async ValueTask RunAsync(List<TCommand> batch)
     {
-        batch.RemoveAll(static command => TryCancel(command));
+        batch.RemoveAll(_tryCancel ??= TryCancel);
         if (batch.Count > 0)
         {
             using var span = BatchTrace.Enter(batch, static command => command.Trace, static command => command.Rides);
@@ -165,7 +169,11 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
         if (batch.Count <= 1)
         {
             var only = batch.Count == 1 ? batch[0] : null;
-            only?.LeaveBatch();
+            if (only is not null)
+            {
+                Leave(only);
+            }
+
             Recycle(batch);
             Release();
             if (canRunCallers)
@@ -183,7 +191,7 @@ internal abstract class CommandBatcher<TCommand, TStatus>(StrongBox<int> allInFl
         Interlocked.Increment(ref _resuming);
         foreach (var command in batch)
         {
-            command.LeaveBatch();
+            Leave(command);
             _continuations.Add(command);
         }
 

@@ -21,6 +21,7 @@ internal sealed class TransactionBatcher(QueueProposer proposer, StrongBox<int> 
     private const int PayloadBytesMax = 256 << 10;
 
     private readonly BatchFallback _fallback = new(proposer);
+    private readonly GroupOrder _groups = new();
 
     // The number of operations of the batch that is being formed. Guarded by the lock of the base class.
     private int _operations;
@@ -28,7 +29,7 @@ internal sealed class TransactionBatcher(QueueProposer proposer, StrongBox<int> 
     // The lease that waits for a batch; null for none. A reply has room for the messages of only one.
     private PooledCommand? _lease;
 
-    protected override bool CouldOvertake => !proposer.KeepsOrder || _fallback.HasUnsent;
+    protected override bool CouldOvertake => !proposer.KeepsOrder || _fallback.HasUnsent || _groups.HasFollowers;
 
     /// <summary>Whether the next batch has no lease yet. Without the lock, this is only a hint.</summary>
     public bool HasRoomForLease => Volatile.Read(ref _lease) is null;
@@ -53,6 +54,7 @@ internal sealed class TransactionBatcher(QueueProposer proposer, StrongBox<int> 
             command.Stabilize();
         }
 
+        _groups.Add(command);
         return base.JoinAsync(command, cancellationToken);
     }
 
@@ -75,7 +77,14 @@ internal sealed class TransactionBatcher(QueueProposer proposer, StrongBox<int> 
             Volatile.Write(ref _lease, null);
         }
 
+        _groups.Start(batch);
         return base.StartAsync(batch);
+    }
+
+    protected override void Leave(PooledCommand command)
+    {
+        _groups.Remove(command);
+        base.Leave(command);
     }
 
     protected override ValueTask SendAsync(List<PooledCommand> batch)
