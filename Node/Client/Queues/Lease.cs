@@ -249,7 +249,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     }
 
     /// <summary>Nacks the message with a handler's exception, and returns whether it has become a dead letter.</summary>
-    internal async ValueTask<bool> FailAttemptAsync(string error, Exception? failure, TimeSpan delay, bool isFinal)
+    internal async ValueTask<bool> FailAttemptAsync(string error, Exception? failure, TimeSpan delay, bool isFinal = false)
     {
         var stack = failure is null ? [] : System.Text.Encoding.UTF8.GetBytes(ExceptionText.Stack(failure));
         await SettleAsync(Nack(delay) with { Error = error, Stack = stack, ReportsFate = true, IsFinal = isFinal }, CancellationToken.None)
