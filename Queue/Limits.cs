@@ -9,6 +9,9 @@ namespace Wetware.Queue;
 /// </summary>
 internal static class Limits
 {
+    /// <summary>The number of a group's queues that stay reserved for the policy and the revocations. No outbox takes their places.</summary>
+    public const int KeptQueuesMax = 2;
+
     /// <summary>
     /// The maximum size of a chunk of the arena (the allocator for stored replies), and so of a block that the arena allocates. The largest
     /// reply fits in one such block.

@@ -77,6 +77,9 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     /// </summary>
     public Backlog? Backlog;
 
+    /// <summary>The queues that get its new messages. The array is replaced and never changed, so a snapshot can share it.</summary>
+    public Subscription[] Subscribers = [];
+
     public QueuePhase Phase;
 
     /// <summary>
@@ -129,11 +132,13 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
 
     public bool IsServing => Phase == QueuePhase.Serving;
 
+    public bool HasSubscribers => Subscribers.Length > 0;
+
     /// <summary>
-    /// Whether it has no deduplication, limit on accepted messages, lanes or packing. Then a run (many enqueues in one operation) can be
-    /// added as a whole.
+    /// Whether it has no deduplication, limit on accepted messages, lanes, packing or subscribers. Then a run (many enqueues in one
+    /// operation) can be added as a whole.
     /// </summary>
-    public bool IsPlain => Options is { Dedupe: false, AcceptedMax: 0 } && Lanes is null && Backlog is null;
+    public bool IsPlain => Options is { Dedupe: false, AcceptedMax: 0 } && Lanes is null && Backlog is null && !HasSubscribers;
 
     /// <summary>New lease numbers are above this number. Each recovery from a backup raises it.</summary>
     /// <remarks>
@@ -263,6 +268,7 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
         hash += (Lanes?.Hash ?? 0) + (ulong)Phase + (IsPaused || Lanes is { IsPaused: true } ? 4u : 0);
         hash += (Lanes?.Progress.Hash ?? 0) + ((Opening?.Done ?? 0) << 8);
         hash += Recovery.Count == 0 ? 0 : StateHash.Mix(Recovery.Count, Recovery.ReusedFrom);
+        hash += Subscription.HashOf(Subscribers);
         Lanes?.IsDirty = false;
         hash = IsRemoved ? 0 : hash;
         var moved = hash - _hash;

@@ -34,6 +34,23 @@ internal sealed class MessageLifecycle(QueueState owner)
         return Enqueue(queue, stored, !added.Headers.IsEmpty, owner.HashOf(stored), added);
     }
 
+    /// <summary>Adds a copy of a new message to the inlet of each subscriber of a queue. The queue itself only counts it, as acked.</summary>
+    /// <returns>An offset of the queue that no message has or will get. So removing the message at this offset removes nothing.</returns>
+    public ulong FanOut(LiveQueue queue, in NewMessage added)
+    {
+        var stored = Content.Join(added.Headers, added.Payload, ref _scratch);
+        var hash = owner.HashOf(stored);
+        foreach (var subscription in queue.Subscribers)
+        {
+            Enqueue(subscription.InletIn(owner.Queues)!, stored, !added.Headers.IsEmpty, hash, added);
+        }
+
+        queue.Timeline.Add(owner.Clock, queue.NextOffset);
+        queue.Acked++;
+        _dirty.Add(queue);
+        return queue.NextOffset++;
+    }
+
     /// <summary>
     /// Adds the messages of a run (many enqueues in one operation) to a queue that <see cref="LiveQueue.IsPlain"/>, a page at a time. The
     /// state is the same as after an <see cref="Enqueue(LiveQueue, in NewMessage)"/> of each.
@@ -333,22 +350,30 @@ internal sealed class MessageLifecycle(QueueState owner)
     /// <returns>Its new offset.</returns>
     public ulong Move(LiveQueue queue, int slot, LiveQueue other)
     {
-        var message = _messages.Read(slot);
         var moved = new NewMessage
         {
             Payload = default,
-            Priority = message.Priority,
+            Priority = _messages.Read(slot).Priority,
             Group = _messages.GroupOf(slot),
         };
+        var offset = Copy(queue, slot, other, moved);
+        Discard(queue, slot);
+        return offset;
+    }
+
+    /// <summary>Adds a message with the same payload and headers to another queue. Its other fields are those of <c>terms</c>.</summary>
+    /// <returns>The offset of the copy.</returns>
+    public ulong Copy(LiveQueue queue, int slot, LiveQueue other, in NewMessage terms)
+    {
+        var message = _messages.Read(slot);
         var health = _payloads.Inspect(message, queue.Number, _messages.OffsetOf(slot), out var stored);
-        // The moved message keeps its hash. A replica with a damaged copy would compute a different hash, and diverge.
-        var offset = Enqueue(other, stored, message.Payload.HasHeaders, message.PayloadHash, moved);
+        // The copy keeps the hash. A replica with a damaged payload would compute a different hash, and diverge.
+        var offset = Enqueue(other, stored, message.Payload.HasHeaders, message.PayloadHash, terms);
         if (health != PayloadHealth.Sound)
         {
             _payloads.MarkLost(_messages.Read(other.Index.Find(offset)).Payload);
         }
 
-        Discard(queue, slot);
         return offset;
     }
 

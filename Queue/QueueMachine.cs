@@ -360,6 +360,9 @@ public sealed class QueueMachine : IDisposable
     /// <inheritdoc cref="QueueState.IsQueued"/>
     internal bool? IsQueued(ReadOnlySpan<byte> prefix, ulong token, int ahead) => _state.IsQueued(prefix, token, ahead);
 
+    /// <summary>How often a new message of a queue is stored: once, or once for each subscriber.</summary>
+    internal int CopiesOf(QueueId queue) => Math.Max(1, _state.Queues.Find(queue)?.Subscribers.Length ?? 0);
+
     /// <summary>The bytes of a message's payload and headers; 0 if it does not exist, or its index cannot be read.</summary>
     internal int BytesOf(QueueId queue, ulong offset)
     {

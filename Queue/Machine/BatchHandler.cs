@@ -122,17 +122,17 @@ internal sealed class BatchHandler(
         for (var i = start; i < end; i++)
         {
             // If a whole run succeeds, each of its messages would have succeeded alone. So it is taken apart only after a refusal.
-            var status = Transact(batch, i, i + 1, account, out _);
+            var status = Transact(batch, i, i + 1, account, out var failed);
             if (status != QueueStatus.Ok)
             {
-                TakeApart(new(batch.Operations[i]), status);
+                TakeApart(new(batch.Operations[i]), status, status == QueueStatus.QueueMessagesFull ? failed : 0);
             }
 
             state.Keys.EndChange();
         }
     }
 
-    private void TakeApart(in OperationReader refused, QueueStatus status)
+    private void TakeApart(in OperationReader refused, QueueStatus status, int fullInlet)
     {
         if (refused.Count > 1 && _bytesLeft >= 0)
         {
@@ -142,7 +142,7 @@ internal sealed class BatchHandler(
 
         for (var i = 0; i < Math.Max(1, refused.Count); i++)
         {
-            _outcomes.Add(OutcomeRange.Refused(status));
+            _outcomes.Add(OutcomeRange.Refused(status, fullInlet));
         }
     }
 

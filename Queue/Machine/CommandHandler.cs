@@ -163,6 +163,12 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
             case CommandKind.Pause when state.Level >= FeatureLevel.Pauses:
                 reply.Status(Pause(new(command.Raw.Pause.Queue), command.Raw.Pause.IsPaused), 0, state.Clock);
                 break;
+            case CommandKind.Subscribe when state.Level >= FeatureLevel.Subscribers:
+                new SubscriptionHandler(state, reply).Subscribe(command.Raw);
+                break;
+            case CommandKind.PassOn when state.Level >= FeatureLevel.Subscribers:
+                new SubscriptionHandler(state, reply).PassOn(new(command.Raw.PassOn));
+                break;
             case CommandKind.UpdateQueue when state.Level >= FeatureLevel.QueueUpdates:
                 reply.Status(UpdateQueue(command.Raw), 0, state.Clock);
                 break;
@@ -373,6 +379,7 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
         else
         {
             state.Lifecycle.Purge(queue, queue.Accepted, QueueLimits.PurgeCountMax);
+            SubscriptionHandler.EndAllInto(state, queue);
             state.RemoveQueue(queue);
             reply.Status(QueueStatus.Ok, 0, state.Clock);
         }

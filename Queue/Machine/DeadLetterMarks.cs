@@ -35,6 +35,11 @@ internal static class DeadLetterMarks
         }
 
         var holder = state.Queues.Find(mark.Queue)!;
+        if (holder.HasSubscribers)
+        {
+            return OperationOutcome.Absent;
+        }
+
         var record = state.Letters.NewRecord(
             source.Name,
             letter.Offset,

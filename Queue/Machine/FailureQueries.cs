@@ -81,7 +81,7 @@ internal static class FailureQueries
         if (index == ScanIndex.Group)
         {
             answer.IsIndexed = true;
-            answer.Total = queue.Groups.LeaderOf(scan.From) == 0 ? 0UL : 1;
+            answer.Total = IsOpen(state, queue, scan.From) ? 1UL : 0;
             return 0;
         }
 
@@ -113,6 +113,11 @@ internal static class FailureQueries
 
         return count;
     }
+
+    /// <summary>Whether a message group has an open message in a queue, or in the inlet of one of its subscribers.</summary>
+    private static bool IsOpen(QueueState state, LiveQueue queue, ulong group) =>
+        queue.Groups.LeaderOf(group) != 0
+        || Array.Exists(queue.Subscribers, subscription => subscription.InletIn(state.Queues) is { } inlet && inlet.Groups.LeaderOf(group) != 0);
 
     /// <returns>Null if the index is unknown or lacks a dead message, such as one that died at cluster level 1, which had no records.</returns>
     private static RecordSet? Choose(LiveQueue queue, ScanIndex index, ReadOnlySpan<byte> source) =>

@@ -93,6 +93,31 @@ internal sealed class QueryHandler : IDisposable
         }
 
         Fill(wire.InitStats(), state, queue.Stats);
+        if (queue.HasSubscribers)
+        {
+            Fill(wire.InitSubscribers(queue.Subscribers.Length), state, queue.Subscribers);
+        }
+    }
+
+    private static void Fill(StructListBuilder<Wire.Subscriber.Builder> list, QueueState state, Subscription[] subscribers)
+    {
+        for (var i = 0; i < subscribers.Length; i++)
+        {
+            var wire = list[i];
+            wire.SetName(subscribers[i].Name);
+            wire.Queue = subscribers[i].Id.Value;
+            wire.Group = (uint)subscribers[i].Id.Group.Value;
+            wire.Inlet = (uint)(subscribers[i].InletIn(state.Queues)?.Number ?? 0);
+        }
+    }
+
+    private static void Fill(Wire.Answer.Terms.Builder wire, QueueState state, int slot)
+    {
+        var message = state.Messages.Read(slot);
+        var delivery = state.Messages.DeliveryOf(slot);
+        wire.Group = delivery.Group;
+        wire.Due = message.State == MessageState.Delayed ? state.Dates.DateOf(message.Deadline) : 0;
+        wire.TimeToLive = delivery.Expires == 0 ? 0 : Math.Max(delivery.Expires, state.Clock + 1) - state.Clock;
     }
 
     private static void Fill(Wire.Stats.Builder wire, QueueState state, in QueueStats stats)
@@ -238,6 +263,7 @@ internal sealed class QueryHandler : IDisposable
         var entries = answer.InitEntries();
         entries.Next = next;
         var list = entries.InitList(count);
+        var holdsCopies = OutboxQueues.HoldsCopies(queue.Name);
         for (var i = 0; i < count; i++)
         {
             var (slot, entry) = (Found[i], list[i]);
@@ -247,6 +273,11 @@ internal sealed class QueryHandler : IDisposable
             entry.Attempts = state.Messages.TriesOf(slot).Attempts;
             entry.Priority = (byte)message.Priority;
             FailureQueries.FillRecords(entry, state, queue, slot);
+            if (holdsCopies)
+            {
+                Fill(entry.InitTerms(), state, slot);
+            }
+
             var content = state.ReadContent(slot);
             entry.SetPayload(content.Payload);
             if (!content.Headers.IsEmpty)

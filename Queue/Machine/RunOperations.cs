@@ -151,7 +151,7 @@ internal sealed class RunOperations(QueueState state, Transaction transaction)
 
         if (status != QueueStatus.Ok)
         {
-            return OutcomeRange.Refused(status);
+            return OutcomeRange.Refused(status, transaction.FullInlet);
         }
 
         var outcome = transaction.Enqueue(id, hasKey: false, default, message, out var offset);

@@ -166,8 +166,9 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
             return QueueStatus.QueueAcceptedFull;
         }
 
-        failed = 0;
-        return _transaction.CheckRoom(_keys.BytesAdded, _keys.LargeBytesAdded);
+        var room = _transaction.CheckRoom(_keys.BytesAdded, _keys.LargeBytesAdded);
+        failed = _transaction.FullInlet;
+        return room;
     }
 
     /// <param name="operation">The operation.</param>

@@ -9,7 +9,7 @@ namespace Wetware.Queue.Machine;
 /// <summary>
 /// An atomic change to several queues, in two passes over the same operations. The first pass calls a Check method for each operation, and
 /// then <see cref="CheckRoom"/>. If all return Ok, the second pass performs the operations in the same order. The first pass changes
-/// nothing, except that it can run overdue timers.
+/// nothing, except that it can run overdue timers, and create the empty outbox of a subscriber.
 /// </summary>
 /// <remarks>
 /// There is no undo, so the second pass must not fail. A transaction acks offset 7 twice. Each ack is valid alone, but the second would
@@ -18,6 +18,9 @@ namespace Wetware.Queue.Machine;
 internal sealed class Transaction(QueueState state)
 {
     private readonly List<LiveQueue> _touched = [];
+
+    /// <summary>The queues that get copies for subscribers, each with the length of its longest copy.</summary>
+    private readonly Dictionary<LiveQueue, int> _inlets = [];
     private readonly List<int> _claimed = [];
     private readonly HashSet<(int Queue, UInt128 Key)> _counted = [];
     private UInt128[] _keys = new UInt128[64];
@@ -28,6 +31,7 @@ internal sealed class Transaction(QueueState state)
     private long _removed;
     private long _bytesAdded;
     private long _bytesRemoved;
+    private long _bytesChecked;
     private Pass _pass;
 
     private enum Pass : byte
@@ -48,8 +52,11 @@ internal sealed class Transaction(QueueState state)
     /// </summary>
     public bool IsBeyondAccepted { get; private set; }
 
-    /// <summary>The bytes of the new messages that were checked.</summary>
-    public long BytesAdded => _bytesAdded;
+    /// <summary>The bytes of the new messages that were checked. A message counts once, however many subscribers get it.</summary>
+    public long BytesAdded => _bytesChecked;
+
+    /// <summary>The number of the subscriber's inlet that <see cref="CheckRoom"/> has found full; otherwise 0.</summary>
+    public int FullInlet { get; private set; }
 
     public void Begin()
     {
@@ -64,6 +71,9 @@ internal sealed class Transaction(QueueState state)
         _removed = 0;
         _bytesAdded = 0;
         _bytesRemoved = 0;
+        _bytesChecked = 0;
+        _inlets.Clear();
+        FullInlet = 0;
     }
 
     /// <summary>Ends the first pass, whatever its result.</summary>
@@ -123,14 +133,18 @@ internal sealed class Transaction(QueueState state)
         var known = hasKey && queue.Knows(Remember(KeySet.Fingerprint(key)));
         Touch(queue);
         IsBeyondAccepted = !known && !TryCount(queue, hasKey);
-        if (!known && !LimitReached(queue, hasKey, message.Group))
+        if (known || LimitReached(queue, hasKey, message.Group))
         {
-            queue.PendingAdded++;
-            _added++;
-            queue.PendingBytesAdded += (uint)message.Length;
-            _bytesAdded += message.Length;
+            return QueueStatus.Ok;
         }
 
+        _bytesChecked += message.Length;
+        if (queue.HasSubscribers)
+        {
+            return CheckCopies(queue, message.Length);
+        }
+
+        Count(queue, message.Length);
         return QueueStatus.Ok;
     }
 
@@ -156,6 +170,7 @@ internal sealed class Transaction(QueueState state)
         queue.PendingBytesAdded += (uint)run.Bytes.Length;
         _added += run.Count;
         _bytesAdded += run.Bytes.Length;
+        _bytesChecked += run.Bytes.Length;
         return true;
     }
 
@@ -224,7 +239,14 @@ internal sealed class Transaction(QueueState state)
 
         foreach (var queue in _touched)
         {
-            if (queue.PendingAdded > 0 && CheckRoomOf(queue) is not QueueStatus.Ok and var status)
+            if (_inlets.Count > 0 && _inlets.TryGetValue(queue, out var longest) && !TakesCopies(queue, longest))
+            {
+                FullInlet = queue.Number;
+                return QueueStatus.QueueMessagesFull;
+            }
+
+            // A queue with subscribers stores no new message, so only its dedupe keys and its offsets are limited.
+            if (queue.PendingAdded > 0 && CheckRoomOf(queue, stores: !queue.HasSubscribers) is not QueueStatus.Ok and var status)
             {
                 return status;
             }
@@ -258,6 +280,12 @@ internal sealed class Transaction(QueueState state)
             queue.Backlog?.AddKey(key);
         }
 
+        if (queue.HasSubscribers)
+        {
+            offset = state.Lifecycle.FanOut(queue, message);
+            return OperationOutcome.Done;
+        }
+
         var isHeld = message.IsHeld && queue.Backlog is not null;
         offset = queue.Lanes is { } lanes
             ? state.Lifecycle.Enqueue(queue, message with { Group = lanes.Enter(message.Group, hasKey, label, isHeld) })
@@ -269,10 +297,15 @@ internal sealed class Transaction(QueueState state)
         (hasKey || queue.Lanes is null)
         && ((queue.Options.AcceptedMax > 0 && queue.Counted >= queue.Options.AcceptedMax) || queue.Lanes?.Accepts(group) == false);
 
-    private static QueueStatus CheckRoomOf(LiveQueue queue)
+    private static bool TakesCopies(LiveQueue inlet, int longest) =>
+        (ulong)longest <= inlet.BytesMax
+        && (inlet.Options.AcceptedMax == 0 || inlet.Accepted + inlet.PendingAdded <= inlet.Options.AcceptedMax)
+        && CheckRoomOf(inlet, stores: true) == QueueStatus.Ok;
+
+    private static QueueStatus CheckRoomOf(LiveQueue queue, bool stores)
     {
         // A queue that drops its oldest messages does so at the end of the command.
-        var isLimited = !queue.Options.DropsOldest;
+        var isLimited = stores && !queue.Options.DropsOldest;
         var live = queue.Live - queue.PendingRemoved + queue.PendingAdded;
         var bytes = queue.Bytes - queue.PendingBytesRemoved + queue.PendingBytesAdded;
         var keys = (ulong)(queue.Keys?.Count ?? 0) + queue.PendingAdded;
@@ -283,6 +316,33 @@ internal sealed class Transaction(QueueState state)
             : queue.Backlog is not null && queue.Accepted + queue.PendingAdded > QueueLimits.PackedCountMax ? QueueStatus.QueueSpanFull
             : span > QueueLimits.OffsetSpanMax ? QueueStatus.QueueSpanFull
             : QueueStatus.Ok;
+    }
+
+    private QueueStatus CheckCopies(LiveQueue source, int length)
+    {
+        source.PendingAdded++;
+        foreach (var subscription in source.Subscribers)
+        {
+            if (SubscriptionHandler.OpenInlet(state, source, subscription) is not { } inlet)
+            {
+                return QueueStatus.QueuesFull;
+            }
+
+            TimerProcessor.CatchUp(state, inlet, 1);
+            Touch(inlet);
+            Count(inlet, length);
+            _inlets[inlet] = Math.Max(length, _inlets.GetValueOrDefault(inlet));
+        }
+
+        return QueueStatus.Ok;
+    }
+
+    private void Count(LiveQueue queue, int length)
+    {
+        queue.PendingAdded++;
+        queue.PendingBytesAdded += (uint)length;
+        _added++;
+        _bytesAdded += length;
     }
 
     /// <summary>

@@ -13,6 +13,7 @@ internal sealed class QueueHeader(LiveQueue queue)
     private const int DropsOldest = 1;
     private const int IsUsedWithKeys = 2;
     private const int PhaseShift = 2;
+    private const int HasSubscribers = 32;
     private const int IsRecovered = 64;
     private const int IsPaused = 128;
 
@@ -20,10 +21,12 @@ internal sealed class QueueHeader(LiveQueue queue)
     private readonly QueueOptions _options = queue.Options;
     private readonly byte[] _deadLetters = queue.DeadLetters;
     private readonly QueueRecovery _recovery = queue.Recovery;
+    private readonly Subscription[] _subscribers = queue.Subscribers;
     private readonly int _flags =
         (queue.Options.DropsOldest ? DropsOldest : 0)
         | (queue.IsUsedWithKeys ? IsUsedWithKeys : 0)
         | ((int)queue.Phase << PhaseShift)
+        | (queue.HasSubscribers ? HasSubscribers : 0)
         | (queue.Recovery.Count > 0 ? IsRecovered : 0)
         | (queue.IsPaused || queue.Lanes is { IsPaused: true } ? IsPaused : 0);
     private readonly IReadOnlyList<Timeline.Span> _times = queue.Timeline.Freeze();
@@ -50,12 +53,13 @@ internal sealed class QueueHeader(LiveQueue queue)
             name.Length > 0 && state.Queues.Find(name) is null,
             "the snapshot contains a queue without a name or with a duplicate one"
         );
-        var phase = (QueuePhase)((flags & ~(IsPaused | IsRecovered)) >> PhaseShift);
+        var phase = (QueuePhase)((flags & ~(IsPaused | HasSubscribers | IsRecovered)) >> PhaseShift);
         SnapshotReader.Require(Enum.IsDefined(phase), "the snapshot's queue options are unknown");
         var added = state.AddQueue(number, name, options, account);
         (added.Phase, added.IsUsedWithKeys) = (phase, (flags & IsUsedWithKeys) != 0);
         added.Lanes?.IsPaused = (flags & IsPaused) != 0;
         added.IsPaused = added.Lanes is null && (flags & IsPaused) != 0;
+        added.Subscribers = LoadSubscribers(reader, flags);
         added.Recovery = (flags & IsRecovered) == 0 ? default : new(reader.UInt32(), reader.UInt64());
         return added;
     }
@@ -70,6 +74,7 @@ internal sealed class QueueHeader(LiveQueue queue)
             "the options belong to another queue"
         );
         queue.IsPaused = (flags & IsPaused) != 0;
+        queue.Subscribers = LoadSubscribers(reader, flags);
         state.SetOptions(queue, options);
     }
 
@@ -107,6 +112,11 @@ internal sealed class QueueHeader(LiveQueue queue)
         writer.UInt64(_options.RetentionMilliseconds);
         writer.UInt64(_options.DedupeMilliseconds);
         writer.Bytes(_deadLetters);
+        if (_subscribers.Length > 0)
+        {
+            SubscriberSnapshot.Save(ref writer, _subscribers);
+        }
+
         if (_recovery.Count > 0)
         {
             writer.UInt32(_recovery.Count);
@@ -147,6 +157,9 @@ internal sealed class QueueHeader(LiveQueue queue)
 
         return (account, name, options with { DropsOldest = (flags & DropsOldest) != 0 }, flags);
     }
+
+    private static Subscription[] LoadSubscribers(SnapshotReader reader, int flags) =>
+        (flags & HasSubscribers) == 0 ? [] : SubscriberSnapshot.Load(reader);
 
     private static Timeline LoadTimeline(SnapshotReader reader, ulong clock, ulong next)
     {

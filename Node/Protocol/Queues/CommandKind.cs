@@ -55,4 +55,10 @@ public enum CommandKind
 
     /// <summary>Pauses or resumes a queue. Needs cluster level 9.</summary>
     Pause = 17,
+
+    /// <summary>Adds a subscriber to a queue, or removes one. Needs cluster level 10.</summary>
+    Subscribe = 18,
+
+    /// <summary>Moves the messages that a queue has stored to its subscribers. Needs cluster level 10.</summary>
+    PassOn = 19,
 }

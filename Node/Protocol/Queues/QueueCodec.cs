@@ -193,6 +193,14 @@ public static class QueueCodec
                 var pause = wire.InitPause();
                 (pause.Queue, pause.IsPaused) = (command.Queue.Value, command.IsPaused);
                 break;
+            case CommandKind.Subscribe:
+                var subscription = wire.InitSubscribe();
+                (subscription.Queue, subscription.Ends) = (command.Queue.Value, command.Ends);
+                command.Subscriber!.Write(subscription.InitSubscriber());
+                break;
+            case CommandKind.PassOn:
+                wire.PassOn = command.Queue.Value;
+                break;
             case CommandKind.UpdateQueue:
                 Encode(wire.InitUpdateQueue(), command);
                 break;
@@ -539,6 +547,7 @@ public static class QueueCodec
             {
                 DeadLetter = wire.HasDeadLetter ? FailureCodec.Read(wire.DeadLetter) : null,
                 Retry = wire.HasLastFailure ? FailureCodec.Read(wire.LastFailure, wire.Due) : null,
+                Terms = wire.HasTerms ? new(wire.Terms.Group, wire.Terms.Due, wire.Terms.TimeToLive) : null,
             };
         }
 
@@ -584,6 +593,7 @@ public static class QueueCodec
             RetryCount = wire.Retrying,
             Received = wire.Received,
             Level = wire.Level,
+            Subscribers = Subscriber.Read(wire.Subscribers),
         };
     }
 

@@ -61,6 +61,12 @@ public sealed record QueueCommand
     /// <summary>Whether Pause pauses the queue, or else resumes it.</summary>
     internal bool IsPaused { get; private init; }
 
+    /// <summary>The subscriber that Subscribe adds or removes.</summary>
+    internal Subscriber? Subscriber { get; private init; }
+
+    /// <summary>Whether Subscribe removes its subscriber.</summary>
+    internal bool Ends { get; private init; }
+
     /// <summary>The first offset that Purge keeps.</summary>
     public ulong Below { get; private init; }
 
@@ -204,6 +210,15 @@ public sealed record QueueCommand
 
     /// <summary>Pauses or resumes a queue. Below cluster level 9, the status is <see cref="QueueStatus.Malformed"/>.</summary>
     internal static QueueCommand Pause(QueueId queue, bool isPaused) => new(CommandKind.Pause) { Queue = queue, IsPaused = isPaused };
+
+    /// <summary>Adds a subscriber, or replaces the one with its name. At the limit on subscribers, the status is <see cref="QueueStatus.Full"/>.</summary>
+    internal static QueueCommand Subscribe(QueueId queue, Subscriber subscriber) =>
+        new(CommandKind.Subscribe) { Queue = queue, Subscriber = subscriber };
+
+    internal static QueueCommand Unsubscribe(QueueId queue, string subscriber) => Subscribe(queue, new(subscriber, default)) with { Ends = true };
+
+    /// <summary>Moves some of the messages that a queue has stored to its subscribers. The reply counts them as purged.</summary>
+    internal static QueueCommand PassOn(QueueId queue) => new(CommandKind.PassOn) { Queue = queue };
 
     /// <summary>Removes 1 to <see cref="QueueLimits.RedriveCountMax"/> messages. Below cluster level 9, it removes only the first.</summary>
     internal static QueueCommand DiscardAll(QueueId queue, ulong[] offsets) => Discard(queue, offsets[0]) with { Offsets = offsets[1..] };

@@ -13,6 +13,7 @@ namespace Wetware.Protocol.Queues;
 public sealed record QueueInfo(QueueId Id, string Name, QueueOptions Options, QueueStats Stats)
 {
     private readonly Uncompared _level;
+    private readonly SubscriberList _subscribers;
 
     /// <summary>
     /// False in a listing if the queue's placement group (shard) has not answered. Then only the queue's id and name are known.
@@ -60,6 +61,13 @@ public sealed record QueueInfo(QueueId Id, string Name, QueueOptions Options, Qu
         init => _level = new(value);
     }
 
+    /// <summary>The queues that get its new messages, in the order in which they have subscribed.</summary>
+    internal Subscriber[] Subscribers
+    {
+        get => _subscribers.Items ?? [];
+        init => _subscribers = new(value);
+    }
+
     /// <summary>The number of dedupe keys that it remembers.</summary>
     internal uint DedupeKeys { get; init; }
 
@@ -83,6 +91,14 @@ public sealed record QueueInfo(QueueId Id, string Name, QueueOptions Options, Qu
         var details = IsAvailable ? $"Options = {Options}, Stats = {Stats}" : "IsAvailable = False";
         builder.Append(CultureInfo.InvariantCulture, $"Id = {Id}, Name = {Name}, {details}");
         return true;
+    }
+
+    /// <summary>Makes the equality of the record compare the subscribers, and not the identity of their array.</summary>
+    private readonly record struct SubscriberList(Subscriber[]? Items)
+    {
+        public bool Equals(SubscriberList other) => Items.AsSpan().SequenceEqual(other.Items);
+
+        public override int GetHashCode() => Items?.Length ?? 0;
     }
 
     /// <summary>A number that describes the cluster and not the queue, and so takes no part in the equality of the record.</summary>

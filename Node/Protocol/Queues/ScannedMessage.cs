@@ -24,4 +24,7 @@ public readonly record struct ScannedMessage(
 
     /// <summary>Its last failed attempt, if it gets another one; otherwise null.</summary>
     public PendingRetry? Retry { get; init; }
+
+    /// <summary>Null unless the message is a copy in the outbox of a subscriber.</summary>
+    internal CopyTerms? Terms { get; init; }
 }

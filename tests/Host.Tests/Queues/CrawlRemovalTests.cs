@@ -77,7 +77,7 @@ public sealed class CrawlRemovalTests(QueueNode shared) : IClassFixture<QueueNod
         var store = new CrawlStore(commands, new(commands, NullLogger.Instance));
         for (var i = 0u; i < QueueLimits.QueuesMax - 2; i++)
         {
-            await store.CreateAsync(Outbox.NameFor(new QueueId(5000 + i) { Group = new(2) }), 0, Outbox.Options, Limit);
+            await store.CreateAsync(Outbox.NameFor(new QueueId(5000 + i) { Group = new(2) }), 0, OutboxQueues.Options, Limit);
         }
 
         await store.CreateAsync("q", 0, default, Limit);

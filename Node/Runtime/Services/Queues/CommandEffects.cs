@@ -28,6 +28,7 @@ internal static class CommandEffects
                 Wire.Command.Which.Purge or Wire.Command.Which.Discard or Wire.Command.Which.DeleteQueue => SpaceEffect.Clears,
                 Wire.Command.Which.OpenSession or Wire.Command.Which.CloseSession or Wire.Command.Which.Pause => SpaceEffect.Clears,
                 Wire.Command.Which.SetDate or Wire.Command.Which.RaiseLevel or Wire.Command.Which.UpdateQueue => SpaceEffect.Clears,
+                Wire.Command.Which.Subscribe => SpaceEffect.Clears,
                 // CreateQueue counts as draining, because a consumer opens an existing queue with it.
                 Wire.Command.Which.Lease or Wire.Command.Which.Tick or Wire.Command.Which.CreateQueue => SpaceEffect.Drains,
                 Wire.Command.Which.Transact when OfTransaction(wire.Transact) is not SpaceEffect.Fills and var effect => effect,
@@ -72,7 +73,7 @@ internal static class CommandEffects
         for (var i = start; i < start + length; i++)
         {
             var operation = operations[i];
-            balance -= AddedBy(operation);
+            balance -= AddedBy(operation, state?.CopiesOf(new(operation.Queue)) ?? 1);
             var (offset, count) = operation.Which switch
             {
                 Wire.Operation.Which.Ack => (operation.Ack.Offset, 1),
@@ -88,11 +89,11 @@ internal static class CommandEffects
         return balance >= 0;
     }
 
-    private static long AddedBy(Wire.Operation.Reader operation) =>
+    private static long AddedBy(Wire.Operation.Reader operation, long copies) =>
         operation.Which switch
         {
-            Wire.Operation.Which.Enqueue => ItemBytes + operation.Enqueue.Payload.Length + operation.Enqueue.Headers.Length,
-            Wire.Operation.Which.Run => (ItemBytes * operation.Run.Count) + operation.Run.Bytes.Length,
+            Wire.Operation.Which.Enqueue => copies * (ItemBytes + operation.Enqueue.Payload.Length + operation.Enqueue.Headers.Length),
+            Wire.Operation.Which.Run => copies * ((ItemBytes * operation.Run.Count) + operation.Run.Bytes.Length),
             Wire.Operation.Which.Put => ItemBytes + operation.Put.Key.Length + operation.Put.Value.Length,
             _ => 0,
         };

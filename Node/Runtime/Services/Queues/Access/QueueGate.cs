@@ -293,6 +293,12 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
             case Wire.Command.Which.Pause:
                 uses.Add((new QueueId(wire.Pause.Queue) { Group = group }, GrantText.Manage));
                 break;
+            case Wire.Command.Which.Subscribe:
+                Read(group, wire.Subscribe, uses);
+                break;
+            case Wire.Command.Which.PassOn:
+                uses.Add((new QueueId(wire.PassOn) { Group = group }, GrantText.Consume));
+                break;
             case Wire.Command.Which.UpdateQueue:
                 uses.Add((new QueueId(wire.UpdateQueue.Queue) { Group = group }, GrantText.Manage));
                 var target = PeerText.Read(wire.UpdateQueue.Options.Retention.DeadLetters);
@@ -321,6 +327,24 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
         }
 
         return new(creates ? QueueCodec.ForAccount(command, _account, RecordOwner, copy ?? new()) : command) { IsLease = leases };
+    }
+
+    /// <summary>
+    /// A subscription reads the messages of its source, and publishes them to the subscriber. The right to publish is checked for the
+    /// subscriber's name as well as for its id, because the name says which subscription is replaced.
+    /// </summary>
+    private void Read(GroupId group, Wire.Subscription.Reader wire, HashSet<(QueueId Queue, string Action)> uses)
+    {
+        var source = new QueueId(wire.Queue) { Group = group };
+        if (wire.Ends)
+        {
+            uses.Add((source, GrantText.Manage));
+            return;
+        }
+
+        uses.Add((source, GrantText.Consume));
+        uses.Add((Subscriber.IdOf(wire.Subscriber), GrantText.Publish));
+        Check(PeerText.Read(wire.Subscriber.Name), GrantText.Publish);
     }
 
     /// <returns>Whether the operations can create a key.</returns>

@@ -101,6 +101,10 @@ internal sealed class TenantMeter(
             var query = QueueQuery.Queues.In(group) with { KeyPatterns = keys, IsStale = isStale };
             var answer = await queues.AskAsync(query, limit.Token).ConfigureAwait(false);
             var own = answer.Queues.Where(queue => counts(queue.Name)).ToArray();
+
+            // A queue with subscribers stores nothing itself, so its copies count wherever this group holds them.
+            var inlets = own.SelectMany(static queue => queue.Subscribers).Select(static subscriber => subscriber.Inlet).ToHashSet();
+            own = [.. answer.Queues.Where(queue => counts(queue.Name) || inlets.Contains(queue.Id.Value))];
             return new(
                 group,
                 (long)answer.KeyBytes,
@@ -117,7 +121,7 @@ internal sealed class TenantMeter(
                         )
                     ),
                 ],
-                [.. answer.Queues.SelectMany(queue => Outbox.Among(group, [queue]).Select(outbox => (outbox.Target, BytesOf(queue.Stats))))]
+                [.. answer.Queues.Where(queue => !inlets.Contains(queue.Id.Value)).SelectMany(queue => Outbox.Among(group, [queue]).Select(outbox => (outbox.Target, BytesOf(queue.Stats))))]
             );
         }
         catch (Exception failure) when (failure is WetwareException or OperationCanceledException)

@@ -25,7 +25,7 @@ internal sealed record Outbox(QueueId Id, QueueId Target)
     public const string Cursors = "ww/groups/cursors/";
 
     /// <summary>The prefix of the names of outboxes.</summary>
-    public const string Names = "ww/outbox/";
+    public const string Names = OutboxQueues.Prefix;
 
     /// <summary>The maximum bytes of messages in one delivery, so that a delivery delays other commands only briefly.</summary>
     private const int DeliveryBytesMax = 1 << 20;
@@ -36,17 +36,14 @@ internal sealed record Outbox(QueueId Id, QueueId Target)
     /// </summary>
     public static ReadOnlyMemory<byte> Hold { get; } = "ww/groups/hold"u8.ToArray();
 
-    /// <summary>The limits of an outbox. When it is full, transactions that publish to its target fail.</summary>
-    public static QueueOptions Options => new(MessagesMax: 1 << 20) { BytesMax = 1 << 30 };
-
     public byte[] Cursor => Encoding.UTF8.GetBytes($"{Cursors}{Id.Group}/{Id}");
 
-    public static string NameFor(QueueId target) => $"{Names}{target.Group}/{target}";
+    public static string NameFor(QueueId target) => OutboxQueues.NameFor(target);
 
     /// <summary>Returns null if the queue is not an outbox.</summary>
     public static Outbox? From(QueueId id, ReadOnlySpan<byte> name) =>
         name.StartsWith("ww/outbox/"u8)
-        && Encoding.UTF8.GetString(name).Split('/') is [_, _, var first, var second]
+        && Encoding.UTF8.GetString(name).Split('/') is [_, _, var first, var second, .. [] or [OutboxQueues.Copies]]
         && uint.TryParse(first, CultureInfo.InvariantCulture, out var group)
         && uint.TryParse(second, CultureInfo.InvariantCulture, out var queue)
             ? new(id, new QueueId(queue) { Group = new GroupId(group) })
@@ -170,6 +167,19 @@ internal sealed record Outbox(QueueId Id, QueueId Target)
 
     private QueueOperation Unwrap(ScannedMessage stored)
     {
+        if (stored.Terms is { } terms)
+        {
+            return QueueOperation.Enqueue(Target, stored.Payload, terms.Due) with
+            {
+                Headers = stored.Headers,
+                IsScheduled = terms.Due > 0,
+                IsRequired = true,
+                Priority = stored.Priority,
+                Group = terms.Group,
+                TimeToLiveMilliseconds = terms.TimeToLive,
+            };
+        }
+
         using var message = new MessageReader();
         message.Open(stored.Payload);
         var wire = message.GetRoot<Wire.Operation.Reader>().Enqueue;

@@ -42,7 +42,7 @@ internal sealed class OutboxRelay(RaftGroup group, IGroupRouter queues, JobSuper
         {
             if (
                 Outbox.From(changed[i] with { Group = group.Id }, machine.NameOf(changed[i])) is { } outbox
-                && machine.Stats(changed[i])?.Ready > 0
+                && machine.Stats(changed[i])?.Open > 0
             )
             {
                 Start(outbox);
