@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Wetware.AspNetCore.Display;
 using Wetware.Cli.ConsoleIO;
+using Wetware.Client;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Cli.Queues;
@@ -39,6 +40,7 @@ internal static class QueueText
             nacked        {stats.Nacked}
             retrying      {queue.RetryCount}
             paused        {(queue.IsPaused ? "yes" : "no")}
+            subscribers   {Subscribers(queue)}
             """;
     }
 
@@ -76,6 +78,7 @@ internal static class QueueText
                 deadInQueue = queue.Stats.Dead,
                 retrying = queue.RetryCount,
                 paused = queue.IsPaused,
+                subscribers = Subscriptions.NamesOf(queue),
             }
         );
 
@@ -83,6 +86,9 @@ internal static class QueueText
         !options.Dedupe ? "none"
         : options.DedupeMilliseconds == 0 ? "every message has a key, and each key is accepted once"
         : $"every message has a key, and each key is accepted once in {AgeDisplay.Time(options.DedupeMilliseconds)}";
+
+    private static string Subscribers(QueueInfo queue) =>
+        Subscriptions.NamesOf(queue) is [_, ..] names ? Printable.Of(string.Join(", ", names)) : "none";
 
     private static string Limit(ulong limit) => limit == 0 ? "none" : $"{limit}";
 }

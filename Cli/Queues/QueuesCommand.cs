@@ -31,6 +31,7 @@ internal static class QueuesCommand
             Remove(),
             Pause("pause", "Deliver no messages of a queue, and spend no attempts. Publishing goes on.", isPaused: true),
             Pause("resume", "Deliver the messages of a paused queue again.", isPaused: false),
+            QueueUnsubscribeCommand.Create(),
             FailureListCommand.Retries(),
             DeadCommand.Create(),
         };

@@ -58,6 +58,8 @@ internal static class DefaultMix
         BootstrapDrills.SameSettingsAsync,
         BootstrapDrills.EmptyCopiesAsync,
         BootstrapDrills.ClosedFoundingAsync,
+        SubscriberDrills.SubscribersAsync,
+        SubscriberDrills.SubscriberBeforeItsLevelAsync,
         RecurringDrills.RecurringFailoversAsync,
         RecurringDrills.RecurringRestoreAsync,
         RecurringDrills.RecurringBlockedAsync,

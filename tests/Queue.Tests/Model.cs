@@ -50,6 +50,10 @@ internal class Model
     protected virtual bool IsExcused(ModelMessage message) =>
         message.IsSuspect ? message.CohortMax > 1 : message.Sharing is LeaseSharing.Idle or LeaseSharing.Busy;
 
+    /// <summary>The queues that get a copy of each new message of a queue.</summary>
+    protected virtual List<ModelQueue> SubscribersOf(ModelQueue source) =>
+        source.Subscribers.ConvertAll(number => _queues.Single(queue => queue.Number == number));
+
     private void Retain(bool dropsOldest)
     {
         foreach (var queue in _queues)
@@ -195,7 +199,12 @@ internal class Model
                 var paused = _queues.Find(t => t.Number == command.Queue.Value);
                 paused?.IsPaused = command.IsPaused;
                 return Status(paused is null ? QueueStatus.QueueUnknown : QueueStatus.Ok);
+            case CommandKind.Subscribe when _level >= 10:
+                return Status(Subscribe(command));
+            case CommandKind.PassOn when _level >= 10:
+                return PassOn(command);
             case CommandKind.DeleteQueue:
+                _queues.ForEach(source => source.Subscribers.Remove((int)command.Queue.Value));
                 return Status(_queues.RemoveAll(t => t.Number == (int)command.Queue.Value) > 0 ? QueueStatus.Ok : QueueStatus.QueueUnknown);
             case CommandKind.RaiseLevel:
                 _level = Math.Max(_level, command.Level);
@@ -295,6 +304,104 @@ internal class Model
         return QueueStatus.Ok;
     }
 
+    /// <summary>The model has one group, so a subscriber is always one of its queues.</summary>
+    private QueueStatus Subscribe(QueueCommand command)
+    {
+        if (_queues.Find(t => t.Number == command.Queue.Value) is not { } source)
+        {
+            return QueueStatus.QueueUnknown;
+        }
+
+        var subscriber = _queues.Find(t => t.Name == command.Subscriber!.Name);
+        if (subscriber == source && !command.Ends)
+        {
+            return QueueStatus.Malformed;
+        }
+
+        source.Subscribers.Remove(subscriber?.Number ?? 0);
+        if (!command.Ends)
+        {
+            source.Subscribers.Add(subscriber!.Number);
+        }
+
+        return QueueStatus.Ok;
+    }
+
+    private QueueReply PassOn(QueueCommand command)
+    {
+        if (_queues.Find(t => t.Number == command.Queue.Value) is not { } source)
+        {
+            return Status(QueueStatus.QueueUnknown);
+        }
+
+        var subscribers = SubscribersOf(source);
+        var moved = 0;
+        foreach (var message in source.Messages.ToList())
+        {
+            var hasExpired = message.Expires > 0 && message.Expires <= Clock;
+            if (subscribers.Count == 0 || message.State is not (MessageState.Ready or MessageState.Delayed) || hasExpired)
+            {
+                continue;
+            }
+
+            var full = subscribers.Find(t => !HasRoom(t, message) || (t.Options.AcceptedMax > 0 && t.NextOffset >= t.Options.AcceptedMax));
+            if (full is not null)
+            {
+                return moved > 0 ? new QueueReply { Clock = Clock, Purged = moved } : Status(QueueStatus.QueueMessagesFull, full.Number);
+            }
+
+            var delay = message is { State: MessageState.Delayed, Group: 0 } ? message.At - Clock : 0;
+            subscribers.ForEach(subscriber => AddCopy(subscriber, message, delay));
+            source.Acked++;
+            Remove(source, message);
+            moved++;
+        }
+
+        return new QueueReply { Clock = Clock, Purged = moved };
+    }
+
+    private void AddCopy(ModelQueue subscriber, ModelMessage message, ulong delay)
+    {
+        var copy = new ModelMessage
+        {
+            Offset = subscriber.NextOffset++,
+            Payload = message.Payload,
+            Headers = message.Headers,
+            Priority = message.Priority,
+            Group = message.Group,
+            Expires = message.Expires,
+        };
+        subscriber.Times.Add(Clock);
+        subscriber.Messages.Add(copy);
+        ScheduleInOrder(subscriber, copy, delay);
+    }
+
+    /// <summary>The subscribers that get copies from an operation, judged by the state before its transaction.</summary>
+    private List<ModelQueue> ReachedBy(QueueOperation operation) =>
+        _queues.Find(t => t.Number == operation.Queue.Value) is { } queue && IsNew(operation, queue) ? SubscribersOf(queue) : [];
+
+    private static bool IsNew(QueueOperation operation, ModelQueue before) =>
+        operation.Kind == OperationKind.Enqueue
+        && !(operation.Key is { } key && before.Keys.Concat(before.OldKeys).Contains(Convert.ToHexString(key.Span)))
+        && (before.Options.AcceptedMax == 0 || before.NextOffset < before.Options.AcceptedMax);
+
+    /// <summary>Whether a subscriber lacks room for all that a transaction gives it. What the transaction removes there makes room.</summary>
+    private bool IsFull(ModelQueue subscriber, IReadOnlyList<QueueOperation> operations)
+    {
+        var copies = operations.Where(one => ReachedBy(one).Contains(subscriber)).Select(one => NewMessage(subscriber, one)).ToList();
+        var own = operations.Where(one => one.Queue.Value == subscriber.Number).ToList();
+        var direct = own.Where(one => IsNew(one, subscriber)).Select(one => NewMessage(subscriber, one)).ToList();
+        var kept = subscriber.Messages.FindAll(m =>
+            !own.Exists(one => one.Kind is OperationKind.Ack or OperationKind.Drop && one.Token.Offset == m.Offset)
+        );
+        var added = (ulong)(copies.Count + direct.Count);
+        var bytes = kept.Concat(copies).Concat(subscriber.Subscribers.Count == 0 ? direct : []).Sum(m => (long)m.Bytes);
+        var overflows = (ulong)kept.Count + added > subscriber.MessagesMax || (ulong)bytes > subscriber.BytesMax;
+        return (overflows && !subscriber.Options.DropsOldest)
+            || copies.Exists(copy => copy.Bytes > subscriber.BytesMax)
+            || (subscriber.Options.AcceptedMax > 0 && subscriber.NextOffset + added > subscriber.Options.AcceptedMax);
+    }
+
     private QueueReply Redrive(QueueCommand command)
     {
         var (queue, source) = (_queues.Find(t => t.Number == command.Queue.Value), _queues.Find(t => t.Number == command.Source.Value));
@@ -368,6 +475,10 @@ internal class Model
         _queues.ForEach(t => (t.Grew, t.Moved) = (false, default));
         var before = _queues.ConvertAll(t => t.Copy());
         var keysBefore = Keys;
+        var fullSubscribers = operations.SelectMany(ReachedBy).Where(t => IsFull(t, operations)).ToList();
+        var touched = operations
+            .SelectMany(operation => _queues.Where(t => t.Number == operation.Queue.Value).Concat(ReachedBy(operation)))
+            .ToList();
         var results = operations.Select(operation => Perform(operation, keysBefore.Revision + 1)).ToList();
         var refused = results.FindIndex(result => result.Outcome == OperationOutcome.LimitReached);
         if (
@@ -388,12 +499,10 @@ internal class Model
             }
         }
 
-        var touched = operations.Select(operation => _queues.Find(t => t.Number == (int)operation.Queue.Value)).OfType<ModelQueue>();
-        var full = touched.Select(queue => queue.Room).FirstOrDefault(room => room != QueueStatus.Ok);
-        if (full != QueueStatus.Ok)
+        if (touched.Find(queue => fullSubscribers.Contains(queue) || queue.Room != QueueStatus.Ok) is { } full)
         {
             (_queues, Keys) = (before, keysBefore);
-            return Status(full);
+            return fullSubscribers.Contains(full) ? Status(QueueStatus.QueueMessagesFull, full.Number) : Status(full.Room);
         }
 
         return new QueueReply { Clock = Clock, Outcomes = results };
@@ -404,8 +513,7 @@ internal class Model
     /// </summary>
     private void ChargeLeftOut(QueueOperation operation, ModelQueue before)
     {
-        var isKnown = operation.Key is { } key && before.Keys.Concat(before.OldKeys).Contains(Convert.ToHexString(key.Span));
-        if (!isKnown && (before.Options.AcceptedMax == 0 || before.NextOffset < before.Options.AcceptedMax))
+        if (IsNew(operation, before))
         {
             var queue = _queues.Find(t => t.Number == before.Number)!;
             queue.Moved = (queue.Moved.Messages - 1, queue.Moved.Bytes - (int)NewMessage(queue, operation).Bytes);
@@ -570,6 +678,13 @@ internal class Model
         var message = NewMessage(queue, operation);
         queue.NextOffset++;
         queue.Times.Add(Clock);
+        if (queue.Subscribers.Count > 0)
+        {
+            queue.Acked++;
+            SubscribersOf(queue).ForEach(subscriber => AddCopy(subscriber, message, DelayOf(operation)));
+            return new OperationResult(OperationOutcome.Done, message.Offset);
+        }
+
         queue.Messages.Add(message);
         queue.Grew = true;
         ScheduleInOrder(queue, message, DelayOf(operation));

@@ -41,6 +41,9 @@ internal sealed class ModelQueue
 
     public bool IsPaused { get; set; }
 
+    /// <summary>The numbers of the queues that get its new messages.</summary>
+    public List<int> Subscribers { get; private init; } = [];
+
     public ulong NextOffset { get; set; }
 
     public ulong NextOrder { get; set; } = 1;
@@ -109,6 +112,7 @@ internal sealed class ModelQueue
             Options = Options,
             Number = Number,
             IsPaused = IsPaused,
+            Subscribers = [.. Subscribers],
             Messages = Messages.ConvertAll(m => m.Copy()),
             Times = [.. Times],
             Keys = [.. Keys],

@@ -22,6 +22,16 @@ public class ModelTests
     public void The_machine_answers_crashing_consumers_as_the_model_does(int level) =>
         Property.Check(new CrashPrograms(() => new Model(), level), cases: 150, steps: 200);
 
+    [Theory]
+    [InlineData(9)]
+    [InlineData(Protocol.ClusterLevel.Implemented)]
+    public void Subscribers_get_the_copies_that_the_model_gives_them(int level) =>
+        Property.Check(new QueuePrograms(() => new Model(), level, subscribes: true), cases: 300, steps: 200);
+
+    [Fact]
+    public void A_model_that_serves_only_the_first_subscriber_is_detected() =>
+        Property.Finds(new QueuePrograms(() => new ModelWithOneSubscriber(), level: 10, subscribes: true), stepsMax: 10);
+
     [Fact]
     public void A_model_that_blames_each_member_of_a_cohort_is_detected() =>
         Property.Finds(new CrashPrograms(() => new ModelThatBlamesCohorts(), level: 10), stepsMax: 20);
@@ -34,6 +44,11 @@ public class ModelTests
     [Fact]
     public void A_model_that_blames_each_message_of_a_dead_consumer_is_detected() =>
         Property.Finds(new QueuePrograms(() => new ModelThatBlames(), level: 2), stepsMax: 10);
+
+    private sealed class ModelWithOneSubscriber : Model
+    {
+        protected override List<ModelQueue> SubscribersOf(ModelQueue source) => [.. base.SubscribersOf(source).Take(1)];
+    }
 
     private sealed class ModelThatBlamesCohorts : Model
     {

@@ -8,7 +8,10 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Client.Hosting;
 
-/// <summary>Reports the recurring publishes and filled queues that were declared once, and that no running build declares. It deletes nothing.</summary>
+/// <summary>
+/// Reports the recurring publishes, subscribers and filled queues that were declared once, and that no running build declares. It deletes
+/// nothing.
+/// </summary>
 /// <remarks>
 /// Build A declares the job "billing", and build B renames it. A copy of B finds the record of "billing", and marks it as questioned. While
 /// a copy of A runs, it removes the mark within a round, so a rollout causes no condition. If the mark stays for a minute, no copy of A is

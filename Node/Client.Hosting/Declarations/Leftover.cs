@@ -2,7 +2,7 @@ using Wetware.Protocol.Health;
 
 namespace Wetware.Client.Hosting;
 
-/// <summary>A recurring publish or a filled queue that was declared, but not by this host.</summary>
+/// <summary>A recurring publish, a subscriber or a filled queue that was declared, but not by this host.</summary>
 /// <param name="Key">The key of its record.</param>
 /// <param name="Condition">What to report if no other host declares it either.</param>
 /// <param name="Acked">The acks of a queue. While they grow, something consumes it, and its messages are not stranded.</param>
@@ -21,18 +21,39 @@ internal sealed record Leftover(string Key, HealthCondition Condition, long Acke
         if (keys.Any(static key => !key.StartsWith(RecurringDeclaration.Prefix, StringComparison.Ordinal)))
         {
             var queues = await QueueLister.ListStaleAsync(session.Queues.Commands.Current, stop).ConfigureAwait(false);
-            found.AddRange(
-                from partition in queues
-                where partition.IsAvailable
-                group partition by PartitionNames.QueueOf(partition.Name) ?? partition.Name into queue
-                let messages = queue.Sum(static one => (long)(one.Stats.Open + one.DeadLetterCount))
-                where messages > 0
-                select OfQueue(queue.Key, messages, queue.Sum(static one => (long)one.Stats.Acked))
-            );
+            var sources = (
+                from source in queues
+                from subscriber in source.Subscribers
+                select (Source: WholeName(source.Name), Subscriber: WholeName(subscriber.Name))
+            ).ToLookup(static pair => pair.Subscriber, static pair => pair.Source, StringComparer.Ordinal);
+            foreach (var queue in queues.Where(static one => one.IsAvailable).GroupBy(static one => WholeName(one.Name), StringComparer.Ordinal))
+            {
+                var messages = queue.Sum(static one => (long)(one.Stats.Open + one.DeadLetterCount));
+                var acked = queue.Sum(static one => (long)one.Stats.Acked);
+                if (sources[queue.Key].FirstOrDefault() is { } source)
+                {
+                    found.Add(OfSubscriber(queue.Key, source, acked));
+                }
+                else if (messages > 0)
+                {
+                    found.Add(OfQueue(queue.Key, messages, acked));
+                }
+            }
         }
 
         return found.FindAll(one => keys.Contains(one.Key));
     }
+
+    private static string WholeName(string partition) => PartitionNames.QueueOf(partition) ?? partition;
+
+    private static Leftover OfSubscriber(string name, string source, long acked) =>
+        Of(
+            QueueOwners.KeyOf(name),
+            name,
+            $"queue '{name}' still subscribes to '{source}'",
+            $"end that with 'ww queue unsubscribe {source} {name}'",
+            acked
+        );
 
     private static Leftover OfJob(string name) =>
         Of(

@@ -2,12 +2,14 @@ using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
 using Wetware.Client.Hosting;
 using Wetware.Core;
+using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
 
-/// <summary>Adds handlers and recurring publishes to a queue that <see cref="WetwareBuilder.AddQueue"/> has declared.</summary>
+/// <summary>Adds handlers, subscribers and recurring publishes to a queue that <see cref="WetwareBuilder.AddQueue"/> has declared.</summary>
 public sealed class QueueBuilder<T>
 {
     private const DynamicallyAccessedMemberTypes HandlerMembers =
@@ -18,6 +20,7 @@ public sealed class QueueBuilder<T>
     private readonly IServiceCollection _services;
     private readonly string _name;
     private readonly Func<IServiceProvider, IPayloadSerializer<T>> _serializer;
+    private int _subscribers;
     private bool _hasHandler;
 
     internal QueueBuilder(IServiceCollection services, string name, Func<IServiceProvider, IPayloadSerializer<T>> serializer)
@@ -26,6 +29,8 @@ public sealed class QueueBuilder<T>
         _name = name;
         _serializer = serializer;
     }
+
+    private bool IsSubscriber { get; init; }
 
     /// <summary>
     /// Runs a handler for each message, as long as the host runs. Each message gets a new handler in its own scope. One handler is shared
@@ -57,6 +62,42 @@ public sealed class QueueBuilder<T>
         return AddConsumer<THandler>(options, (consumer, serializer) =>
             ConsumerPlan.OfBatches<T, THandler>(_name, consumer, batches, serializer)
         );
+    }
+
+    /// <summary>
+    /// Runs one of several handlers that each get every message. A subscriber has its own queue, named <c>QUEUE.NAME</c>, and so its own
+    /// retries and dead letters. A publish by any application reaches all subscribers, or fails if one of them is full. The subscription
+    /// stays in the cluster until it is removed there, and is a health condition once no build declares it. Needs cluster level 10.
+    /// </summary>
+    /// <typeparam name="THandler">Implements <see cref="IMessageHandler{T}"/>.</typeparam>
+    /// <param name="name">Its name among the queue's subscribers, of which there can be 16.</param>
+    /// <param name="options">Its concurrency, timeout, retries and drain; the defaults if null.</param>
+    /// <param name="queueOptions">The options of its own queue, as for <see cref="WetwareBuilder.AddQueue"/>. It inherits none.</param>
+    /// <exception cref="WetwareOptionsException">An option is invalid, the name is taken, or the queue has a handler of its own.</exception>
+    public QueueBuilder<T> AddSubscriber<[DynamicallyAccessedMembers(HandlerMembers)] THandler>(
+        string name,
+        HandlerOptions? options = null,
+        QueueOptions? queueOptions = null
+    )
+        where THandler : class, IQueueHandler<T> => AddSubscriber(name, queue => queue.AddHandler<THandler>(options), queueOptions);
+
+    /// <inheritdoc cref="AddSubscriber{THandler}" path="/summary|/exception"/>
+    /// <param name="name">Its name among the queue's subscribers, of which there can be 16.</param>
+    /// <param name="configure">Adds the handler to its own queue, such as <c>queue =&gt; queue.AddBatchHandler&lt;Audit&gt;(100)</c>.</param>
+    /// <param name="queueOptions">The options of its own queue, as for <see cref="WetwareBuilder.AddQueue"/>. It inherits none.</param>
+    public QueueBuilder<T> AddSubscriber(string name, Action<QueueBuilder<T>> configure, QueueOptions? queueOptions = null)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        ArgumentNullException.ThrowIfNull(configure);
+        var queue = $"{_name}.{name}";
+        Check($"subscriber '{name}' of queue '{_name}'", () => RequireSubscribable(queue, queueOptions ?? default));
+        _subscribers++;
+        _services.AddKeyedSingleton(_name, new SubscriberDeclaration.Declared(queue));
+        _services.AddSingleton(new QueueChoice.Declared(queue, typeof(SubscriberDeclaration), queueOptions?.DeadLetters));
+        QueueReconciler.AddTo(_services, queue, queueOptions);
+        _services.AddSingleton<IHostedService>(provider => provider.GetRequiredKeyedService<QueueReconciler>(queue));
+        configure(new(_services, queue, _serializer) { IsSubscriber = true });
+        return this;
     }
 
     /// <summary>
@@ -120,6 +161,25 @@ public sealed class QueueBuilder<T>
         }
     }
 
+    /// <exception cref="WetwareException">This queue cannot have such a subscriber.</exception>
+    private void RequireSubscribable(string queue, QueueOptions options)
+    {
+        QueueFailures.RequireName(queue);
+        var problem = this switch
+        {
+            { IsSubscriber: true } => "a subscriber cannot have subscribers",
+            { _hasHandler: true } => "the queue's own handler would get no message; declare that one with AddSubscriber too",
+            { _subscribers: >= QueueLimits.SubscribersMax } => $"a queue can have {QueueLimits.SubscribersMax} subscribers",
+            _ when options.Dedupe => $"its copies have no key; deduplicate in queue '{_name}' instead",
+            _ when options.DeadLetters == _name => "its dead letters would go to all subscribers again",
+            _ => WetwareBuilder.FindProblem(_services, queue, options),
+        };
+        if (problem is not null)
+        {
+            throw new WetwareException(FailureReason.Invalid, problem);
+        }
+    }
+
     private QueueBuilder<T> AddConsumer<[DynamicallyAccessedMembers(HandlerMembers)] THandler>(
         HandlerOptions? options,
         Func<QueueConsumerOptions, IPayloadSerializer<T>, ConsumerPlan> plan
@@ -131,11 +191,19 @@ public sealed class QueueBuilder<T>
         if (_hasHandler)
         {
             throw new WetwareOptionsException(
-                $"queue '{_name}' has a handler already, and only one gets each message; use a queue for each"
+                $"queue '{_name}' has a handler already, and only one gets each message; for several, declare each with AddSubscriber"
+            );
+        }
+
+        if (_subscribers > 0)
+        {
+            throw new WetwareOptionsException(
+                $"queue '{_name}' has subscribers, so a handler of its own would get no message; declare it with AddSubscriber"
             );
         }
 
         _hasHandler = true;
+        _services.AddKeyedSingleton(_name, new SubscriberDeclaration.Handled());
         _services.TryAddScoped<THandler>();
         _services.AddConsumer(provider =>
             plan(consumer, _serializer(provider)) with

@@ -30,11 +30,16 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
     private readonly QueueClient _queues;
     private readonly QueueDeclaration? _declaration;
     private readonly RecurringDeclaration[] _recurring;
+    private readonly SubscriberDeclaration? _subscribers;
+    private readonly bool _hasHandler;
     private readonly ILogger _logger;
     private readonly Lazy<Task> _run;
     private volatile PartitionedQueue? _queue;
     private volatile HealthCondition? _condition;
     private volatile WetwareException? _failure;
+
+    /// <summary>The queue's first partition at the last comparison; null during the first one.</summary>
+    private QueueInfo? _seen;
 
     /// <exception cref="InvalidOperationException">The host has no session.</exception>
     public QueueReconciler(string name, QueueOptions? options, IServiceProvider services)
@@ -50,6 +55,12 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
         }
 
         _recurring = [.. services.GetKeyedServices<RecurringPublish>(name).Select(one => new RecurringDeclaration(one, session, _logger))];
+        _hasHandler = services.GetKeyedService<SubscriberDeclaration.Handled>(name) is not null;
+        if (services.GetKeyedServices<SubscriberDeclaration.Declared>(name).ToArray() is [_, ..] subscribers)
+        {
+            _subscribers = new(_queues, Array.ConvertAll(subscribers, one => services.GetRequiredKeyedService<QueueReconciler>(one.Queue)));
+        }
+
         var audit = services.GetRequiredService<DeclarationAudit>();
         audit.Declare(QueueOwners.KeyOf(name), needsRecord: options is null);
         if (options is { DeadLetters: [_, ..] letters })
@@ -81,6 +92,13 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
             _ = _run.Value;
             return _opened.Task;
         }
+    }
+
+    /// <summary>Adds the reconciler of a queue, also with the queue's name as its key. The caller adds it as a hosted service.</summary>
+    public static void AddTo(IServiceCollection services, string name, QueueOptions? options)
+    {
+        services.AddKeyedSingleton(name, (provider, _) => new QueueReconciler(name, options, provider));
+        services.AddSingleton(provider => provider.GetRequiredKeyedService<QueueReconciler>(name));
     }
 
     public Task StartAsync(CancellationToken cancellationToken)
@@ -136,13 +154,16 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
                     }
 
                     await (_declaration?.RequireDeadLettersAsync(found.Partitions[0], stop) ?? Task.CompletedTask).ConfigureAwait(false);
+
+                    // Subscribe before the queue is open, so that this host's first publish reaches all its subscribers.
+                    await (_subscribers?.SubscribeAsync(found, stop) ?? Task.CompletedTask).ConfigureAwait(false);
                     Open(found);
                     foreach (var recurring in _recurring)
                     {
                         await recurring.ReconcileAsync(stop).ConfigureAwait(false);
                     }
 
-                    _condition = null;
+                    _condition = await CheckSubscribersAsync(stop).ConfigureAwait(false);
                     races = 0;
                     retry.Reset();
                     await Task.Delay(s_interval, stop).ConfigureAwait(false);
@@ -182,7 +203,7 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
         {
             if (_queue is { Partitions: [var first, ..] } known)
             {
-                var now = await _queues.DescribeAsync(first.Name, stop).ConfigureAwait(false);
+                var now = _seen = await _queues.DescribeAsync(first.Name, stop).ConfigureAwait(false);
                 if (now.Id == first.Id && now.Options == first.Options && !first.Binding.Commands.Session.HasEnded)
                 {
                     return known;
@@ -203,6 +224,27 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
             await (_declaration?.CreateAsync(stop) ?? _queues.OpenPartitionedAsync(_name, 1, default, stop)).ConfigureAwait(false);
             return await _queues.FindPartitionedAsync(_name, stop).ConfigureAwait(false);
         }
+    }
+
+    /// <returns>A warning if subscribers keep messages from a handler, or cannot take the queue's earlier ones; otherwise null.</returns>
+    private async Task<HealthCondition?> CheckSubscribersAsync(CancellationToken stop)
+    {
+        HealthCondition? warning = null;
+        if (_subscribers is not null)
+        {
+            warning = await _subscribers.PassOnAsync(_name, stop).ConfigureAwait(false);
+        }
+        else if (_hasHandler)
+        {
+            warning = SubscriberDeclaration.OfIdleHandler(_name, _seen);
+        }
+
+        if (warning is not null && warning.Message != _condition?.Message)
+        {
+            Warning(_logger, warning.Message, warning.Remedy);
+        }
+
+        return warning;
     }
 
     private void Open(PartitionedQueue queue)
@@ -234,6 +276,9 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
             Open(found);
         }
     }
+
+    [LoggerMessage(3147, LogLevel.Warning, "{Problem}; {Remedy}")]
+    private static partial void Warning(ILogger logger, string problem, string remedy);
 
     [LoggerMessage(3132, LogLevel.Error, "{Reason}")]
     private static partial void NotAsDeclared(ILogger logger, string reason);

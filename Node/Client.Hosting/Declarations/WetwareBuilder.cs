@@ -93,15 +93,14 @@ public sealed class WetwareBuilder(IServiceCollection services)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         QueueFailures.RequireName(name);
-        if (FindProblem(name, options ?? default) is { } problem)
+        if (FindProblem(Services, name, options ?? default) is { } problem)
         {
             throw new WetwareOptionsException($"cannot declare queue '{name}': {problem}");
         }
 
         QueueChoice.AddTo(Services);
         Services.AddSingleton(new QueueChoice.Declared(name, typeof(IMessageQueue<T>), options?.DeadLetters));
-        Services.AddKeyedSingleton(name, (provider, _) => new QueueReconciler(name, options, provider));
-        Services.AddSingleton(provider => provider.GetRequiredKeyedService<QueueReconciler>(name));
+        QueueReconciler.AddTo(Services, name, options);
         Services.AddKeyedSingleton(name, (provider, _) =>
             new DeclaredQueue<T>(provider.GetRequiredKeyedService<QueueReconciler>(name), SerializerOf(provider))
         );
@@ -160,6 +159,16 @@ public sealed class WetwareBuilder(IServiceCollection services)
         return this;
     }
 
+    /// <summary>Why a queue cannot be declared; null if it can.</summary>
+    internal static string? FindProblem(IServiceCollection services, string name, QueueOptions options) =>
+        services.Any(one =>
+            one.ServiceType == typeof(QueueChoice.Declared) && ((QueueChoice.Declared)one.ImplementationInstance!).Name == name
+        )
+            ? "it is declared already; keep the result of AddQueue to add to it"
+        : options.DeadLetters == name ? "the dead-letter queue must be another one"
+        : options is { DeadLetters.Length: > 0, AttemptsMax: 0 } ? "without AttemptsMax, no message becomes a dead letter"
+        : QueueUpdate.Problem(options, options);
+
     private WetwareBuilder Register(JsonRegistrations registration)
     {
         DeclaredJson.AddTo(Services);
@@ -170,12 +179,4 @@ public sealed class WetwareBuilder(IServiceCollection services)
     private void ReviewTypes(string part, params Type[] types) =>
         StartCheck.Add(Services, provider => DeclaredJson.Report(provider, part, DeclaredJson.Of(provider).Review(types)));
 
-    private string? FindProblem(string name, QueueOptions options) =>
-        Services.Any(one =>
-            one.ServiceType == typeof(QueueChoice.Declared) && ((QueueChoice.Declared)one.ImplementationInstance!).Name == name
-        )
-            ? "it is declared already; keep the result of AddQueue to add to it"
-        : options.DeadLetters == name ? "the dead-letter queue must be another one"
-        : options is { DeadLetters.Length: > 0, AttemptsMax: 0 } ? "without AttemptsMax, no message becomes a dead letter"
-        : QueueUpdate.Problem(options, options);
 }

@@ -98,6 +98,11 @@ internal static class Publishing
                 var status = refusal is { } refused
                     ? await binding.Commands.FollowAsync(command, refused, stop).ConfigureAwait(false)
                     : await binding.Commands.ExecuteAsync(command, stop).ConfigureAwait(false);
+                if (status == QueueStatus.QueueMessagesFull && command.CopyReply() is var reply && Subscriptions.IsFull(reply))
+                {
+                    throw await Subscriptions.ExplainFullAsync(binding.Commands, [queue.Name], reply, stop).ConfigureAwait(false);
+                }
+
                 QueueFailures.ThrowUnlessOk(status, queue.Name, queue.Options);
                 return command;
             }

@@ -421,6 +421,12 @@ public sealed class QueueTransaction : IQueueTransaction
         if (reply.Status != QueueStatus.Ok)
         {
             _leases.ForEach(static one => one.Lease.UndoSettling());
+            if (Subscriptions.IsFull(reply))
+            {
+                var sources = _queues.Where((_, i) => _operations[i].Kind == OperationKind.Enqueue).Select(static one => one!.Queue.Name);
+                throw await Subscriptions.ExplainFullAsync(_commands.Current, [.. sources.Distinct()], reply, cancellationToken).ConfigureAwait(false);
+            }
+
             Throw(reply.Status, Math.Min(reply.Failed, _queues.Count - 1));
         }
 

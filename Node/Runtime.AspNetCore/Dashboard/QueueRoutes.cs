@@ -40,6 +40,7 @@ internal static class QueueRoutes
             {
                 queue = Describe(call, info),
                 info.Options,
+                subscribers = Subscriptions.NamesOf(info),
                 placementGroup = info.Id.Group.Value,
                 history = history.Of(info, DateTimeOffset.UtcNow),
                 consumers,

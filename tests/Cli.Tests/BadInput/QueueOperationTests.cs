@@ -37,6 +37,36 @@ public sealed class QueueOperationTests(LiveNode live) : IClassFixture<LiveNode>
     }
 
     [Fact]
+    public async Task A_subscriber_is_shown_gets_what_ww_publishes_and_is_unsubscribed()
+    {
+        var limit = TestContext.Current.CancellationToken;
+        await using var client = await WetwareClient.ConnectAsync([live.Nodes[0].Address], WetwareClientOptions.Default, limit);
+        var queues = client.Session.Queues;
+        var placed = await queues.OpenAsync("placed", default, limit);
+        var mail = await queues.OpenAsync("placed.mail", default, limit);
+        await Subscriptions.AddAsync(
+            queues.Commands.Current,
+            await queues.DescribeAsync(placed.Name, limit),
+            await queues.DescribeAsync(mail.Name, limit),
+            limit
+        );
+
+        Assert.Contains("subscribers   placed.mail", (await RunAsync("queue", "info", "placed")).Succeeded().OutputLines);
+        (await RunAsync("queue", "pub", "placed", "tea")).Succeeded();
+        Assert.Equal(
+            ["queue 'placed.mail' no longer subscribes to 'placed'"],
+            (await RunAsync("queue", "unsubscribe", "placed", "placed.mail")).Succeeded().OutputLines
+        );
+        (await RunAsync("queue", "pub", "placed", "milk")).Succeeded();
+        Assert.Equal((1UL, 1UL), ((await mail.StatsAsync(limit)).Ready, (await placed.StatsAsync(limit)).Ready));
+        Assert.Contains(
+            "has no subscriber 'placed.mail'",
+            Assert.Single((await RunAsync("queue", "unsubscribe", "placed", "placed.mail")).ErrorLines),
+            StringComparison.Ordinal
+        );
+    }
+
+    [Fact]
     public async Task Failed_messages_are_counted_explained_and_dropped_and_their_queue_is_paused()
     {
         var limit = TestContext.Current.CancellationToken;

@@ -52,6 +52,24 @@ public sealed class LeftoverTests : IAsyncDisposable
         await UntilAsync(node, HealthStatus.Healthy);
     }
 
+    [Fact]
+    public async Task A_subscriber_that_no_build_declares_is_reported_until_it_is_unsubscribed()
+    {
+        var node = await _copies.StartReadyAsync(static wetware => wetware.AddQueue<int>("placed").AddSubscriber("mail", static _ => { }));
+        var old = await _copies.StartReadyAsync(static wetware => wetware.AddQueue<int>("placed").AddSubscriber("fax", static _ => { }));
+        Assert.Null(await WatchAsync(node, seconds: 100));
+
+        await _copies.StopAsync(old);
+        Assert.Equal("queue 'placed.fax' still subscribes to 'placed', but no running build declares it", await WatchAsync(node, seconds: 200));
+        Assert.Contains(
+            _copies.Node.Conditions,
+            static condition => condition.Remedy.Contains("'ww queue unsubscribe placed placed.fax'", StringComparison.Ordinal)
+        );
+        await Client.Subscriptions.RemoveAsync(await _copies.Queues.FindPartitionedAsync("placed", Stop), "placed.fax", Stop);
+        await UntilAsync(node, HealthStatus.Healthy);
+        Assert.Equal(["placed.mail"], Client.Subscriptions.NamesOf(await _copies.Queues.DescribeAsync("placed", Stop)));
+    }
+
     /// <summary>Returns the first warning of a host, which must stay ready; null if there is none for this long.</summary>
     private static async Task<string?> WatchAsync(IHost host, int seconds)
     {

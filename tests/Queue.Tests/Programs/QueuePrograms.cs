@@ -9,7 +9,8 @@ namespace Wetware.Queue.Tests.Programs;
 /// <summary>Mostly valid programs of clients, over four queues of different kinds.</summary>
 /// <param name="model">Creates the model.</param>
 /// <param name="level">The cluster level.</param>
-internal sealed class QueuePrograms(Func<Model> model, int level = 1) : ModelMachine<ReplicaPair, QueueWorld>
+/// <param name="subscribes">Whether queues subscribe to each other.</param>
+internal sealed class QueuePrograms(Func<Model> model, int level = 1, bool subscribes = false) : ModelMachine<ReplicaPair, QueueWorld>
 {
     private const uint Keyed = 2;
 
@@ -136,6 +137,16 @@ internal sealed class QueuePrograms(Func<Model> model, int level = 1) : ModelMac
         )
         select request;
 
+    private static readonly Gen<Request> s_subscription =
+        from queue in s_queue
+        from subscriber in s_queue
+        from request in Gen.Elements<Request>(
+            new Subscribe(queue, subscriber, Ends: false),
+            new Subscribe(queue, subscriber, Ends: true),
+            new Plain(QueueCommand.PassOn(new(queue)))
+        )
+        select request;
+
     private static readonly Gen<int> s_pause = Gen.Frequency(
         (10, Gen.Choose(1, 50)),
         (5, Gen.Choose(50, 2_000)),
@@ -178,7 +189,7 @@ internal sealed class QueuePrograms(Func<Model> model, int level = 1) : ModelMac
         Gen.Frequency(
             (
                 40,
-                from request in Gen.Frequency((12, s_request), (1, s_administration))
+                from request in Gen.Frequency((12, s_request), (1, s_administration), (subscribes ? 3 : 0, s_subscription))
                 from session in Gen.Frequency((6, Gen.Constant(0)), (4, Gen.Choose(0, world.Sessions.Count)))
                 select (Operation<ReplicaPair, QueueWorld>)new Send(request, session)
             ),

@@ -23,6 +23,7 @@ internal sealed record Plain(QueueCommand Asked) : Request
         {
             CommandKind.CreateQueue => $"create queue {Asked.Name}" + (Asked.Options.Dedupe ? " with keys" : ""),
             CommandKind.Pause => $"{(Asked.IsPaused ? "pause" : "resume")} queue {Asked.Queue}",
+            CommandKind.PassOn => $"pass on the messages of queue {Asked.Queue}",
             CommandKind.DeleteQueue => $"delete queue {Asked.Queue}",
             CommandKind.Purge => $"purge queue {Asked.Queue} below {Asked.Below}",
             _ => $"{Asked.Kind}",
@@ -87,6 +88,17 @@ internal sealed record Redrive(uint Queue, int Count, bool IsToSource) : Request
         var source = (uint?)queues.FirstOrDefault(queue => queue.Name == name)?.Number ?? Queue;
         ulong[] offsets = [.. from?.Messages.Select(m => m.Offset).TakeLast(Count) ?? []];
         return QueueCommand.Redrive(new((uint)(from?.Number ?? 1)), new(source), [.. offsets, .. offsets.Take(1)]);
+    }
+}
+
+internal sealed record Subscribe(uint Queue, uint Subscriber, bool Ends) : Request
+{
+    public override bool Makes(QueueWorld world) => world.Model.Queues.Any(queue => queue.Number == Subscriber);
+
+    public override QueueCommand Command(QueueWorld world)
+    {
+        var name = world.Model.Queues.Single(queue => queue.Number == Subscriber).Name;
+        return Ends ? QueueCommand.Unsubscribe(new(Queue), name) : QueueCommand.Subscribe(new(Queue), new(name, new(Subscriber)));
     }
 }
 

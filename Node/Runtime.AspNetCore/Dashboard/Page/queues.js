@@ -95,6 +95,11 @@ function consumerCard(consumers) {
   );
 }
 
+function subscriberCard(names) {
+  const links = names.flatMap((name, i) => [i > 0 && ", ", link(name, "queue", { name })]);
+  return card("Subscribers", h("p", {}, "Each new message goes to these queues, and is not stored here: ", links));
+}
+
 function charts(history) {
   const rate = (name, tone, counter) => ({ name, tone, points: ratePoints(history, counter) });
   const level = (name, tone, gauge) => ({ name, tone, points: history.map((sample) => [sample.time, sample[gauge]]) });
@@ -153,6 +158,7 @@ export const queue = {
     return [
       actions(pause(data.queue), resume(data.queue), retry(data.queue)),
       paused && notice("Paused: the queue accepts messages, and delivers none. No attempt is spent.", "warn"),
+      data.subscribers.length > 0 && subscriberCard(data.subscribers),
       tiles(
         tile("Depth", number(stats.open), `${number(stats.ready)} ready, ${number(stats.leased)} leased, ${number(stats.delayed + stats.waiting)} waiting`),
         tile("Oldest message", stats.oldest ? age : "None", `${bytes(stats.bytes)} in the queue`),

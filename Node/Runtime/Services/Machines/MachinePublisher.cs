@@ -68,6 +68,11 @@ internal sealed class MachinePublisher(IGroupRouter groups, IQueueCommands comma
                 return;
             }
 
+            if (queues.Values.Select(queue => Subscriptions.TryExplainFull(queue, reply)).FirstOrDefault(static one => one is not null) is { } full)
+            {
+                throw full;
+            }
+
             QueueFailures.ThrowUnlessOk(reply.Status, string.Join("', '", queues.Keys));
         }
 

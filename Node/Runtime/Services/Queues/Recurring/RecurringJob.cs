@@ -166,9 +166,18 @@ internal sealed class RecurringJob : IAsyncDisposable
     private async Task RequireQuotaAsync(PartitionedQueue queue, long? quota, CancellationToken limit)
     {
         var bytes = 0L;
+        var subscribers = new HashSet<string>(StringComparer.Ordinal);
         foreach (var partition in quota is null ? [] : queue.Partitions)
         {
-            bytes += Quotas.TenantMeter.BytesOf((await _queues.DescribeAsync(partition.Name, limit).ConfigureAwait(false)).Stats);
+            var info = await _queues.DescribeAsync(partition.Name, limit).ConfigureAwait(false);
+            bytes += Quotas.TenantMeter.BytesOf(info.Stats);
+            subscribers.UnionWith(Subscriptions.NamesOf(info));
+        }
+
+        if (subscribers.Count > 0)
+        {
+            var all = await _queues.ListAvailableAsync(limit).ConfigureAwait(false);
+            bytes += all.Queues.Where(one => subscribers.Contains(one.Name)).Sum(static one => Quotas.TenantMeter.BytesOf(one.Stats));
         }
 
         if (bytes >= quota)
