@@ -117,7 +117,9 @@ internal static class FailureQueries
     /// <summary>Whether a message group has an open message in a queue, or in the inlet of one of its subscribers.</summary>
     private static bool IsOpen(QueueState state, LiveQueue queue, ulong group) =>
         queue.Groups.LeaderOf(group) != 0
-        || Array.Exists(queue.Subscribers, subscription => subscription.InletIn(state.Queues) is { } inlet && inlet.Groups.LeaderOf(group) != 0);
+        || Array.Exists(queue.Subscribers, subscription =>
+            subscription.InletIn(state.Queues) is { } inlet && inlet.Groups.LeaderOf(group) != 0
+        );
 
     /// <returns>Null if the index is unknown or lacks a dead message, such as one that died at cluster level 1, which had no records.</returns>
     private static RecordSet? Choose(LiveQueue queue, ScanIndex index, ReadOnlySpan<byte> source) =>

@@ -81,7 +81,11 @@ internal sealed class SubscriptionHandler(QueueState state, ReplyWriter reply)
         var moved = 0U;
         var bytes = 0L;
         var next = Retention.FirstVisible(state, source);
-        for (var seen = 0; inlets.Count > 0 && seen < QueueLimits.PurgeCountMax && source.Index.FindFrom(next) is not 0 and var slot; seen++)
+        for (
+            var seen = 0;
+            inlets.Count > 0 && seen < QueueLimits.PurgeCountMax && source.Index.FindFrom(next) is not 0 and var slot;
+            seen++
+        )
         {
             next = state.Messages.OffsetOf(slot) + 1;
             if (!CanPass(slot))

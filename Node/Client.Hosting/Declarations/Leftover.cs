@@ -26,7 +26,9 @@ internal sealed record Leftover(string Key, HealthCondition Condition, long Acke
                 from subscriber in source.Subscribers
                 select (Source: WholeName(source.Name), Subscriber: WholeName(subscriber.Name))
             ).ToLookup(static pair => pair.Subscriber, static pair => pair.Source, StringComparer.Ordinal);
-            foreach (var queue in queues.Where(static one => one.IsAvailable).GroupBy(static one => WholeName(one.Name), StringComparer.Ordinal))
+            foreach (
+                var queue in queues.Where(static one => one.IsAvailable).GroupBy(static one => WholeName(one.Name), StringComparer.Ordinal)
+            )
             {
                 var messages = queue.Sum(static one => (long)(one.Stats.Open + one.DeadLetterCount));
                 var acked = queue.Sum(static one => (long)one.Stats.Acked);

@@ -20,7 +20,8 @@ internal sealed class SubscriberDeclaration(QueueClient queues, QueueReconciler[
             return null;
         }
 
-        var message = $"the handler of queue '{name}' gets no new messages, because they go to its subscribers, such as '{subscriber.Name}'";
+        var message =
+            $"the handler of queue '{name}' gets no new messages, because they go to its subscribers, such as '{subscriber.Name}'";
         return Warning(name, message, "declare the handler with AddSubscriber");
     }
 

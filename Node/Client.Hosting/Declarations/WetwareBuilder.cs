@@ -178,5 +178,4 @@ public sealed class WetwareBuilder(IServiceCollection services)
 
     private void ReviewTypes(string part, params Type[] types) =>
         StartCheck.Add(Services, provider => DeclaredJson.Report(provider, part, DeclaredJson.Of(provider).Review(types)));
-
 }

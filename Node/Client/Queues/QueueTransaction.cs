@@ -424,7 +424,9 @@ public sealed class QueueTransaction : IQueueTransaction
             if (Subscriptions.IsFull(reply))
             {
                 var sources = _queues.Where((_, i) => _operations[i].Kind == OperationKind.Enqueue).Select(static one => one!.Queue.Name);
-                throw await Subscriptions.ExplainFullAsync(_commands.Current, [.. sources.Distinct()], reply, cancellationToken).ConfigureAwait(false);
+                throw await Subscriptions
+                    .ExplainFullAsync(_commands.Current, [.. sources.Distinct()], reply, cancellationToken)
+                    .ConfigureAwait(false);
             }
 
             Throw(reply.Status, Math.Min(reply.Failed, _queues.Count - 1));

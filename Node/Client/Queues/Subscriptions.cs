@@ -45,7 +45,10 @@ internal static class Subscriptions
         var status = (await commands.ExecuteAsync(command, stop).ConfigureAwait(false)).Status;
         if (status == QueueStatus.Full)
         {
-            throw Refused(FailureReason.Exhausted, $"a queue can have {QueueLimits.SubscribersMax} subscribers; see 'ww queue unsubscribe'");
+            throw Refused(
+                FailureReason.Exhausted,
+                $"a queue can have {QueueLimits.SubscribersMax} subscribers; see 'ww queue unsubscribe'"
+            );
         }
 
         QueueFailures.ThrowUnlessOk(status, source.Name);
@@ -63,7 +66,9 @@ internal static class Subscriptions
         {
             var commands = partition.Binding.Commands;
             var info = await commands.DescribeAsync(partition.Name, stop).ConfigureAwait(false);
-            foreach (var known in info.Subscribers.Where(known => known.Name == subscriber || PartitionNames.QueueOf(known.Name) == subscriber))
+            foreach (
+                var known in info.Subscribers.Where(known => known.Name == subscriber || PartitionNames.QueueOf(known.Name) == subscriber)
+            )
             {
                 var reply = await commands.ExecuteAsync(QueueCommand.Unsubscribe(info.Id, known.Name), stop).ConfigureAwait(false);
                 QueueFailures.ThrowUnlessOk(reply.Status, partition.Name);

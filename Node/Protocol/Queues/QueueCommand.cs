@@ -215,7 +215,11 @@ public sealed record QueueCommand
     internal static QueueCommand Subscribe(QueueId queue, Subscriber subscriber) =>
         new(CommandKind.Subscribe) { Queue = queue, Subscriber = subscriber };
 
-    internal static QueueCommand Unsubscribe(QueueId queue, string subscriber) => Subscribe(queue, new(subscriber, default)) with { Ends = true };
+    internal static QueueCommand Unsubscribe(QueueId queue, string subscriber) =>
+        Subscribe(queue, new(subscriber, default)) with
+        {
+            Ends = true,
+        };
 
     /// <summary>Moves some of the messages that a queue has stored to its subscribers. The reply counts them as purged.</summary>
     internal static QueueCommand PassOn(QueueId queue) => new(CommandKind.PassOn) { Queue = queue };

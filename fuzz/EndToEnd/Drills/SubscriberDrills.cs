@@ -51,7 +51,9 @@ internal static class SubscriberDrills
         await PublishAsync(source, published++);
         foreach (var name in new[] { Near, Far, Moved })
         {
-            await Expect.PassesAsync(20, async () => Expect.InOrder(Enumerable.Sequence(0L, published - 1, 1), await ReadAsync(queues, name)));
+            await Expect.PassesAsync(20, async () =>
+                Expect.InOrder(Enumerable.Sequence(0L, published - 1, 1), await ReadAsync(queues, name))
+            );
         }
 
         // A deleted subscriber of another group loses its subscription at the next publish.
@@ -84,7 +86,20 @@ internal static class SubscriberDrills
 
     private static async Task FaultAsync(Drill drill)
     {
-        string[][] splits = drill.Pick<string[][]>([[Moved], [Source]], [[Source], [Moved]], [[Source, Moved], [Moved]]);
+        string[][] splits = drill.Pick<string[][]>(
+            [
+                [Moved],
+                [Source],
+            ],
+            [
+                [Source],
+                [Moved],
+            ],
+            [
+                [Source, Moved],
+                [Moved],
+            ]
+        );
         foreach (var moving in splits)
         {
             await Task.Delay(drill.Pick(100, 1_000));
@@ -108,7 +123,12 @@ internal static class SubscriberDrills
     {
         foreach (var name in names)
         {
-            await Subscriptions.AddAsync(queues.Commands.Current, await queues.DescribeAsync(Source), await queues.DescribeAsync(name), default);
+            await Subscriptions.AddAsync(
+                queues.Commands.Current,
+                await queues.DescribeAsync(Source),
+                await queues.DescribeAsync(name),
+                default
+            );
         }
     }
 
@@ -135,7 +155,10 @@ internal static class SubscriberDrills
             var number = BitConverter.ToInt64(message.Payload.Span);
             Expect.Equal(number % 3, message.Priority);
             Expect.Equal(number % 5 == 1, message.State == Protocol.Queues.MessageState.Delayed);
-            Expect.Equal(number % 5 == 2 && numbers.Exists(static earlier => earlier % 5 == 2), message.State == Protocol.Queues.MessageState.Waiting);
+            Expect.Equal(
+                number % 5 == 2 && numbers.Exists(static earlier => earlier % 5 == 2),
+                message.State == Protocol.Queues.MessageState.Waiting
+            );
             Expect.Equal(number % 2 == 1, QueueFailures.Headers(message.Headers).ContainsKey("odd"));
             numbers.Add(number);
         }

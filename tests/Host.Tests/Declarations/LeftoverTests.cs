@@ -60,10 +60,12 @@ public sealed class LeftoverTests : IAsyncDisposable
         Assert.Null(await WatchAsync(node, seconds: 100));
 
         await _copies.StopAsync(old);
-        Assert.Equal("queue 'placed.fax' still subscribes to 'placed', but no running build declares it", await WatchAsync(node, seconds: 200));
-        Assert.Contains(
-            _copies.Node.Conditions,
-            static condition => condition.Remedy.Contains("'ww queue unsubscribe placed placed.fax'", StringComparison.Ordinal)
+        Assert.Equal(
+            "queue 'placed.fax' still subscribes to 'placed', but no running build declares it",
+            await WatchAsync(node, seconds: 200)
+        );
+        Assert.Contains(_copies.Node.Conditions, static condition =>
+            condition.Remedy.Contains("'ww queue unsubscribe placed placed.fax'", StringComparison.Ordinal)
         );
         await Client.Subscriptions.RemoveAsync(await _copies.Queues.FindPartitionedAsync("placed", Stop), "placed.fax", Stop);
         await UntilAsync(node, HealthStatus.Healthy);

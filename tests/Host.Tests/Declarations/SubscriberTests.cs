@@ -75,6 +75,16 @@ public sealed class SubscriberTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task The_delayed_message_of_a_machine_reaches_the_subscribers()
+    {
+        var host = await StartAsync(static wetware =>
+            wetware.AddMachine<Warehouse>("warehouse").AddQueue<Parcel>("inspections").AddSubscriber("customs", static _ => { })
+        );
+        await host.Services.GetRequiredService<IRemoteMachine<Parcel, string, int>>().ExecuteAsync(new("tea"), Stop);
+        await Eventually.TrueAsync(async () => (await _copies.Queues.DescribeAsync("inspections.customs", Stop)).Stats.Delayed == 1);
+    }
+
+    [Fact]
     public async Task A_full_subscriber_is_named_and_no_subscriber_gets_the_message()
     {
         await StartAsync(static wetware =>
@@ -111,7 +121,9 @@ public sealed class SubscriberTests : IAsyncDisposable
     {
         var publisher = await StartAsync(static wetware => wetware.AddQueue<OrderPlaced>(Placed));
         await publisher.Services.GetRequiredService<IMessageQueue<OrderPlaced>>().PublishAsync(new(1), default, Stop);
-        await StartAsync(static wetware => wetware.AddQueue<OrderPlaced>(Placed).AddSubscriber<SendMail>("mail").AddSubscriber<Bill>("billing"));
+        await StartAsync(static wetware =>
+            wetware.AddQueue<OrderPlaced>(Placed).AddSubscriber<SendMail>("mail").AddSubscriber<Bill>("billing")
+        );
 
         await HandlesAsync("billing 1", "mail 1");
         Assert.Equal(0UL, (await _copies.Queues.DescribeAsync(Placed, Stop)).Stats.Open);
@@ -122,7 +134,9 @@ public sealed class SubscriberTests : IAsyncDisposable
     public async Task Earlier_messages_that_do_not_fit_are_a_warning_until_there_is_room()
     {
         var publisher = await StartAsync(static wetware => wetware.AddQueue<OrderPlaced>(Placed));
-        await publisher.Services.GetRequiredService<IMessageQueue<OrderPlaced>>().PublishBatchAsync([new(1), new(2)], default, default, Stop);
+        await publisher
+            .Services.GetRequiredService<IMessageQueue<OrderPlaced>>()
+            .PublishBatchAsync([new(1), new(2)], default, default, Stop);
         var host = await _copies.StartAsync(static wetware =>
             wetware.AddQueue<OrderPlaced>(Placed).AddSubscriber("small", static _ => { }, new(MessagesMax: 1))
         );
@@ -153,7 +167,9 @@ public sealed class SubscriberTests : IAsyncDisposable
         var host = await StartAsync(static wetware => wetware.AddQueue<OrderPlaced>(Placed).AddSubscriber<SendMail>("mail"));
         for (var id = 10; id < 40; id++)
         {
-            await host.Services.GetRequiredService<IMessageQueue<OrderPlaced>>().PublishAsync(new(id), new() { Group = $"{id % 10}" }, Stop);
+            await host
+                .Services.GetRequiredService<IMessageQueue<OrderPlaced>>()
+                .PublishAsync(new(id), new() { Group = $"{id % 10}" }, Stop);
         }
 
         await HandlesAsync([.. Enumerable.Range(10, 30).Select(static id => $"mail {id}")]);
@@ -178,7 +194,9 @@ public sealed class SubscriberTests : IAsyncDisposable
         Refuses("a handler of its own would get no message", static queue => queue.AddSubscriber<Bill>("billing").AddHandler<SendMail>());
         Refuses("declared already", static queue => queue.AddSubscriber<Bill>("a").AddSubscriber<SendMail>("a"));
         Refuses("copies have no key", static queue => queue.AddSubscriber<Bill>("a", null, new(Dedupe: true)));
-        Refuses("to all subscribers again", static queue => queue.AddSubscriber<Bill>("a", null, new(AttemptsMax: 1) { DeadLetters = Placed }));
+        Refuses("to all subscribers again", static queue =>
+            queue.AddSubscriber<Bill>("a", null, new(AttemptsMax: 1) { DeadLetters = Placed })
+        );
         Refuses("without AttemptsMax", static queue => queue.AddSubscriber<Bill>("a", null, new() { DeadLetters = "failed" }));
         Refuses("name of a queue", static queue => queue.AddSubscriber<Bill>(new string('a', 250)));
         Refuses("cannot have subscribers", static queue => queue.AddSubscriber("a", static own => own.AddSubscriber<Bill>("b")));

@@ -68,7 +68,10 @@ internal sealed class MachinePublisher(IGroupRouter groups, IQueueCommands comma
                 return;
             }
 
-            if (queues.Values.Select(queue => Subscriptions.TryExplainFull(queue, reply)).FirstOrDefault(static one => one is not null) is { } full)
+            if (
+                queues.Values.Select(queue => Subscriptions.TryExplainFull(queue, reply)).FirstOrDefault(static one => one is not null) is
+                { } full
+            )
             {
                 throw full;
             }

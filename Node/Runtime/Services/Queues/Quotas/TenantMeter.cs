@@ -121,7 +121,11 @@ internal sealed class TenantMeter(
                         )
                     ),
                 ],
-                [.. answer.Queues.Where(queue => !inlets.Contains(queue.Id.Value)).SelectMany(queue => Outbox.Among(group, [queue]).Select(outbox => (outbox.Target, BytesOf(queue.Stats))))]
+                [
+                    .. answer
+                        .Queues.Where(queue => !inlets.Contains(queue.Id.Value))
+                        .SelectMany(queue => Outbox.Among(group, [queue]).Select(outbox => (outbox.Target, BytesOf(queue.Stats)))),
+                ]
             );
         }
         catch (Exception failure) when (failure is WetwareException or OperationCanceledException)

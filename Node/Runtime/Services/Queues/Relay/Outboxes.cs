@@ -120,7 +120,10 @@ internal sealed class Outboxes(IGroupRouter queues, ILogger logger)
         // Name the outbox after the queue's original group, so that a moved queue keeps its outbox and the messages stay in order.
         var moves = (await QueueMove.ListAsync(queues, stop).ConfigureAwait(false)).OrderByDescending(static move => move.To.Group);
         var origin = moves.Aggregate(target, static (queue, move) => move.To == queue ? move.From : queue);
-        var create = QueueCodec.ForAccount(GroupCalls.Encode(QueueCommand.CreateQueue(Outbox.NameFor(origin), OutboxQueues.Options)), account);
+        var create = QueueCodec.ForAccount(
+            GroupCalls.Encode(QueueCommand.CreateQueue(Outbox.NameFor(origin), OutboxQueues.Options)),
+            account
+        );
         var reply = await queues.ExecuteAsync(group, create, stop).ConfigureAwait(false);
         if (reply.Status != QueueStatus.Ok)
         {
