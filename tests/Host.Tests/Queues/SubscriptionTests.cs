@@ -10,6 +10,8 @@ public sealed class SubscriptionTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("ww-subscriptions-").FullName;
 
+    private static CancellationToken Limit => TestContext.Current.CancellationToken;
+
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
