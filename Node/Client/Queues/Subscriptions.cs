@@ -134,7 +134,13 @@ internal static class Subscriptions
     /// <summary>Returns null unless the reply names a full subscriber of this queue.</summary>
     public static WetwareException? TryExplainFull(QueueInfo source, QueueReply reply)
     {
-        if (!IsFull(reply) || Array.Find(source.Subscribers, known => known.Inlet == reply.Failed) is not { } full)
+        if (
+            !IsFull(reply)
+            || Array.Find(source.Subscribers, known =>
+                known.Inlet > 0 && known.Inlet % QueueLimits.QueuesMax == reply.Failed % QueueLimits.QueuesMax
+            )
+                is not { } full
+        )
         {
             return null;
         }

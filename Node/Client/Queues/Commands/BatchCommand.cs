@@ -131,7 +131,9 @@ internal sealed class BatchCommand : PendingCommand<QueueStatus>
                 throw new DecodeException("a refusal in the reply is not that of one command");
             }
 
-            refused.Refuse((QueueStatus)outcome.Status, (int)outcome.Offset, clock);
+            // Such a kind names the inlet of a full subscriber.
+            var failed = (int)outcome.Kind >= QueueLimits.QueuesMax ? (int)outcome.Kind : (int)outcome.Offset;
+            refused.Refuse((QueueStatus)outcome.Status, failed, clock);
         }
     }
 }

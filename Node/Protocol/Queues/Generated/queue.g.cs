@@ -2399,7 +2399,8 @@ internal static class Subscriber
 
         /// <summary>
         /// In an answer: the queue of the source's group that takes the copies; 0 if there is none yet. If that queue has no room for a
-        /// command, the status is `queueMessagesFull`, and `failed` is this number.
+        /// command, the status is `queueMessagesFull`, and `failed` is this number. In a batch, the `kind` of the outcome is
+        /// instead 1,024 plus this number modulo 1,024.
         /// </summary>
         public uint Inlet => _raw.GetUInt32(2);
 
@@ -2464,7 +2465,8 @@ internal static class Subscriber
 
         /// <summary>
         /// In an answer: the queue of the source's group that takes the copies; 0 if there is none yet. If that queue has no room for a
-        /// command, the status is `queueMessagesFull`, and `failed` is this number.
+        /// command, the status is `queueMessagesFull`, and `failed` is this number. In a batch, the `kind` of the outcome is
+        /// instead 1,024 plus this number modulo 1,024.
         /// </summary>
         public uint Inlet
         {
