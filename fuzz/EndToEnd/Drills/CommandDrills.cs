@@ -66,7 +66,7 @@ internal static class CommandDrills
         await drill.Session.Upgrade.FinalizeAsync();
         await queue.PublishBatchAsync([new byte[1], new byte[2]]);
         var held = await queue.ConsumeAsync(new() { Prefetch = 2 }).Take(2).ToArrayAsync();
-        Expect.That(await held[0].FailAttemptAsync("dead", new IOException(), delay: default, isFinal: false));
+        Expect.That(await held[0].FailAttemptAsync("dead", new IOException(), delay: default));
 
         var leader = drill.Leader;
         var pausing = drill.Session.Queues.PauseAsync(Name);
@@ -74,7 +74,7 @@ internal static class CommandDrills
         leader.Host.Kill();
         leader.Host.Start();
         await pausing;
-        Expect.That(!await held[1].FailAttemptAsync("spared", new FormatException(), delay: default, isFinal: false));
+        Expect.That(!await held[1].FailAttemptAsync("spared", new FormatException(), delay: default));
         await queue.PublishAsync(new byte[3]);
         await drill.SettleAsync();
         foreach (var node in drill.Nodes)
