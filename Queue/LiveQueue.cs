@@ -65,6 +65,9 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     /// <summary>Whether an operator has paused it. Invariant: a paused queue has no lanes, whose pause is another one.</summary>
     public bool IsPaused;
 
+    /// <summary>Its recent starts. Invariant: it is null unless the options limit the rate.</summary>
+    public RateLimiter? Rate = options.RateMax == 0 ? null : new(options.RateMax, options.RatePeriodMilliseconds);
+
     /// <summary>
     /// The queue's lanes (sub-queues with their own rate limits), which take the place of <see cref="Line"/> and <see cref="Groups"/>; null
     /// if it has none.
@@ -166,8 +169,22 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     /// <summary>The number of messages that can be leased now. Each lane counts as one at most.</summary>
     private ulong Offered => Lanes is null ? Ready : (ulong)Lanes.DueCount;
 
-    /// <summary>The number of messages that a consumer can get now.</summary>
-    public ulong Leasable => IsPaused ? 0 : Offered;
+    /// <summary>The number of further leases that the pause and the limit on concurrency allow.</summary>
+    private ulong FreePlaces
+    {
+        get
+        {
+            if (IsPaused)
+            {
+                return 0;
+            }
+
+            return Options.ConcurrencyMax == 0 ? ulong.MaxValue : Options.ConcurrencyMax - Math.Min(Leased, Options.ConcurrencyMax);
+        }
+    }
+
+    /// <summary>When the rate limit allows the next start, if nothing else keeps a ready message back; otherwise 0.</summary>
+    public ulong NextStart => IsServing && Ready > 0 && FreePlaces > 0 ? Rate?.OpensAt ?? 0 : 0;
 
     private ulong Packed => Backlog?.Count ?? 0;
 
@@ -201,6 +218,12 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
             Bytes = Bytes + (Backlog?.Bytes ?? 0),
             Oldest = Live == 0 || Timeline.Spans.Count == 0 ? 0 : Timeline.Spans[0].First,
         };
+
+    /// <summary>The number of leases that the pause and the limits allow at a time.</summary>
+    public ulong Allowance(ulong clock) => Math.Min(FreePlaces, Rate?.Allowance(clock) ?? ulong.MaxValue);
+
+    /// <summary>The number of messages that a consumer can get at a time.</summary>
+    public ulong Leasable(ulong clock) => Math.Min(Offered, Allowance(clock));
 
     public ref ulong CountOf(MessageState state)
     {
@@ -280,6 +303,12 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     private ulong HashOfRetention()
     {
         var hash = StateHash.Mix(StateHash.Of(DeadLetters), Options.BytesMax);
+        if (Options.HasLeaseLimits)
+        {
+            hash = StateHash.Mix(hash ^ Options.ConcurrencyMax, ((ulong)Options.RateMax << 32) | Options.RatePeriodMilliseconds);
+            hash = StateHash.Mix(hash, Rate?.Hash ?? 0);
+        }
+
         hash = StateHash.Mix(hash ^ Options.RetentionMilliseconds, Options.DropsOldest ? 1UL : 0);
         return StateHash.Mix(hash ^ Options.DedupeMilliseconds, Timeline.Hash);
     }

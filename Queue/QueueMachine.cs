@@ -162,9 +162,9 @@ public sealed class QueueMachine : IDisposable
     public ulong Revision => _state.Keys.Revision;
 
     /// <summary>
-    /// When the next lease or delay ends, or the next message or key expires, in Unix milliseconds; 0 if there is none. It takes effect
-    /// with the first command at or after this time. From cluster level 2 on, a command does a limited amount of this work. While some is
-    /// overdue, this time is not after <see cref="Clock"/>, and each <see cref="QueueCommand.Tick"/> does more.
+    /// When the next lease, delay or wait for a rate limit ends, or the next message or key expires, in Unix milliseconds; 0 if there is
+    /// none. It takes effect with the first command at or after this time. From cluster level 2 on, a command does a limited amount of this
+    /// work. While some is overdue, this time is not after <see cref="Clock"/>, and each <see cref="QueueCommand.Tick"/> does more.
     /// </summary>
     public ulong NextDue => Retention.NextDue(_state);
 
@@ -380,7 +380,7 @@ public sealed class QueueMachine : IDisposable
     public QueueStats? Stats(QueueId queue) => _state.Queues.Find(queue)?.Stats;
 
     /// <summary>The number of messages that a consumer can get now, or null if the queue does not exist.</summary>
-    internal ulong? CountLeasable(QueueId queue) => _state.Queues.Find(queue)?.Leasable;
+    internal ulong? CountLeasable(QueueId queue) => _state.Queues.Find(queue)?.Leasable(Clock);
 
     /// <summary>
     /// Whether the lane (rate-limited sub-queue) that is served next has no leased message. True for a queue without lanes.

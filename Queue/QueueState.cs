@@ -157,6 +157,15 @@ internal sealed class QueueState : IDisposable
     public void SetClock(ulong milliseconds)
     {
         Invariant.Check(milliseconds >= Clock && milliseconds <= QueueLimits.TimeMillisecondsMax);
+        foreach (var queue in Queues.RateLimited)
+        {
+            // The queue counts as changed when its wait ends, so that its consumers are woken.
+            if (queue.NextStart > Clock && queue.NextStart <= milliseconds)
+            {
+                Dirty.Add(queue);
+            }
+        }
+
         Clock = milliseconds;
     }
 
@@ -255,6 +264,16 @@ internal sealed class QueueState : IDisposable
         Invariant.Check(options is { Lanes: null, IsPacked: false } && options.Dedupe == queue.Options.Dedupe);
         (queue.Options, queue.DeadLetters) = (options, System.Text.Encoding.UTF8.GetBytes(options.DeadLetters));
         queue.Keys?.Milliseconds = options.DedupeMilliseconds;
+        if (options.RateMax == 0)
+        {
+            queue.Rate = null;
+        }
+        else
+        {
+            queue.Rate ??= new(options.RateMax, options.RatePeriodMilliseconds);
+            queue.Rate.Change(options);
+        }
+
         Queues.Reclassify();
         Dirty.Add(queue);
     }

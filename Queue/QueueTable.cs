@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
 
@@ -12,6 +13,7 @@ internal sealed class QueueTable
     private readonly LiveQueue?[] _places = new LiveQueue?[QueueLimits.QueuesMax];
     private readonly List<LiveQueue> _all = [];
     private readonly List<LiveQueue> _retaining = [];
+    private readonly List<LiveQueue> _rateLimited = [];
 
     /// <summary>The queues in the order of their numbers.</summary>
     public IReadOnlyList<LiveQueue> All => _all;
@@ -20,6 +22,9 @@ internal sealed class QueueTable
     /// The queues that remove messages or dedupe keys by themselves because of their retention options, in the order of their numbers.
     /// </summary>
     public IReadOnlyList<LiveQueue> Retaining => _retaining;
+
+    /// <summary>The queues with a rate limit, in the order of their numbers.</summary>
+    public ReadOnlySpan<LiveQueue> RateLimited => CollectionsMarshal.AsSpan(_rateLimited);
 
     /// <summary>The highest queue number that has been used or skipped; 0 if there is none. Numbers start at 1.</summary>
     public int LastNumber { get; private set; }
@@ -86,6 +91,11 @@ internal sealed class QueueTable
             _retaining.Add(queue);
         }
 
+        if (queue.Rate is not null)
+        {
+            _rateLimited.Add(queue);
+        }
+
         LastNumber = queue.Number;
     }
 
@@ -94,6 +104,8 @@ internal sealed class QueueTable
     {
         _retaining.Clear();
         _retaining.AddRange(_all.Where(static queue => queue.IsRetaining));
+        _rateLimited.Clear();
+        _rateLimited.AddRange(_all.Where(static queue => queue.Rate is not null));
     }
 
     public void Remove(LiveQueue queue)
@@ -103,6 +115,7 @@ internal sealed class QueueTable
         place = null;
         _all.Remove(queue);
         _retaining.Remove(queue);
+        _rateLimited.Remove(queue);
     }
 
     /// <summary>Raises the last used number, when a snapshot is loaded or numbers are skipped.</summary>

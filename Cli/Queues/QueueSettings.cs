@@ -46,6 +46,21 @@ internal sealed class QueueSettings
 
     private readonly Option<TimeSpan> _retention = Durations.Limit("--retention", "Remove messages after this time, whatever their state.");
 
+    private readonly Option<ulong> _concurrency = Limit(
+        "--concurrency",
+        "Lease at most this many messages at the same time, to all consumers together. [default: no limit]"
+    );
+
+    private readonly Option<ulong> _rate = Limit(
+        "--rate",
+        "Start at most this many leases in a period, for all consumers together. [default: no limit]"
+    );
+
+    private readonly Option<TimeSpan> _ratePeriod = Durations.Limit(
+        "--rate-period",
+        "The period of --rate. A new rate limit has one of a second."
+    );
+
     private readonly Option<bool> _noDeadLetters = new("--no-dead-letters") { Description = "Leave dead messages in this queue." };
 
     /// <summary>Adds the options to a command.</summary>
@@ -53,7 +68,20 @@ internal sealed class QueueSettings
     /// <param name="isUpdate">Whether it changes an existing queue.</param>
     public QueueSettings(Command command, bool isUpdate = false)
     {
-        Option[] shared = [_dedupeFor, _attempts, _deadLetters, _accepted, _messages, _bytes, _dropOldest, _retention];
+        Option[] shared =
+        [
+            _dedupeFor,
+            _attempts,
+            _deadLetters,
+            _accepted,
+            _messages,
+            _bytes,
+            _dropOldest,
+            _retention,
+            _concurrency,
+            _rate,
+            _ratePeriod,
+        ];
         Option[] all = isUpdate ? [.. shared, _noDeadLetters] : [_dedupe, .. shared];
         Array.ForEach(all, command.Add);
         if (isUpdate)
@@ -61,7 +89,7 @@ internal sealed class QueueSettings
             Array.ForEach(shared, static option => option.Description = option.Description!.Split(" [default")[0]);
             _dedupeFor.Description = "Forget each key after this time. The queue must have deduplication.";
             _dropOldest.Description += " 'false' refuses them instead.";
-            Array.ForEach([_attempts, _accepted, _messages, _bytes], AllowNone);
+            Array.ForEach([_attempts, _accepted, _messages, _bytes, _concurrency, _rate], AllowNone);
             Array.ForEach([_dedupeFor, _retention], AllowNone);
         }
 
@@ -79,9 +107,17 @@ internal sealed class QueueSettings
             {
                 result.AddError("--dedupe=false and --dedupe-for exclude each other.");
             }
-            else if (result.GetValue(_attempts) > uint.MaxValue)
+            else if (Array.Find([_attempts, _concurrency, _rate], option => result.GetValue(option) > uint.MaxValue) is { } large)
             {
-                result.AddError("--attempts is at most 4,294,967,295; leave it out for no limit.");
+                result.AddError($"{large.Name} is at most 4,294,967,295; leave it out for no limit.");
+            }
+            else if (IsGiven(result, _ratePeriod) && result.GetValue(_rate) == 0)
+            {
+                result.AddError("--rate-period needs --rate, which says how many leases can start in it.");
+            }
+            else if (IsGiven(result, _ratePeriod) && result.GetValue(_ratePeriod).TotalMilliseconds is < 1 or > uint.MaxValue)
+            {
+                result.AddError("--rate-period must be from 1 ms to 49 days.");
             }
             else if (!isUpdate && result.GetValue(_dropOldest) && result.GetResult(_messages) is null && result.GetResult(_bytes) is null)
             {
@@ -101,6 +137,9 @@ internal sealed class QueueSettings
             RetentionMilliseconds = From(_retention).RetentionMilliseconds,
             DedupeMilliseconds = From(_dedupeFor).DedupeMilliseconds,
             DeadLetters = parsed.GetValue(_noDeadLetters) ? "" : From(_deadLetters).DeadLetters,
+            ConcurrencyMax = From(_concurrency).ConcurrencyMax,
+            RateMax = From(_rate).RateMax,
+            RatePeriodMilliseconds = From(_rate).RateMax == 0 ? 0 : From(_ratePeriod).RatePeriodMilliseconds,
         };
 
         QueueOptions From(Option option) => IsGiven(parsed.CommandResult, option) ? entered : before;
@@ -120,6 +159,9 @@ internal sealed class QueueSettings
             RetentionMilliseconds = (ulong)parsed.GetValue(_retention).TotalMilliseconds,
             DedupeMilliseconds = (ulong)parsed.GetValue(_dedupeFor).TotalMilliseconds,
             DeadLetters = parsed.GetValue(_deadLetters)!,
+            ConcurrencyMax = (uint)parsed.GetValue(_concurrency),
+            RateMax = (uint)parsed.GetValue(_rate),
+            RatePeriodMilliseconds = (uint)parsed.GetValue(_ratePeriod).TotalMilliseconds,
         };
 
     private static bool IsGiven(CommandResult result, Option option) => result.GetResult(option) is { Implicit: false };

@@ -20,6 +20,8 @@ internal static class QueueText
             attempts      {Limit(options.AttemptsMax)}
             dead letters  {(options.DeadLetters.Length == 0 ? "stay" : $"move to '{Printable.Of(options.DeadLetters)}'")}
             retention     {(options.RetentionMilliseconds == 0 ? "no limit" : $"{AgeDisplay.Time(options.RetentionMilliseconds)}")}
+            concurrency   {(options.ConcurrencyMax == 0 ? "no limit" : $"{options.ConcurrencyMax}")}
+            rate          {(options.RateMax == 0 ? "no limit" : QueueUpdate.DescribeRate(options))}
             when full     {(options.DropsOldest ? "the oldest messages are dropped" : "new messages are refused")}
             accepted      {stats.Accepted}, limit: {Limit(options.AcceptedMax)}
             bytes         {stats.Bytes}, limit: {Limit(options.BytesMax)}
@@ -61,6 +63,9 @@ internal static class QueueText
                 dropsOldest = queue.Options.DropsOldest,
                 retentionMilliseconds = queue.Options.RetentionMilliseconds,
                 deadLetters = queue.Options.DeadLetters,
+                concurrencyMax = queue.Options.ConcurrencyMax,
+                rateMax = queue.Options.RateMax,
+                ratePeriodMilliseconds = queue.Options.RatePeriodMilliseconds,
                 ready = queue.Stats.Ready,
                 delayed = queue.Stats.Delayed,
                 leased = queue.Stats.Leased,

@@ -177,6 +177,9 @@ internal static class FeatureLevel
     /// <summary>A queue can have subscribers: other queues, each of which gets a copy of its new messages.</summary>
     public const int Subscribers = ClusterLevel.Tenth;
 
+    /// <summary>A queue can limit how many messages are leased at the same time, and how many leases start in a period.</summary>
+    public const int LeaseLimits = ClusterLevel.Tenth;
+
     /// <summary>A delayed message is removed when it expires, and not when its delay ends.</summary>
     public const int DelayedExpiry = ClusterLevel.Tenth;
 

@@ -146,7 +146,7 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
                 reply.Status(closed ? QueueStatus.Ok : QueueStatus.SessionUnknown, 0, state.Clock);
                 break;
             case CommandKind.CreateQueue:
-                CreateQueue(command.Name, command.Options, command.Account);
+                CreateQueue(command.Name, RetentionCodec.AtLevel(command.Options, state.Level), command.Account);
                 break;
             case CommandKind.Transact:
                 _transact.Transact(command.Operations, command.Account);
@@ -266,6 +266,7 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
         && (!options.IsPacked || (account == 0 && options is { BytesMax: 0, MessagesMax: 0, RetentionMilliseconds: 0 }))
         && (options.IsPacked ? options.Dedupe == options.Lanes.HasValue : !options.IsCompressed)
         && (options.Dedupe || options.DedupeMilliseconds == 0)
+        && (!options.HasLeaseLimits || options is { Lanes: null, IsPacked: false, HasPeriodWithoutRate: false })
         && System.Text.Encoding.UTF8.GetByteCount(options.DeadLetters) <= QueueLimits.QueueNameBytesMax
         && (!options.DropsOldest || options.MessagesMax > 0 || options.BytesMax > 0);
 
@@ -274,10 +275,16 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
         QueueId id;
         QueueOptions expected;
         QueueOptions options;
+        bool knowsLimits;
         try
         {
             var wire = command.UpdateQueue;
-            (id, expected, options) = (new(wire.Queue), OptionsCodec.Read(wire.Expected), OptionsCodec.Read(wire.Options));
+            (id, expected, options) = (
+                new(wire.Queue),
+                OptionsCodec.Read(wire.Expected, state.Level),
+                OptionsCodec.Read(wire.Options, state.Level)
+            );
+            knowsLimits = wire.KnowsLeaseLimits;
         }
         catch (DecodeException)
         {
@@ -287,6 +294,13 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
         if (state.Queues.Find(id) is not { } queue)
         {
             return state.Queues.WhyAbsent(id);
+        }
+
+        // A client of an earlier release cannot see the limits on leases. It must neither remove them, nor fail to match them for ever.
+        if (!knowsLimits)
+        {
+            expected = expected.WithLeaseLimitsOf(queue.Options);
+            options = options.WithLeaseLimitsOf(queue.Options);
         }
 
         if (queue.Options != expected)

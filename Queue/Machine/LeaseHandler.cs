@@ -25,8 +25,12 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
     /// <summary>Whether the last command asked which acks can wait, and its queue lets them.</summary>
     private bool _acksCanWait;
 
+    /// <summary>Whether the last command's queue limits its concurrency or its rate.</summary>
+    private bool _isLimited;
+
     /// <summary>
-    /// Leases ready messages, up to the command's limits on their number and bytes, and within the fixed limits for one lease command.
+    /// Leases ready messages, up to the command's limits on their number and bytes, and within the queue's limits and the fixed ones
+    /// for one lease command.
     /// </summary>
     public void Lease(scoped in CommandReader command)
     {
@@ -51,16 +55,24 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
             return;
         }
 
+        if (count > 0)
+        {
+            queue.Rate?.Start(state.Clock, (uint)count);
+        }
+
         if (count > 1 && isCohort)
         {
             state.Lifecycle.MarkCohort(_leased.AsSpan(0, count));
         }
 
         var hasWindows = state.Level >= FeatureLevel.PrefetchWindows;
-        var left = queue is { Ready: > 0, IsPaused: false } ? LeaseHint.Backlog : LeaseHint.Drained;
+        var left = queue.Ready > 0 && queue.Allowance(state.Clock) > 0 ? LeaseHint.Backlog : LeaseHint.Drained;
         _hint = hasWindows && command.LeaseReportsBacklog ? left : LeaseHint.None;
         _acksCanWait =
-            state.Level >= FeatureLevel.DeferredAcks && command.LeaseReportsBacklog && queue is { Lanes: null, IsHalfFull: false };
+            state.Level >= FeatureLevel.DeferredAcks
+            && command.LeaseReportsBacklog
+            && queue is { Lanes: null, IsHalfFull: false, Options.ConcurrencyMax: 0 };
+        _isLimited = queue.Options.HasLeaseLimits;
         if (count == 1 && (sharing == LeaseSharing.Batch || (hasWindows && sharing == LeaseSharing.Window && queue.Ready == 0)))
         {
             state.Lifecycle.MarkOnly(_leased[0]);
@@ -110,7 +122,8 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
             var content = default(Content);
             var isInline = length <= Math.Min(room, QueueLimits.InlineBytesMax) && TryRead(slot, out content);
             room -= isInline ? length : 0;
-            reply.Message(i, message.Token.Offset, delivery, content, message.Priority, isLarge: !isInline, message.AckCanWait);
+            reply.Message(i, message.Token.Offset, delivery, content, message.Priority, isLarge: !isInline);
+            reply.Advise(i, message.AckCanWait, message.IsLimited);
         }
 
         reply.Finish();
@@ -120,14 +133,13 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
     /// <returns>Their number. It is 0 if suspects are next, and the consumer is busy.</returns>
     private int Take(scoped in CommandReader command, LiveQueue queue, LeaseSharing sharing, out bool isCohort)
     {
-        var (most, bytesMax) = ((int)command.LeaseCount, command.LeaseBytesMax);
+        var (most, bytesMax) = ((int)Math.Min(command.LeaseCount, queue.Allowance(state.Clock)), command.LeaseBytesMax);
         var (count, bytes, adjacent) = (0, 0, 0);
         var (visible, skipped) = (Retention.FirstVisible(state, queue), 0);
         var mark = sharing == LeaseSharing.Unknown ? LeaseMark.None : LeaseMark.Shared;
         isCohort = false;
         while (
             count < most
-            && !queue.IsPaused
             && skipped < QueueLimits.LeaseCountMax
             && !(command.LeaseIdleOnly && queue.Lanes?.HasIdle == false)
             && state.Lifecycle.Offer(queue) is not 0 and var first
@@ -196,7 +208,8 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
             }
 
             var ackCanWait = _acksCanWait && delivery is { Group: 0, Tries.Mark: not LeaseMark.Suspect };
-            reply.Message(i, state.Messages.OffsetOf(slot), delivery, content, priority, isLarge: !isInline, ackCanWait);
+            reply.Message(i, state.Messages.OffsetOf(slot), delivery, content, priority, isLarge: !isInline);
+            reply.Advise(i, ackCanWait, _isLimited);
         }
 
         reply.Finish();

@@ -172,7 +172,9 @@ internal sealed class QueryHandler : IDisposable
             return;
         }
 
-        Fill(Begin(state).InitStats(), state, queue.Stats);
+        var answer = Begin(state);
+        answer.IsHeldBack = queue.Allowance(state.Clock) == 0;
+        Fill(answer.InitStats(), state, queue.Stats);
         _output.Finish();
     }
 

@@ -76,6 +76,14 @@ internal static class Retention
     public static ulong NextDue(QueueState state)
     {
         var due = Times.Earliest(state.NextDue, state.Dates.GraceEnd);
+        foreach (var queue in state.Queues.RateLimited)
+        {
+            if (queue.NextStart > state.Clock)
+            {
+                due = Times.Earliest(due, queue.NextStart);
+            }
+        }
+
         foreach (var queue in state.Queues.Retaining)
         {
             if (queue is { IsServing: true, Options.RetentionMilliseconds: > 0, Live: > 0 })

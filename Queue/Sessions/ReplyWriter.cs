@@ -119,7 +119,7 @@ internal sealed class ReplyWriter : IDisposable
     /// </summary>
     public void MarkIncomplete() => _leased.Failed = 1;
 
-    public void Message(int index, ulong offset, in Delivery delivery, in Content content, int priority, bool isLarge, bool ackCanWait)
+    public void Message(int index, ulong offset, in Delivery delivery, in Content content, int priority, bool isLarge)
     {
         var entry = _messages[index];
         entry.Offset = offset;
@@ -129,12 +129,19 @@ internal sealed class ReplyWriter : IDisposable
         entry.Priority = (byte)priority;
         entry.Large = isLarge;
         entry.Alone = delivery.Tries.Mark == LeaseMark.Suspect;
-        entry.AckCanWait = ackCanWait;
         entry.SetPayload(content.Payload);
         if (!content.Headers.IsEmpty)
         {
             entry.SetHeaders(content.Headers);
         }
+    }
+
+    /// <summary>Tells the consumer of a leased message how to schedule its acks and leases.</summary>
+    public void Advise(int index, bool ackCanWait, bool isLimited)
+    {
+        var entry = _messages[index];
+        entry.AckCanWait = ackCanWait;
+        entry.IsLimited = isLimited;
     }
 
     /// <summary>Encodes the reply.</summary>

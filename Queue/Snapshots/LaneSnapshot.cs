@@ -14,12 +14,15 @@ internal static class LaneSnapshot
     private const byte Packed = 4;
     private const byte Compressed = 8;
 
+    /// <summary>The <see cref="QueueHeader"/> has limits on leases.</summary>
+    private const byte WithLeaseLimits = 16;
+
     public static void SaveKind(ref SnapshotWriter writer, in QueueOptions options)
     {
         var packed = (options.IsPacked ? Packed : 0) | (options.IsCompressed ? Compressed : 0);
         if (options.Lanes is not { } lanes)
         {
-            writer.Byte((byte)(packed | (options.Dedupe ? 1 : 0)));
+            writer.Byte((byte)(packed | (options.Dedupe ? 1 : 0) | (options.HasLeaseLimits ? WithLeaseLimits : 0)));
             return;
         }
 
@@ -28,10 +31,11 @@ internal static class LaneSnapshot
         writer.UInt64(lanes.AcceptedMax);
     }
 
-    public static QueueOptions LoadKind(SnapshotReader reader)
+    public static QueueOptions LoadKind(SnapshotReader reader, out bool hasLeaseLimits)
     {
         var flags = reader.Byte();
-        var kind = flags & ~(Packed | Compressed);
+        hasLeaseLimits = flags is WithLeaseLimits or (WithLeaseLimits | 1);
+        var kind = hasLeaseLimits ? flags & 1 : flags & ~(Packed | Compressed);
         SnapshotReader.Require(kind <= WithLanes, "the snapshot's queue options are unknown");
         return new(Dedupe: kind > 0)
         {

@@ -22,6 +22,7 @@ internal sealed class QueueHeader(LiveQueue queue)
     private readonly byte[] _deadLetters = queue.DeadLetters;
     private readonly QueueRecovery _recovery = queue.Recovery;
     private readonly Subscription[] _subscribers = queue.Subscribers;
+    private readonly RateLimiter? _rate = queue.Rate?.Copy();
     private readonly int _flags =
         (queue.Options.DropsOldest ? DropsOldest : 0)
         | (queue.IsUsedWithKeys ? IsUsedWithKeys : 0)
@@ -48,7 +49,7 @@ internal sealed class QueueHeader(LiveQueue queue)
     /// </summary>
     public static LiveQueue LoadOptions(SnapshotReader reader, int format, QueueState state, int number)
     {
-        var (account, name, options, flags) = ReadOptions(reader, format);
+        var (account, name, options, flags, rate) = ReadOptions(reader, format);
         SnapshotReader.Require(
             name.Length > 0 && state.Queues.Find(name) is null,
             "the snapshot contains a queue without a name or with a duplicate one"
@@ -57,6 +58,7 @@ internal sealed class QueueHeader(LiveQueue queue)
         SnapshotReader.Require(Enum.IsDefined(phase), "the snapshot's queue options are unknown");
         var added = state.AddQueue(number, name, options, account);
         (added.Phase, added.IsUsedWithKeys) = (phase, (flags & IsUsedWithKeys) != 0);
+        added.Rate = rate;
         added.Lanes?.IsPaused = (flags & IsPaused) != 0;
         added.IsPaused = added.Lanes is null && (flags & IsPaused) != 0;
         added.Subscribers = LoadSubscribers(reader, flags);
@@ -68,13 +70,14 @@ internal sealed class QueueHeader(LiveQueue queue)
     public static void ReloadOptions(SnapshotReader reader, QueueState state, LiveQueue queue)
     {
         var number = reader.UInt32();
-        var (_, _, options, flags) = ReadOptions(reader, QueueSnapshot.Format);
+        var (_, _, options, flags, rate) = ReadOptions(reader, QueueSnapshot.Format);
         SnapshotReader.Require(
             number == queue.Number && options is { Lanes: null, IsPacked: false } && options.Dedupe == queue.Options.Dedupe,
             "the options belong to another queue"
         );
         queue.IsPaused = (flags & IsPaused) != 0;
         queue.Subscribers = LoadSubscribers(reader, flags);
+        queue.Rate = rate;
         state.SetOptions(queue, options);
     }
 
@@ -112,6 +115,14 @@ internal sealed class QueueHeader(LiveQueue queue)
         writer.UInt64(_options.RetentionMilliseconds);
         writer.UInt64(_options.DedupeMilliseconds);
         writer.Bytes(_deadLetters);
+        if (_options.HasLeaseLimits)
+        {
+            writer.UInt32(_options.ConcurrencyMax);
+            writer.UInt32(_options.RateMax);
+            writer.UInt32(_options.RatePeriodMilliseconds);
+            _rate?.Save(ref writer);
+        }
+
         if (_subscribers.Length > 0)
         {
             SubscriberSnapshot.Save(ref writer, _subscribers);
@@ -142,11 +153,14 @@ internal sealed class QueueHeader(LiveQueue queue)
         writer.UInt64(_keysSince);
     }
 
-    private static (uint Account, byte[] Name, QueueOptions Options, int Flags) ReadOptions(SnapshotReader reader, int format)
+    private static (uint Account, byte[] Name, QueueOptions Options, int Flags, RateLimiter? Rate) ReadOptions(
+        SnapshotReader reader,
+        int format
+    )
     {
         var account = format >= 3 ? reader.UInt32() : 0;
         var name = reader.Bytes(QueueLimits.QueueNameBytesMax).ToArray();
-        var (options, flags) = (LaneSnapshot.LoadKind(reader), 0);
+        var (options, flags) = (LaneSnapshot.LoadKind(reader, out var hasLeaseLimits), 0);
         options = options with { AttemptsMax = reader.UInt32(), AcceptedMax = reader.UInt64(), MessagesMax = reader.UInt64() };
         if (format >= 5)
         {
@@ -155,7 +169,18 @@ internal sealed class QueueHeader(LiveQueue queue)
             options = options with { DeadLetters = Encoding.UTF8.GetString(reader.Bytes(QueueLimits.QueueNameBytesMax)) };
         }
 
-        return (account, name, options with { DropsOldest = (flags & DropsOldest) != 0 }, flags);
+        if (hasLeaseLimits)
+        {
+            options = options with
+            {
+                ConcurrencyMax = reader.UInt32(),
+                RateMax = reader.UInt32(),
+                RatePeriodMilliseconds = reader.UInt32(),
+            };
+        }
+
+        var rate = options.RateMax == 0 ? null : RateLimiter.Load(reader, options);
+        return (account, name, options with { DropsOldest = (flags & DropsOldest) != 0 }, flags, rate);
     }
 
     private static Subscription[] LoadSubscribers(SnapshotReader reader, int flags) =>

@@ -229,7 +229,7 @@ internal class Model
             .OrderByDescending(m => m.Priority)
             .ThenBy(m => m.IsReturned || m.CohortMax > 1 ? -(long)m.Order : (long)m.Order)
             .ToList();
-        var taken = ready.Take(queue.IsPaused ? 0 : command.Count).ToList();
+        var taken = ready.Take(command.Count).TakeWhile((_, i) => queue.Allows(i + 1, Clock)).ToList();
         var sharing = _level > 1 ? command.Sharing : LeaseSharing.Unknown;
         if (sharing != LeaseSharing.Unknown && taken is [var first, ..])
         {
@@ -268,12 +268,14 @@ internal class Model
             message.At = Clock + command.VisibilityMilliseconds;
             message.IsReturned = false;
             message.Lease++;
+            queue.Start(Clock);
             message.Attempts++;
         }
 
         var hasRoom = (ulong)queue.Messages.Count * 2 < queue.MessagesMax && queue.Bytes * 2 < queue.BytesMax;
-        var acksCanWait = _level >= 10 && command.ReportsBacklog && hasRoom;
-        return new QueueReply { Clock = Clock, Messages = [.. taken.Select(m => Leased(m, acksCanWait))] };
+        var acksCanWait = _level >= 10 && command.ReportsBacklog && hasRoom && queue.Options.ConcurrencyMax == 0;
+        var isLimited = queue.Options.ConcurrencyMax > 0 || queue.Options.RateMax > 0;
+        return new QueueReply { Clock = Clock, Messages = [.. taken.Select(m => Leased(m, acksCanWait) with { IsLimited = isLimited })] };
     }
 
     private static LeasedMessage Leased(ModelMessage message, bool acksCanWait) =>
@@ -293,6 +295,8 @@ internal class Model
 
         if (
             options.Dedupe != queue.Options.Dedupe
+            || options is { RateMax: 0, RatePeriodMilliseconds: not 1_000 }
+            || (_level < 10 && (options.ConcurrencyMax > 0 || options.RateMax > 0))
             || options is { Dedupe: false, DedupeMilliseconds: > 0 } or { DropsOldest: true, MessagesMax: 0, BytesMax: 0 }
         )
         {
@@ -300,7 +304,7 @@ internal class Model
         }
 
         queue.KeysSince = options.DedupeMilliseconds == queue.Options.DedupeMilliseconds ? queue.KeysSince : Clock;
-        queue.Options = options;
+        queue.Change(options);
         return QueueStatus.Ok;
     }
 

@@ -44,6 +44,54 @@ internal sealed class ModelQueue
     /// <summary>The numbers of the queues that get its new messages.</summary>
     public List<int> Subscribers { get; private init; } = [];
 
+    /// <summary>For each start that may still count against the rate, the time from which it counts for a period.</summary>
+    public List<ulong> Starts { get; private set; } = [];
+
+    /// <summary>When the next start is due at an even pace, in milliseconds times the rate.</summary>
+    public ulong Paced { get; private set; }
+
+    /// <summary>Whether the pause and the limits allow so many further leases at once.</summary>
+    public bool Allows(int count, ulong clock)
+    {
+        var (most, period) = ((ulong)Options.RateMax, (ulong)Options.RatePeriodMilliseconds);
+        var leased = Count(MessageState.Leased) + (ulong)count;
+        var started = (ulong)(Starts.Count(time => time + period >= clock) + count);
+        var lastDue = Math.Max(Paced, clock * most) + ((ulong)(count - 1) * period);
+        return !IsPaused
+            && (Options.ConcurrencyMax == 0 || leased <= Options.ConcurrencyMax)
+            && (most == 0 || (started <= most && lastDue <= (clock * most) + (most * period / 10)));
+    }
+
+    public void Start(ulong clock)
+    {
+        if (Options.RateMax > 0)
+        {
+            var period = Options.RatePeriodMilliseconds;
+            var slice = (ulong)Math.Ceiling(period / 256.0);
+            Starts = [.. Starts.Where(time => time + period >= clock).Select(time => time / slice == clock / slice ? clock : time), clock];
+            Paced = Math.Max(Paced, clock * Options.RateMax) + period;
+        }
+    }
+
+    public void Change(QueueOptions options)
+    {
+        if (options.RateMax == 0)
+        {
+            Starts = [];
+        }
+        else if (options.RatePeriodMilliseconds != Options.RatePeriodMilliseconds)
+        {
+            Starts = Starts.ConvertAll(_ => Starts[^1]);
+        }
+
+        if ((options.RateMax, options.RatePeriodMilliseconds) != (Options.RateMax, Options.RatePeriodMilliseconds))
+        {
+            Paced = 0;
+        }
+
+        Options = options;
+    }
+
     public ulong NextOffset { get; set; }
 
     public ulong NextOrder { get; set; } = 1;
@@ -113,6 +161,8 @@ internal sealed class ModelQueue
             Number = Number,
             IsPaused = IsPaused,
             Subscribers = [.. Subscribers],
+            Starts = [.. Starts],
+            Paced = Paced,
             Messages = Messages.ConvertAll(m => m.Copy()),
             Times = [.. Times],
             Keys = [.. Keys],

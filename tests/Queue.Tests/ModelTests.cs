@@ -32,6 +32,12 @@ public class ModelTests
     public void A_model_that_serves_only_the_first_subscriber_is_detected() =>
         Property.Finds(new QueuePrograms(() => new ModelWithOneSubscriber(), level: 10, subscribes: true), stepsMax: 10);
 
+    [Theory]
+    [InlineData(9)]
+    [InlineData(Protocol.ClusterLevel.Implemented)]
+    public void The_machine_limits_leases_as_the_model_does(int level) =>
+        Property.Check(new CrashPrograms(() => new Model(), level, hasLimits: true), cases: 150, steps: 200);
+
     [Fact]
     public void A_model_that_blames_each_member_of_a_cohort_is_detected() =>
         Property.Finds(new CrashPrograms(() => new ModelThatBlamesCohorts(), level: 10), stepsMax: 20);

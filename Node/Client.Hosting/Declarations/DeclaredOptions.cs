@@ -19,6 +19,9 @@ internal static class DeclaredOptions
         Number("retention", static all => all.RetentionMilliseconds, static (all, value) => all with { RetentionMilliseconds = value }),
         Number("dedupeWindow", static all => all.DedupeMilliseconds, static (all, value) => all with { DedupeMilliseconds = value }),
         new("deadLetters", static all => all.DeadLetters, static (all, text) => all with { DeadLetters = text }),
+        Number("concurrencyMax", static all => all.ConcurrencyMax, static (all, value) => all with { ConcurrencyMax = (uint)value }),
+        // The number and the period are one option. Otherwise, a declared number could meet an operator's period.
+        new("rate", static all => all.RateMax == 0 ? "" : $"{all.RateMax}/{all.RatePeriodMilliseconds}", WithRate),
     ];
 
     public static Dictionary<string, string> Of(QueueOptions options) =>
@@ -35,6 +38,13 @@ internal static class DeclaredOptions
         s_all
             .Where(one => names.Contains(one.Name, StringComparer.Ordinal))
             .Aggregate(actual, (all, one) => one.Set(all, one.Get(declared)));
+
+    private static QueueOptions WithRate(QueueOptions options, string text)
+    {
+        var parts =
+            text.Length == 0 ? [0, 0] : Array.ConvertAll(text.Split('/'), static part => uint.Parse(part, CultureInfo.InvariantCulture));
+        return options with { RateMax = parts[0], RatePeriodMilliseconds = parts[1] };
+    }
 
     private static Option Number(string name, Func<QueueOptions, ulong> get, Func<QueueOptions, ulong, QueueOptions> set) =>
         new(

@@ -600,11 +600,14 @@ public sealed class MessageQueue : IMessageQueue
         }
     }
 
-    private async Task<QueueStats> StatsAsync(QueueBinding binding, CancellationToken cancellationToken)
+    private async Task<QueueStats> StatsAsync(QueueBinding binding, CancellationToken cancellationToken) =>
+        (await QueryStatsAsync(binding, cancellationToken).ConfigureAwait(false)).Stats;
+
+    private async Task<QueueAnswer> QueryStatsAsync(QueueBinding binding, CancellationToken cancellationToken)
     {
         var answer = await binding.Commands.QueryAsync(QueueQuery.Stats(binding.Id), cancellationToken).ConfigureAwait(false);
         QueueFailures.ThrowUnlessOk(answer.Status, Name);
-        return answer.Stats;
+        return answer;
     }
 
     private async Task<QueueAnswer> ScanPageAsync(QueueBinding binding, ulong from, bool deadOnly, CancellationToken cancellationToken)
@@ -657,7 +660,7 @@ public sealed class MessageQueue : IMessageQueue
             {
                 // After each timeout, read the counts, which needs a quorum. A node without a quorum receives no messages, so the wait
                 // would otherwise never end.
-                if ((await StatsAsync(binding, cancellationToken).ConfigureAwait(false)).Ready > 0)
+                if (await QueryStatsAsync(binding, cancellationToken).ConfigureAwait(false) is { Stats.Ready: > 0, IsHeldBack: false })
                 {
                     return;
                 }

@@ -422,6 +422,11 @@ public sealed class QueueClient : IQueueClient
         CancellationToken cancellationToken
     )
     {
+        if (options.HasLeaseLimits && QueueUpdate.Problem(options, options) is { } problem)
+        {
+            throw new WetwareException(FailureReason.Invalid, $"cannot create queue '{name}': {problem}");
+        }
+
         var (command, placement) = (QueueCommand.CreateQueue(name, options), _placement);
         // A queue with a dead-letter queue is created in the placement group of that queue, which the node finds.
         var reply =
@@ -445,6 +450,7 @@ public sealed class QueueClient : IQueueClient
                 : throw QueueUpdate.Differs(name, found.Options, options);
         }
 
+        QueueUpdate.ThrowIfLimitsAreRefused(reply.Status, name, options);
         QueueFailures.ThrowUnlessOk(reply.Status, name);
         return await CheckAsync(commands, name, reply.Queue, options, cancellationToken).ConfigureAwait(false);
     }

@@ -57,6 +57,7 @@ internal static class QueueUpdate
             var update = QueueCommand.UpdateQueue(queue.Id, queue.Options, options);
             var status = (await commands.ExecuteAsync(update, cancellationToken).ConfigureAwait(false)).Status;
             commands.Opened.Remove(name, isDeleted: false);
+            ThrowIfLimitsAreRefused(status, name, options);
             if (status == QueueStatus.Malformed)
             {
                 throw new WetwareException(
@@ -97,16 +98,32 @@ internal static class QueueUpdate
             : throw new WetwareException(FailureReason.Invalid, $"cannot update queue '{name}': {problem}");
     }
 
+    /// <summary>Explains the refusal of a command whose options have no <see cref="Problem"/>, if they limit leases.</summary>
+    public static void ThrowIfLimitsAreRefused(QueueStatus status, string name, in QueueOptions options)
+    {
+        if (status == QueueStatus.Malformed && options.HasLeaseLimits)
+        {
+            throw new WetwareException(
+                FailureReason.Unsupported,
+                $"a limit on the concurrency or the rate of queue '{name}' needs cluster level {FeatureLevel.LeaseLimits}; run 'ww upgrade finalize'"
+            );
+        }
+    }
+
     /// <summary>Returns why a queue's options cannot change from <c>before</c> to <c>after</c>; null if they can.</summary>
     public static string? Problem(in QueueOptions before, in QueueOptions after) =>
         after.Dedupe != before.Dedupe ? "deduplication cannot be switched on or off, because publishers depend on it"
         : after is { Dedupe: false, DedupeMilliseconds: > 0 } ? "a deduplication window needs a queue with deduplication"
+        : after.HasPeriodWithoutRate ? "the period of a rate limit needs the number of messages that can start in it (RateMax)"
         : after is { DropsOldest: true, MessagesMax: 0, BytesMax: 0 } ? "to drop its oldest messages, it needs a limit on messages or bytes"
         : Math.Max(after.RetentionMilliseconds, after.DedupeMilliseconds) > QueueLimits.TimeToLiveMillisecondsMax
             ? "the retention and the deduplication window can be 100 years at most"
         : Encoding.UTF8.GetByteCount(after.DeadLetters) > QueueLimits.QueueNameBytesMax
             ? $"the name of the dead-letter queue has more than {QueueLimits.QueueNameBytesMax} bytes"
         : null;
+
+    public static string DescribeRate(in QueueOptions options) =>
+        options.RateMax == 0 ? "none" : $"{Count(options.RateMax)} in {Time(options.RatePeriodMilliseconds)}";
 
     private static (string Name, string Value)[] Describe(in QueueOptions options) =>
         [
@@ -116,6 +133,8 @@ internal static class QueueUpdate
             ("the limit on bytes", Count(options.BytesMax)),
             ("dropping the oldest messages", options.DropsOldest ? "on" : "off"),
             ("the limit on accepted messages", Count(options.AcceptedMax)),
+            ("the limit on concurrency", Count(options.ConcurrencyMax)),
+            ("the rate limit", DescribeRate(options)),
             ("the retention", Time(options.RetentionMilliseconds)),
             ("deduplication", options.Dedupe ? "on" : "off"),
             ("the deduplication window", Time(options.DedupeMilliseconds)),

@@ -32,7 +32,10 @@ public readonly record struct LeasedMessage(
 
     /// <summary>
     /// Whether nothing waits for the ack: the message has no message group and is no suspect, and its queue has no lanes and is less than
-    /// half full. Set only for a lease with <see cref="QueueCommand.ReportsBacklog"/>, from cluster level 10 on.
+    /// half full and has no limit on its concurrency. Set only for a lease with <see cref="QueueCommand.ReportsBacklog"/>, from cluster level 10 on.
     /// </summary>
     internal bool AckCanWait { get; init; }
+
+    /// <summary>Whether its queue limits the concurrency or the rate, so that a consumer should lease only what it can start at once.</summary>
+    internal bool IsLimited { get; init; }
 }

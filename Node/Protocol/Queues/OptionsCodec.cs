@@ -7,9 +7,12 @@ internal static class OptionsCodec
     {
         (wire.Dedupe, wire.AttemptsMax) = (options.Dedupe, options.AttemptsMax);
         (wire.AcceptedMax, wire.MessagesMax) = (options.AcceptedMax, options.MessagesMax);
-        RetentionCodec.Write(wire.InitRetention(), options);
+        RetentionCodec.WriteGuarded(wire.InitRetention(), options);
     }
 
-    public static QueueOptions Read(Generated.Options.Reader wire) =>
-        RetentionCodec.Read(wire.Retention, new QueueOptions(wire.Dedupe, wire.AcceptedMax, wire.AttemptsMax, wire.MessagesMax));
+    public static QueueOptions Read(Generated.Options.Reader wire, int level)
+    {
+        var options = new QueueOptions(wire.Dedupe, wire.AcceptedMax, wire.AttemptsMax, wire.MessagesMax);
+        return RetentionCodec.AtLevel(RetentionCodec.Read(wire.Retention, options), level);
+    }
 }

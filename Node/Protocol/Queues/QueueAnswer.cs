@@ -36,6 +36,9 @@ public sealed record QueueAnswer
     /// <summary>Whether List has no more keys.</summary>
     public bool IsLast { get; init; }
 
+    /// <summary>For Stats, whether a pause or a limit keeps all ready messages from being leased.</summary>
+    internal bool IsHeldBack { get; init; }
+
     /// <summary>For Queues, the bytes of the keys that the query has named, as quotas count them.</summary>
     internal ulong KeyBytes { get; init; }
 

@@ -323,7 +323,7 @@ public static class QueueCodec
         return wire.Which switch
         {
             Generated.Answer.Which.Queue => answer with { Queue = Decode(wire.Queue) },
-            Generated.Answer.Which.Stats => answer with { Stats = Decode(wire.Stats) },
+            Generated.Answer.Which.Stats => answer with { Stats = Decode(wire.Stats), IsHeldBack = wire.IsHeldBack },
             Generated.Answer.Which.Entries => answer with
             {
                 Entries = Decode(wire.Entries.List),
@@ -358,13 +358,14 @@ public static class QueueCodec
         wire.MessagesMax = command.Options.MessagesMax;
         if (RetentionCodec.IsNeeded(command.Options))
         {
-            RetentionCodec.Write(wire.InitRetention(), command.Options);
+            RetentionCodec.WriteGuarded(wire.InitRetention(), command.Options);
         }
     }
 
     private static void Encode(Generated.Update.Builder wire, QueueCommand command)
     {
         wire.Queue = command.Queue.Value;
+        wire.KnowsLeaseLimits = true;
         OptionsCodec.Write(wire.InitExpected(), command.Expected);
         OptionsCodec.Write(wire.InitOptions(), command.Options);
     }
@@ -528,6 +529,7 @@ public static class QueueCodec
             IsLeftOut = wire.Large,
             IsAlone = wire.Alone,
             AckCanWait = wire.AckCanWait,
+            IsLimited = wire.IsLimited,
         };
 
     private static ScannedMessage[] Decode(StructListReader<Generated.Answer.Entry.Reader> list)

@@ -8,6 +8,10 @@ namespace Wetware.Protocol.Queues;
 /// </summary>
 public sealed record QueueCommand
 {
+    /// <summary>Boxed, because options are large, and few commands have them.</summary>
+    private readonly BoxedOptions? _options;
+    private readonly BoxedOptions? _expected;
+
     private QueueCommand(CommandKind kind) => Kind = kind;
 
     /// <summary>The kind of the command.</summary>
@@ -17,7 +21,11 @@ public sealed record QueueCommand
     public string Name { get; private init; } = "";
 
     /// <summary>The options for CreateQueue and UpdateQueue.</summary>
-    public QueueOptions Options { get; private init; }
+    public QueueOptions Options
+    {
+        get => _options?.Value ?? default;
+        private init => _options = new(value);
+    }
 
     /// <summary>The operations of Transact.</summary>
     public IReadOnlyList<QueueOperation> Operations { get; private init; } = [];
@@ -50,7 +58,11 @@ public sealed record QueueCommand
     internal Idempotency? Idempotency { get; init; }
 
     /// <summary>For UpdateQueue, the options that the queue must currently have.</summary>
-    internal QueueOptions Expected { get; private init; }
+    internal QueueOptions Expected
+    {
+        get => _expected?.Value ?? default;
+        private init => _expected = new(value);
+    }
 
     /// <summary>The queue to which Redrive moves messages.</summary>
     internal QueueId Source { get; private init; }
@@ -226,4 +238,6 @@ public sealed record QueueCommand
 
     /// <summary>Removes 1 to <see cref="QueueLimits.RedriveCountMax"/> messages. Below cluster level 9, it removes only the first.</summary>
     internal static QueueCommand DiscardAll(QueueId queue, ulong[] offsets) => Discard(queue, offsets[0]) with { Offsets = offsets[1..] };
+
+    private sealed record BoxedOptions(QueueOptions Value);
 }

@@ -15,7 +15,12 @@ namespace Wetware.Protocol.Queues;
 /// </param>
 public readonly record struct QueueOptions(bool Dedupe = false, ulong AcceptedMax = 0, uint AttemptsMax = 0, ulong MessagesMax = 0)
 {
+    private const uint RatePeriodDefault = 1_000;
+
     private readonly string? _deadLetters;
+
+    /// <summary>0 for the default, so that options which state the default equal those that leave it out.</summary>
+    private readonly uint _ratePeriod;
 
     /// <summary>The default options: no deduplication, and no limits of the queue's own.</summary>
     public static QueueOptions Default => default;
@@ -49,6 +54,29 @@ public readonly record struct QueueOptions(bool Dedupe = false, ulong AcceptedMa
         init => _deadLetters = value.Length == 0 ? null : value;
     }
 
+    /// <summary>
+    /// The maximum number of messages that are leased at the same time, by all consumers together; 0 for no limit. Needs cluster level 10.
+    /// </summary>
+    public uint ConcurrencyMax { get; init; }
+
+    /// <summary>
+    /// The maximum number of leases, by all consumers together, that start within any <see cref="RatePeriodMilliseconds"/>; 0 for no limit.
+    /// They are spread over the period: about a tenth of them can start at once. Needs cluster level 10.
+    /// </summary>
+    public uint RateMax { get; init; }
+
+    /// <summary>The period of <see cref="RateMax"/>. The default, which 0 also sets, is one second.</summary>
+    public uint RatePeriodMilliseconds
+    {
+        get => _ratePeriod == 0 ? RatePeriodDefault : _ratePeriod;
+        init => _ratePeriod = value == RatePeriodDefault ? 0 : value;
+    }
+
+    /// <summary>Whether it sets the concurrency, the rate or its period.</summary>
+    internal bool HasLeaseLimits => (ConcurrencyMax | RateMax | _ratePeriod) != 0;
+
+    internal bool HasPeriodWithoutRate => RateMax == 0 && _ratePeriod != 0;
+
     /// <summary>The options of its lanes (parts with their own rate limits, such as the hosts of a crawl); null if it has none.</summary>
     internal LaneOptions? Lanes { get; init; }
 
@@ -57,4 +85,13 @@ public readonly record struct QueueOptions(bool Dedupe = false, ulong AcceptedMa
 
     /// <summary>Whether the blocks with messages are compressed. The queues of crawls that an earlier release started are not.</summary>
     internal bool IsCompressed { get; init; }
+
+    /// <summary>Returns these options with the concurrency and the rate of others.</summary>
+    internal QueueOptions WithLeaseLimitsOf(in QueueOptions other) =>
+        this with
+        {
+            ConcurrencyMax = other.ConcurrencyMax,
+            RateMax = other.RateMax,
+            RatePeriodMilliseconds = other.RatePeriodMilliseconds,
+        };
 }

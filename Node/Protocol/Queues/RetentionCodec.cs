@@ -1,7 +1,8 @@
 namespace Wetware.Protocol.Queues;
 
 /// <summary>
-/// Encodes a queue's retention settings: its limits on size and age, its dedupe window, dead-letter queue, lanes and packing.
+/// Encodes a queue's retention settings: its limits on size and age, its dedupe window, dead-letter queue, lanes and packing. Its
+/// limits on leases travel with them.
 /// </summary>
 internal static class RetentionCodec
 {
@@ -9,6 +10,7 @@ internal static class RetentionCodec
     public static bool IsNeeded(in QueueOptions options) =>
         options.BytesMax > 0
         || options.DropsOldest
+        || options.HasLeaseLimits
         || options.IsPacked
         || options.Lanes is not null
         || options.RetentionMilliseconds > 0
@@ -24,11 +26,39 @@ internal static class RetentionCodec
         wire.Milliseconds = options.RetentionMilliseconds;
         wire.DedupeMilliseconds = options.DedupeMilliseconds;
         wire.SetDeadLetters(options.DeadLetters);
+        if (options.HasLeaseLimits)
+        {
+            (wire.ConcurrencyMax, wire.RateMax, wire.RatePeriod) = (
+                options.ConcurrencyMax,
+                options.RateMax,
+                options.RatePeriodMilliseconds
+            );
+        }
+
         if (options.Lanes is { } lanes)
         {
             var written = wire.InitLanes();
             (written.Delay, written.AcceptedMax) = lanes;
         }
+    }
+
+    /// <summary>Writes the options of a command, so that a cluster level without limits on leases refuses them.</summary>
+    /// <remarks>
+    /// Earlier releases skip fields that they do not know, so they would create a queue without its limits, and report success. But all of
+    /// them refuse a queue that is compressed and not packed. So limits travel with that mark, which <see cref="AtLevel"/> removes.
+    /// </remarks>
+    public static void WriteGuarded(Generated.Retention.Builder wire, in QueueOptions options) =>
+        Write(wire, options with { IsCompressed = options.IsCompressed || options.HasLeaseLimits });
+
+    /// <summary>Returns what the options of a command mean at a cluster level. See <see cref="WriteGuarded"/>.</summary>
+    public static QueueOptions AtLevel(in QueueOptions options, int level)
+    {
+        if (level < FeatureLevel.LeaseLimits)
+        {
+            return options.WithLeaseLimitsOf(default);
+        }
+
+        return options.HasLeaseLimits ? options with { IsCompressed = false } : options;
     }
 
     /// <summary>Returns a copy of a queue's options with the decoded retention settings.</summary>
@@ -44,6 +74,9 @@ internal static class RetentionCodec
             RetentionMilliseconds = wire.Milliseconds,
             DedupeMilliseconds = wire.DedupeMilliseconds,
             DeadLetters = wire.DeadLetters.ToString(),
+            ConcurrencyMax = wire.ConcurrencyMax,
+            RateMax = wire.RateMax,
+            RatePeriodMilliseconds = wire.RatePeriod,
             Lanes = wire.HasLanes ? new LaneOptions(wire.Lanes.Delay, wire.Lanes.AcceptedMax) : null,
         };
 }

@@ -224,6 +224,9 @@ struct Update {
   # If the queue has other options, the status is `queueDiffers`.
 
   options @2 :Options;
+
+  knowsLeaseLimits @3 :Bool;
+  # Otherwise, the limits on the concurrency and the rate are not compared, and stay as they are.
 }
 
 struct Redrive {
@@ -312,7 +315,15 @@ struct Retention {
   # headers, delay or expiry. Without lanes, they can only be scanned. A purge of all messages removes the keys too.
 
   isCompressed @7 :Bool;
-  # The blocks with the messages of a packed queue are compressed.
+  # The blocks with the messages of a packed queue are compressed. A command sets it with the limits below too, so that cluster levels
+  # below 10, which do not know them, refuse it.
+
+  concurrencyMax @8 :UInt32;
+  # The number of messages that can be leased at the same time; 0 for no limit.
+
+  rateMax @9 :UInt32;
+  ratePeriod @10 :UInt32;
+  # The number of leases that can start within any period of this many milliseconds; 0 for no limit, and for a second.
 }
 
 struct LaneOptions {
@@ -628,7 +639,10 @@ struct Reply {
 
     ackCanWait @9 :Bool;
     # With `reportsBacklog`, from cluster level 10 on: nothing waits for the ack. The message has no group and is not `alone`, and its
-    # queue has no lanes and is less than half full.
+    # queue has no lanes and no limit on its concurrency, and is less than half full.
+
+    isLimited @10 :Bool;
+    # The queue limits its concurrency or its rate. So the consumer should lease only the messages that it can start at once.
   }
 }
 
@@ -788,6 +802,9 @@ struct Answer {
   total @17 :UInt64;
   holders @18 :List(Holder);
   # For a scan of an index: whether the index is complete, its length, and the queues to which dead letters of this one have moved.
+
+  isHeldBack @19 :Bool;
+  # For `stats`: a pause or a limit keeps all ready messages from being leased.
 
   struct Holder {
     name @0 :Text;

@@ -67,6 +67,21 @@ public sealed class QueueOperationTests(LiveNode live) : IClassFixture<LiveNode>
     }
 
     [Fact]
+    public async Task Limits_on_leases_are_set_shown_changed_and_removed()
+    {
+        (await RunAsync("queue", "create", "calls", "--concurrency", "3", "--rate", "10", "--rate-period", "1m")).Succeeded();
+        (await RunAsync("queue", "update", "calls", "--rate", "20")).Succeeded();
+        var shown = (await RunAsync("queue", "info", "calls")).Succeeded().OutputLines;
+        Assert.Contains("concurrency   3", shown);
+        Assert.Contains("rate          20 in 1 min", shown);
+
+        var refused = await RunAsync("queue", "update", "calls", "--rate-period", "1h");
+        Assert.Contains(refused.ErrorLines, static line => line.Contains("--rate-period needs --rate", StringComparison.Ordinal));
+        var removed = (await RunAsync("queue", "update", "calls", "--rate", "none", "--json")).Succeeded().Output;
+        Assert.Contains("\"concurrencyMax\":3,\"rateMax\":0,", removed, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Failed_messages_are_counted_explained_and_dropped_and_their_queue_is_paused()
     {
         var limit = TestContext.Current.CancellationToken;

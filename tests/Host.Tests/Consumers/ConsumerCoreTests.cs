@@ -70,6 +70,23 @@ public sealed class ConsumerCoreTests
 
     [Theory]
     [MemberData(nameof(Consumers))]
+    public void A_consumer_of_a_limited_queue_leases_only_for_free_handlers(
+        int concurrency,
+        int? prefetch,
+        int partitions,
+        bool isLoop,
+        int? timeout
+    )
+    {
+        var settings = SettingsOf(concurrency, prefetch, partitions, isLoop, timeout);
+        Property.Check(s_moves, moves => Run(new(settings with { IsLimited = true }), moves), cases: 30, steps: 150);
+
+        // The limits were set after the consumer had opened its queue.
+        Property.Check(s_moves, moves => Run(new(settings) { IsLimited = true }, moves), cases: 30, steps: 150);
+    }
+
+    [Theory]
+    [MemberData(nameof(Consumers))]
     [Long]
     public void The_same_holds_for_many_more_programs(int concurrency, int? prefetch, int partitions, bool isLoop, int? timeout) =>
         Check(concurrency, prefetch, partitions, isLoop, timeout, cases: 5_000);
@@ -98,14 +115,17 @@ public sealed class ConsumerCoreTests
 
     private static void Check(int concurrency, int? prefetch, int partitions, bool isLoop, int? timeout, int cases)
     {
-        var settings = new ConsumerSettings(concurrency, prefetch, TimeSpan.FromSeconds(3), TimeSpan.FromSeconds(1))
+        var settings = SettingsOf(concurrency, prefetch, partitions, isLoop, timeout);
+        Property.Check(s_moves, moves => Run(new(settings), moves), cases, steps: 150);
+    }
+
+    private static ConsumerSettings SettingsOf(int concurrency, int? prefetch, int partitions, bool isLoop, int? timeout) =>
+        new(concurrency, prefetch, TimeSpan.FromSeconds(3), TimeSpan.FromSeconds(1))
         {
             Partitions = partitions,
             IsLoop = isLoop,
             Timeout = timeout is { } milliseconds ? TimeSpan.FromMilliseconds(milliseconds) : null,
         };
-        Property.Check(s_moves, moves => Run(new(settings), moves), cases, steps: 150);
-    }
 
     private static void Run(ConsumerWorld world, Move[] moves)
     {

@@ -31,10 +31,15 @@ internal sealed class ConsumerWorld
     private bool _hasEnded;
     private bool _wasLate;
 
+    /// <summary>Whether the consumer can know that the queues have limits: from its options, or from a reply.</summary>
+    private bool _knowsLimits;
+
     public ConsumerWorld(ConsumerSettings settings)
     {
         _settings = settings;
         _core = new(settings);
+        _knowsLimits = settings.IsLimited;
+        IsLimited = settings.IsLimited;
         _ready = [.. Enumerable.Range(0, settings.Partitions).Select(static _ => new List<Stored>())];
         _isAssigned = new bool[settings.Partitions];
         _isPolled = new bool[settings.Partitions];
@@ -53,6 +58,9 @@ internal sealed class ConsumerWorld
 
     /// <summary>The number of log entries, if acks and leases that leave in one step, or with a publish, share one.</summary>
     public int Entries { get; private set; }
+
+    /// <summary>Whether the queues say that they limit their concurrency or their rate.</summary>
+    public bool IsLimited { get; init; }
 
     public void Publish(int partition, int count, Kind kind, bool isLocal)
     {
@@ -109,6 +117,7 @@ internal sealed class ConsumerWorld
         var hasWork = Enumerable.Range(0, _ready.Length).Any(i => _isAssigned[i] && _now >= _downUntil[i] && _ready[i].Count > 0);
         var isExcused = _stoppedAt is not null || (_held.Count > 0 && (_now < _suspectsUntil || _settings.IsSerial));
         Assert.False(hasWork && _running.Count < _settings.Concurrency && !isExcused, "a handler is free while a message is ready");
+        Assert.False(_knowsLimits && !_hasEnded && _held.Exists(static one => one.StartedAt is null), "a message of a limited queue waits");
     }
 
     public void Finish(int choice, HandlerEnd end)
@@ -298,6 +307,7 @@ internal sealed class ConsumerWorld
         var wanted = _held.Count(static one => one.StartedAt is null && !one.IsLeaving) + _running.Count + request.Count;
         var window = _settings.FixedPrefetch ?? (bytes >= 8 << 20 ? 0 : QueueLimits.LeaseCountMax);
         Assert.True(wanted <= _settings.Concurrency + window, "the lease exceeds the window");
+        Assert.True(!_knowsLimits || wanted <= _settings.Concurrency, "a consumer of a limited queue prefetches");
         _leasesInFlight++;
         _network.Add(
             new(() => Apply(request))
@@ -330,7 +340,10 @@ internal sealed class ConsumerWorld
             areSuspects && !isBlocked,
             1024,
             TimeSpan.FromMilliseconds(3)
-        );
+        )
+        {
+            IsLimited = IsLimited && taken.Count > 0,
+        };
         _network.Add(
             new(() =>
                 Step(() =>
@@ -348,6 +361,7 @@ internal sealed class ConsumerWorld
                         return;
                     }
 
+                    _knowsLimits |= reply.IsLimited;
                     _held.AddRange(taken);
                     taken.ForEach(_core.Add);
                     _core.Leased(request, reply);

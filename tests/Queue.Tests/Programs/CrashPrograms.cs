@@ -11,7 +11,8 @@ namespace Wetware.Queue.Tests.Programs;
 /// <summary>Programs of consumers that lease many messages of one queue, and mostly lose or return them. The level can rise meanwhile.</summary>
 /// <param name="model">Creates the model.</param>
 /// <param name="level">The first cluster level.</param>
-internal sealed class CrashPrograms(Func<Model> model, int level) : ModelMachine<ReplicaPair, QueueWorld>
+/// <param name="hasLimits">Whether the queue gets limits on its concurrency and its rate.</param>
+internal sealed class CrashPrograms(Func<Model> model, int level, bool hasLimits = false) : ModelMachine<ReplicaPair, QueueWorld>
 {
     private const uint Queue = 1;
     private const int Visibility = 100;
@@ -43,12 +44,20 @@ internal sealed class CrashPrograms(Func<Model> model, int level) : ModelMachine
         (1, Gen.Constant((Request)new Plain(QueueCommand.RaiseLevel(ClusterLevel.Implemented))))
     );
 
+    private static readonly Gen<Request> s_limit =
+        from concurrency in Gen.Elements(0u, 0u, 1u, 3u, 10u)
+        from rate in Gen.Elements(0u, 1u, 3u, 12u, 30u)
+        from period in Gen.Elements(0u, 1u, 100u, 100u, 300u, 20_000u)
+        select (Request)new Limit(Queue, concurrency, rate, period);
+
     public override Arbitrary<Setup<ReplicaPair, QueueWorld>> Setup => new QueuePrograms(model, level).Setup;
 
     public override Gen<Step> Next(QueueWorld world) =>
         Gen.Frequency(
             (10, s_request.Select(request => (Step)new Send(request, session: 0))),
             (3, Gen.Elements(Visibility / 2, Visibility, Visibility).Select(pause => (Step)new Wait(pause))),
+            (hasLimits ? 1 : 0, s_limit.Select(request => (Step)new Send(request, session: 0))),
+            (hasLimits ? 3 : 0, Gen.Elements(1, 2, 9, 30, -20).Select(pause => (Step)new Wait(pause))),
             (1, Gen.Constant((Step)new Restart()))
         );
 }

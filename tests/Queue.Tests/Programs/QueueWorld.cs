@@ -74,6 +74,6 @@ internal sealed record QueueWorld(Model Model)
             $"message {message.Token.Offset} lease {message.Token.Lease} attempt {message.Attempts} until {message.Deadline} "
                 + $"({message.Payload.Length} bytes {Crc32C.Of(message.Payload.Span):x8}) "
                 + $"priority {message.Priority} with {message.Headers.Length} bytes of headers{(message.IsAlone ? " alone" : "")}"
-                + $"{(message.AckCanWait ? ", whose ack can wait" : "")}"
+                + $"{(message.AckCanWait ? ", whose ack can wait" : "")}{(message.IsLimited ? ", limited" : "")}"
         );
 }

@@ -77,6 +77,17 @@ internal sealed record Update(uint Queue, QueueOptions Like, int Fields) : Reque
     private bool Has(int bit) => (Fields & (1 << bit)) != 0;
 }
 
+/// <summary>Sets the limits on the concurrency and the rate of a queue.</summary>
+internal sealed record Limit(uint Queue, uint Concurrency, uint Rate, uint Period) : Request
+{
+    public override QueueCommand Command(QueueWorld world)
+    {
+        var before = world.Model.Queues.FirstOrDefault(queue => queue.Number == Queue)?.Options ?? default;
+        var after = before with { ConcurrencyMax = Concurrency, RateMax = Rate, RatePeriodMilliseconds = Period };
+        return QueueCommand.UpdateQueue(new(Queue), before, after);
+    }
+}
+
 /// <summary>Moves the last messages of a queue with dead letters, one of them twice, to their source or to some queue.</summary>
 internal sealed record Redrive(uint Queue, int Count, bool IsToSource) : Request
 {

@@ -36,7 +36,7 @@ internal abstract class Consumer : IDisposable
     /// <param name="stop">Stops the consumer. The consumer owns it.</param>
     protected Consumer(IReadOnlyList<MessageQueue> queues, ConsumerSettings settings, CancellationTokenSource stop)
     {
-        Settings = settings with { Partitions = queues.Count };
+        Settings = settings with { Partitions = queues.Count, IsLimited = queues[0].Options.HasLeaseLimits };
         Context = ExecutionContext.Capture()!;
         Owner = queues[0].Binding.Commands.Session.Owner;
         Guard = new(Fail);

@@ -25,7 +25,11 @@ internal sealed class LeasedBatch
     /// <summary>The time from the command to its messages.</summary>
     public TimeSpan Latency { get; set; }
 
-    public LeaseReply Summary => new(Messages.Count, Hint, Messages is [{ IsAlone: true }, ..], Fitting, Latency);
+    public LeaseReply Summary =>
+        new(Messages.Count, Hint, Messages is [{ IsAlone: true }, ..], Fitting, Latency)
+        {
+            IsLimited = Messages is [{ IsLimited: true }, ..],
+        };
 
     /// <summary>About how many messages like these fit into one reply, rounded up to a power of two.</summary>
     private int Fitting

@@ -16,6 +16,9 @@ internal sealed record ConsumerSettings(int Concurrency, int? FixedPrefetch, Tim
     /// <summary>The number of partitions. With one, the consumer always reads it. With more, it reads those that it is assigned.</summary>
     public int Partitions { get; init; } = 1;
 
+    /// <summary>Whether the queue had a limit on its concurrency or its rate when it was opened. Replies tell if that changes.</summary>
+    public bool IsLimited { get; init; }
+
     /// <summary>How long a handler can take; null for no limit.</summary>
     public TimeSpan? Timeout { get; init; }
 

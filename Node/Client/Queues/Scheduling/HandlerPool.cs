@@ -37,6 +37,13 @@ internal sealed class HandlerPool(ConsumerSettings settings, Agenda agenda)
     /// <summary>Whether the consumer stops. No handler starts then.</summary>
     public bool IsClosed { get; set; }
 
+    /// <summary>Whether the queue limits its concurrency or its rate. The consumer then leases only for its free handlers.</summary>
+    /// <remarks>
+    /// The queue counts a message when it is leased. Prefetched ones would hold places that an idle consumer could use, and would start
+    /// together when a slow handler returns.
+    /// </remarks>
+    public bool IsLimited { get; set; } = settings.IsLimited;
+
     /// <summary>Whether all places have been taken for a visibility timeout, in which no handler has returned.</summary>
     public bool IsStalled { get; private set; }
 
@@ -46,7 +53,7 @@ internal sealed class HandlerPool(ConsumerSettings settings, Agenda agenda)
     /// <summary>Whether the waiting messages should go back to their queues. There is no room until they have left.</summary>
     public bool HasSurplus
     {
-        get => _waiting.Count > 0 && (field || IsStalled || IsClosed);
+        get => _waiting.Count > 0 && (field || IsStalled || IsClosed || IsLimited);
         private set;
     }
 
@@ -54,10 +61,10 @@ internal sealed class HandlerPool(ConsumerSettings settings, Agenda agenda)
     public bool CanReturn => _window.CanReturn;
 
     /// <summary>Whether waiting messages go back soon, and keep their places in the queue.</summary>
-    public bool IsImpatient => settings.FixedPrefetch is null && CanReturn;
+    public bool IsImpatient => (settings.FixedPrefetch is null || IsLimited) && CanReturn;
 
     /// <summary>The number of messages that the consumer wants beyond those that it can start.</summary>
-    public int Prefetch => settings.FixedPrefetch ?? _window.SizeAt(HeldBytes);
+    public int Prefetch => IsLimited ? 0 : settings.FixedPrefetch ?? _window.SizeAt(HeldBytes);
 
     /// <summary>The most messages whose leases have not ended, which includes those whose acks are deferred or in flight.</summary>
     public int HeldMax
@@ -92,7 +99,8 @@ internal sealed class HandlerPool(ConsumerSettings settings, Agenda agenda)
         var taken = Running + _waiting.Count + asked;
         if (settings.IsLoop)
         {
-            return taken > 0 ? 0 : Math.Min(settings.FixedPrefetch ?? (1 + Prefetch), QueueLimits.LeaseCountMax);
+            var count = IsLimited ? 1 : settings.FixedPrefetch ?? (1 + Prefetch);
+            return taken > 0 ? 0 : Math.Min(count, QueueLimits.LeaseCountMax);
         }
 
         var prefetch = Prefetch;

@@ -130,6 +130,12 @@ internal sealed class LeasePlanner
     {
         var partition = Release(request);
         var isBlocked = reply.Hint == LeaseHint.NeedsIdleConsumer;
+        if (reply.Count > 0 && (reply.IsLimited != partition.IsLimited || reply.IsLimited != _pool.IsLimited))
+        {
+            partition.IsLimited = reply.IsLimited;
+            _pool.IsLimited = Array.Exists(_partitions, static other => other.IsLimited);
+        }
+
         partition.HasOutage = false;
         partition.HasSuspects = isBlocked || reply.HasSuspects;
         partition.IsDrained = !isBlocked && HasDrained(request, reply);

@@ -8,4 +8,8 @@ namespace Wetware.Client.Scheduling;
 /// <param name="HasSuspects">Whether its messages are suspects.</param>
 /// <param name="Fitting">About how many messages of their size fit into one reply.</param>
 /// <param name="Latency">The time from the command to its messages.</param>
-internal readonly record struct LeaseReply(int Count, LeaseHint Hint, bool HasSuspects, int Fitting, TimeSpan Latency);
+internal readonly record struct LeaseReply(int Count, LeaseHint Hint, bool HasSuspects, int Fitting, TimeSpan Latency)
+{
+    /// <summary>Whether the queue limits its concurrency or its rate. A reply without messages does not tell.</summary>
+    public bool IsLimited { get; init; }
+}

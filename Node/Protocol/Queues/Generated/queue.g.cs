@@ -2080,6 +2080,9 @@ internal static class Update
         /// <summary>The field options.</summary>
         public global::Wetware.Protocol.Queues.Generated.Options.Reader Options => _raw.GetPointer(1).Get<global::Wetware.Protocol.Queues.Generated.Options.Reader>();
 
+        /// <summary>Otherwise, the limits on the concurrency and the rate are not compared, and stay as they are.</summary>
+        public bool KnowsLeaseLimits => _raw.GetBool(32);
+
         /// <summary>The content, for logs and debuggers.</summary>
         public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
 
@@ -2088,6 +2091,7 @@ internal static class Update
             print("queue", this.Queue);
             if (HasExpected) print("expected", this.Expected);
             if (HasOptions) print("options", this.Options);
+            print("knowsLeaseLimits", this.KnowsLeaseLimits);
         }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
@@ -2148,6 +2152,13 @@ internal static class Update
 
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownOptions() => _raw.GetPointer(1).Disown();
+
+        /// <summary>Otherwise, the limits on the concurrency and the rate are not compared, and stay as they are.</summary>
+        public bool KnowsLeaseLimits
+        {
+            get => _raw.GetBool(32);
+            set => _raw.SetBool(32, value);
+        }
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Update.Reader AsReader() => new(_raw.AsReader());
@@ -2856,8 +2867,20 @@ internal static class Retention
         /// </summary>
         public bool IsPacked => _raw.GetBool(65);
 
-        /// <summary>The blocks with the messages of a packed queue are compressed.</summary>
+        /// <summary>
+        /// The blocks with the messages of a packed queue are compressed. A command sets it with the limits below too, so that cluster levels
+        /// below 10, which do not know them, refuse it.
+        /// </summary>
         public bool IsCompressed => _raw.GetBool(66);
+
+        /// <summary>The number of messages that can be leased at the same time; 0 for no limit.</summary>
+        public uint ConcurrencyMax => _raw.GetUInt32(3);
+
+        /// <summary>The field rateMax.</summary>
+        public uint RateMax => _raw.GetUInt32(8);
+
+        /// <summary>The number of leases that can start within any period of this many milliseconds; 0 for no limit, and for a second.</summary>
+        public uint RatePeriod => _raw.GetUInt32(9);
 
         /// <summary>The content, for logs and debuggers.</summary>
         public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
@@ -2872,6 +2895,9 @@ internal static class Retention
             if (HasLanes) print("lanes", this.Lanes);
             print("isPacked", this.IsPacked);
             print("isCompressed", this.IsCompressed);
+            print("concurrencyMax", this.ConcurrencyMax);
+            print("rateMax", this.RateMax);
+            print("ratePeriod", this.RatePeriod);
         }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
@@ -2964,11 +2990,35 @@ internal static class Retention
             set => _raw.SetBool(65, value);
         }
 
-        /// <summary>The blocks with the messages of a packed queue are compressed.</summary>
+        /// <summary>
+        /// The blocks with the messages of a packed queue are compressed. A command sets it with the limits below too, so that cluster levels
+        /// below 10, which do not know them, refuse it.
+        /// </summary>
         public bool IsCompressed
         {
             get => _raw.GetBool(66);
             set => _raw.SetBool(66, value);
+        }
+
+        /// <summary>The number of messages that can be leased at the same time; 0 for no limit.</summary>
+        public uint ConcurrencyMax
+        {
+            get => _raw.GetUInt32(3);
+            set => _raw.SetUInt32(3, value);
+        }
+
+        /// <summary>The field rateMax.</summary>
+        public uint RateMax
+        {
+            get => _raw.GetUInt32(8);
+            set => _raw.SetUInt32(8, value);
+        }
+
+        /// <summary>The number of leases that can start within any period of this many milliseconds; 0 for no limit, and for a second.</summary>
+        public uint RatePeriod
+        {
+            get => _raw.GetUInt32(9);
+            set => _raw.SetUInt32(9, value);
         }
 
         /// <summary>A reader of the current content.</summary>
@@ -2977,11 +3027,11 @@ internal static class Retention
         /// <summary>The content, for logs and debuggers.</summary>
         public override string ToString() => AsReader().ToString();
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(4, 2);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(5, 2);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(4, 2)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(5, 2)));
     }
 }
 
@@ -5766,9 +5816,12 @@ internal static class Reply
 
             /// <summary>
             /// With `reportsBacklog`, from cluster level 10 on: nothing waits for the ack. The message has no group and is not `alone`, and its
-            /// queue has no lanes and is less than half full.
+            /// queue has no lanes and no limit on its concurrency, and is less than half full.
             /// </summary>
             public bool AckCanWait => _raw.GetBool(202);
+
+            /// <summary>The queue limits its concurrency or its rate. So the consumer should lease only the messages that it can start at once.</summary>
+            public bool IsLimited => _raw.GetBool(203);
 
             /// <summary>The content, for logs and debuggers.</summary>
             public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
@@ -5785,6 +5838,7 @@ internal static class Reply
                 print("large", this.Large);
                 print("alone", this.Alone);
                 print("ackCanWait", this.AckCanWait);
+                print("isLimited", this.IsLimited);
             }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
@@ -5893,12 +5947,19 @@ internal static class Reply
 
             /// <summary>
             /// With `reportsBacklog`, from cluster level 10 on: nothing waits for the ack. The message has no group and is not `alone`, and its
-            /// queue has no lanes and is less than half full.
+            /// queue has no lanes and no limit on its concurrency, and is less than half full.
             /// </summary>
             public bool AckCanWait
             {
                 get => _raw.GetBool(202);
                 set => _raw.SetBool(202, value);
+            }
+
+            /// <summary>The queue limits its concurrency or its rate. So the consumer should lease only the messages that it can start at once.</summary>
+            public bool IsLimited
+            {
+                get => _raw.GetBool(203);
+                set => _raw.SetBool(203, value);
             }
 
             /// <summary>A reader of the current content.</summary>
@@ -7254,6 +7315,9 @@ internal static class Answer
         /// <summary>For a scan of an index: whether the index is complete, its length, and the queues to which dead letters of this one have moved.</summary>
         public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Answer.Holder.Reader> Holders => _raw.GetPointer(2).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Answer.Holder.Reader>>();
 
+        /// <summary>For `stats`: a pause or a limit keeps all ready messages from being leased.</summary>
+        public bool IsHeldBack => _raw.GetBool(34);
+
         /// <summary>The content, for logs and debuggers.</summary>
         public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
 
@@ -7275,6 +7339,7 @@ internal static class Answer
             print("isIndexed", this.IsIndexed);
             print("total", this.Total);
             if (HasHolders) print("holders", this.Holders);
+            print("isHeldBack", this.IsHeldBack);
         }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
@@ -7528,6 +7593,13 @@ internal static class Answer
 
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownHolders() => _raw.GetPointer(2).Disown();
+
+        /// <summary>For `stats`: a pause or a limit keeps all ready messages from being leased.</summary>
+        public bool IsHeldBack
+        {
+            get => _raw.GetBool(34);
+            set => _raw.SetBool(34, value);
+        }
 
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Answer.Reader AsReader() => new(_raw.AsReader());

@@ -71,6 +71,8 @@ function settings(options, placementGroup) {
       ["Dead letters", options.deadLetters ? ["move to ", link(options.deadLetters, "queue", { name: options.deadLetters })] : "stay in the queue"],
       ["Deduplication", options.dedupe ? remembered : "off"],
       ["Retention", limit(options.retentionMilliseconds, duration)],
+      ["Concurrency", limit(options.concurrencyMax)],
+      ["Rate", limit(options.rateMax, (most) => `${number(most)} in ${duration(options.ratePeriodMilliseconds)}`)],
       ["Messages", limit(options.messagesMax)],
       ["Size", limit(options.bytesMax, bytes)],
       ["Lifetime total", options.acceptedMax > 0 && number(options.acceptedMax)],
