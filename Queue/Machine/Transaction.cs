@@ -22,6 +22,12 @@ internal sealed class Transaction(QueueState state)
     /// <summary>The queues that get copies for subscribers, each with the length of its longest copy.</summary>
     private readonly Dictionary<LiveQueue, int> _inlets = [];
     private readonly List<int> _claimed = [];
+
+    /// <summary>
+    /// The claimed messages that are neither leased nor dead. They can be in the ready list, or enter it during the checks, so they have no
+    /// room for <see cref="Message.IsClaimed"/>.
+    /// </summary>
+    private readonly HashSet<int> _claimedOpen = [];
     private readonly HashSet<(int Queue, UInt128 Key)> _counted = [];
     private UInt128[] _keys = new UInt128[64];
     private int _keyCount;
@@ -85,6 +91,7 @@ internal sealed class Transaction(QueueState state)
         }
 
         _claimed.Clear();
+        _claimedOpen.Clear();
         _pass = Pass.Checked;
     }
 
@@ -387,14 +394,27 @@ internal sealed class Transaction(QueueState state)
 
     private QueueStatus Claim(LiveQueue queue, int slot, bool leaves)
     {
-        ref var message = ref state.Messages[slot];
-        if (message.IsClaimed)
+        if (state.Messages.Read(slot).State is MessageState.Leased or MessageState.Dead)
+        {
+            ref var message = ref state.Messages[slot];
+            if (message.IsClaimed)
+            {
+                return QueueStatus.Conflict;
+            }
+
+            message.IsClaimed = true;
+            _claimed.Add(slot);
+        }
+        else if (TimerProcessor.HasExpired(state, slot))
+        {
+            // Its timer is overdue, and the check of a later operation could run it. The second pass would then find no message.
+            return QueueStatus.NotDead;
+        }
+        else if (!_claimedOpen.Add(slot))
         {
             return QueueStatus.Conflict;
         }
 
-        message.IsClaimed = true;
-        _claimed.Add(slot);
         Touch(queue);
         if (leaves)
         {

@@ -10,6 +10,20 @@ public sealed class TransactionTests : IDisposable
     public void Dispose() => _queue.Machine.Dispose();
 
     [Fact]
+    public void Cancelling_a_ready_message_leaves_the_others_ready()
+    {
+        var replica = new Replica();
+        replica.Do(QueueCommand.RaiseLevel(Protocol.FeatureLevel.Verdicts));
+        var queue = replica.Queue("jobs");
+        replica.Do(QueueCommand.Transact([.. Enumerable.Repeat(QueueOperation.Enqueue(queue, "a"u8.ToArray()), 3)]));
+        var cancel = QueueOperation.Drop(queue, 1) with { Cancels = true };
+
+        Assert.Equal(QueueStatus.Conflict, replica.Do(QueueCommand.Transact(cancel, cancel)).Status);
+        Assert.Equal(QueueStatus.Ok, replica.Do(QueueCommand.Transact(cancel)).Status);
+        Assert.Equal([0UL, 2UL], replica.Lease(queue, count: 3).Select(static message => message.Token.Offset));
+    }
+
+    [Fact]
     public void The_results_of_a_page_are_stored_atomically()
     {
         var urls = _queue.Queue("urls", new QueueOptions(Dedupe: true));
