@@ -15,6 +15,10 @@ internal static class Printable
     /// <summary>Decodes UTF-8 text, and escapes its control characters.</summary>
     public static string Of(ReadOnlySpan<byte> text) => Of(Encoding.UTF8.GetString(text));
 
+    /// <summary>Like <see cref="Of(ReadOnlySpan{byte})"/> for a document, which keeps its line feeds and tabs.</summary>
+    public static string OfLines(ReadOnlySpan<byte> text) =>
+        string.Concat(Encoding.UTF8.GetString(text).Select(static one => one is '\n' or '\t' ? $"{one}" : Escape(one)));
+
     /// <summary>Whether a character forces the direction of the text after it, and so can reverse the rest of a row.</summary>
     private static bool IsOverride(char one) => one is '\u202d' or '\u202e';
 

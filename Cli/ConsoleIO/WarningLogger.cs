@@ -21,7 +21,7 @@ internal sealed class WarningLogger : ILoggerFactory, ILogger
     {
         if (IsEnabled(logLevel))
         {
-            Console.Error.WriteLine("ww: " + formatter(state, exception));
+            Console.Error.WriteLine("ww: " + Printable.Of(formatter(state, exception)));
         }
     }
 

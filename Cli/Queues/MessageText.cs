@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Unicode;
 using Wetware.Capnp;
+using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
@@ -23,7 +24,7 @@ internal readonly record struct MessageText(bool IsJson, bool IsHex)
     public ReadOnlySpan<byte> Line(Lease lease) =>
         IsJson
             ? Json(lease.Offset, lease.Attempts, state: null, lease.Priority, () => lease.Headers, lease.Payload, letter: null)
-            : Content(lease.Payload);
+            : Plain(lease.Payload);
 
     /// <summary>The line for a message that stays in its queue.</summary>
     public ReadOnlySpan<byte> Line(in ScannedMessage message)
@@ -40,7 +41,7 @@ internal readonly record struct MessageText(bool IsJson, bool IsHex)
                 message.DeadLetter,
                 message.Retry
             )
-            : Content(message.Payload);
+            : Plain(message.Payload);
     }
 
     /// <summary>
@@ -104,6 +105,10 @@ internal readonly record struct MessageText(bool IsJson, bool IsHex)
             s_options
         );
     }
+
+    /// <summary>A pipe or a file gets the stored bytes, but a terminal must not obey a publisher.</summary>
+    private ReadOnlySpan<byte> Plain(ReadOnlyMemory<byte> payload) =>
+        Console.IsOutputRedirected ? Content(payload) : Encoding.UTF8.GetBytes(Printable.OfLines(Content(payload)));
 
     private ReadOnlySpan<byte> Content(ReadOnlyMemory<byte> payload) =>
         IsHex ? Encoding.UTF8.GetBytes(Convert.ToHexStringLower(payload.Span)) : payload.Span;

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
 using Wetware.Cli.ConsoleIO;
@@ -54,6 +55,10 @@ internal sealed class Logging : IDisposable
                 options.ColorBehavior = AnsiColors.IsOnForErrors ? LoggerColorBehavior.Enabled : LoggerColorBehavior.Disabled;
                 options.TimestampFormat = "HH:mm:ss.fff ";
             });
+            builder
+                .Services.RemoveAll<ILoggerProvider>()
+                .AddSingleton<ConsoleLoggerProvider>()
+                .AddSingleton<ILoggerProvider, PrintableLog>();
         }
     }
 }
