@@ -16,12 +16,23 @@ internal static class DeadCommand
     private const int BatchCountMax = QueueLimits.RedriveCountMax;
 
     public static Command Create() =>
-        new("dead", "Show, deliver again or remove dead messages, which have used all their attempts.")
+        new("dead", "Show, deliver again or remove dead messages, which have used all their attempts.") { List(), Retry(), Drop() };
+
+    private static Command List()
+    {
+        var queue = QueuesCommand.Queue();
+        var command = new Command(
+            "ls",
+            "Print the dead messages of a queue, also those in its dead-letter queue. Offsets and causes go to standard error."
+        )
         {
-            FailureListCommand.Dead(),
-            Retry(),
-            Drop(),
+            queue,
         };
+        var listing = new FailureListing(command);
+        return QueuesCommand.WithPartitions(command, queue, (parsed, queues, found, timeout, stop) =>
+            listing.PrintAsync(parsed, found, (part, limit) => queues.DeadLettersOf(part).ListAsync(limit), timeout, stop)
+        );
+    }
 
     private static Command Retry()
     {

@@ -32,7 +32,7 @@ internal static class QueuesCommand
             Pause("pause", "Deliver no messages of a queue, and spend no attempts. Publishing goes on.", isPaused: true),
             Pause("resume", "Deliver the messages of a paused queue again.", isPaused: false),
             QueueUnsubscribeCommand.Create(),
-            FailureListCommand.Retries(),
+            RetriesCommand.Create(),
             DeadCommand.Create(),
         };
 

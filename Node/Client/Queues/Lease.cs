@@ -182,19 +182,15 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     public ValueTask RejectAsync(string reason, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(reason);
-        var nack = Nack(TimeSpan.Zero) with { Error = ExceptionText.Shorten(reason, QueueLimits.ErrorBytesMax), IsFinal = true };
-        return JudgeAsync(nack, nameof(RejectAsync), cancellationToken);
+        return JudgeAsync(Verdicts.Reject(_binding?.Id ?? default, _token, reason), nameof(RejectAsync), cancellationToken);
     }
 
     /// <summary>Delivers the message again after a delay, without counting the attempt. Its message group waits meanwhile.</summary>
     /// <param name="delay">Anything under a second counts as a second, so that no consumer can spin.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <inheritdoc cref="RejectAsync" path="/exception"/>
-    public ValueTask PostponeAsync(TimeSpan delay, CancellationToken cancellationToken = default)
-    {
-        var nack = Nack(delay > Verdicts.PostponementMin ? delay : Verdicts.PostponementMin, givesBack: true);
-        return JudgeAsync(nack with { Error = "postponed by its consumer" }, nameof(PostponeAsync), cancellationToken);
-    }
+    public ValueTask PostponeAsync(TimeSpan delay, CancellationToken cancellationToken = default) =>
+        JudgeAsync(Verdicts.Postpone(_binding?.Id ?? default, _token, delay), nameof(PostponeAsync), cancellationToken);
 
     /// <summary>Asks in which queue and why the message used up its attempts. This is for the consumer of a dead-letter queue.</summary>
     /// <returns>Null if the message has not come from another queue, or has been removed.</returns>
@@ -261,8 +257,8 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
 
     internal QueueOperation Ack() => QueueOperation.Ack(_binding?.Id ?? default, _token);
 
-    internal QueueOperation Nack(TimeSpan delay, bool givesBack = false) =>
-        QueueOperation.Nack(_binding?.Id ?? default, _token, QueueFailures.LongMilliseconds(delay, "a message's delay"), givesBack);
+    internal QueueOperation Nack(TimeSpan delay) =>
+        QueueOperation.Nack(_binding?.Id ?? default, _token, QueueFailures.LongMilliseconds(delay, "a message's delay"));
 
     /// <summary>The operation that gives the message back without counting the attempt.</summary>
     internal QueueOperation Release() => QueueOperation.Nack(Binding.Id, _token, delayMilliseconds: 0, givesBack: true);

@@ -8,7 +8,22 @@ namespace Wetware.Client;
 internal static class Verdicts
 {
     /// <summary>The shortest postponement. A provider that answers "Retry-After: 0" must not make its caller spin.</summary>
-    public static readonly TimeSpan PostponementMin = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_postponementMin = TimeSpan.FromSeconds(1);
+
+    /// <summary>The operation that makes a leased message a dead letter.</summary>
+    public static QueueOperation Reject(QueueId queue, LeaseToken token, string reason) =>
+        QueueOperation.Nack(queue, token) with
+        {
+            Error = ExceptionText.Shorten(reason, QueueLimits.ErrorBytesMax),
+            IsFinal = true,
+        };
+
+    /// <summary>The operation that delays a leased message, and counts no attempt.</summary>
+    public static QueueOperation Postpone(QueueId queue, LeaseToken token, TimeSpan delay)
+    {
+        var milliseconds = QueueFailures.LongMilliseconds(delay > s_postponementMin ? delay : s_postponementMin, "a message's delay");
+        return QueueOperation.Nack(queue, token, milliseconds, givesBack: true) with { Error = "postponed by its consumer" };
+    }
 
     /// <exception cref="WetwareException">The queue's placement group is below the level of verdicts.</exception>
     public static async ValueTask RequireAsync(QueueBinding binding, string what, CancellationToken stop)
@@ -58,6 +73,22 @@ internal static class Verdicts
         }
 
         return TryAsync(queue, id => QueueOperation.Drop(id, published.Offset) with { Cancels = true }, "cancelling a message", stop);
+    }
+
+    /// <summary>The same check for a caller that knows no name of the queue, as the holder of an HTTP receipt.</summary>
+    /// <exception cref="WetwareException">The placement group is below the level of verdicts.</exception>
+    public static async ValueTask RequireAsync(PinnedCommands commands, GroupId group, string what, CancellationToken stop)
+    {
+        if (commands.SenderOf(group).Level >= FeatureLevel.Verdicts)
+        {
+            return;
+        }
+
+        var answer = await commands.QueryAsync(QueueQuery.Queues.In(group), stop).ConfigureAwait(false);
+        if (answer.Queues.Any(static queue => queue.Level < FeatureLevel.Verdicts))
+        {
+            throw Unsupported(what);
+        }
     }
 
     public static WetwareException Unsupported(string what) =>

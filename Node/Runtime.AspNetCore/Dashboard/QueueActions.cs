@@ -13,6 +13,8 @@ internal static class QueueActions
         api.Action("/api/queue/resume", static (call, stop) => PauseAsync(call, isPaused: false, stop));
         api.Action("/api/queue/retry", RetryAsync);
         api.Action("/api/queue/drop", DropAsync);
+        api.Action("/api/queue/run", static (call, stop) => EndWaitAsync(call, givesUp: false, "is due now", stop));
+        api.Action("/api/queue/give-up", static (call, stop) => EndWaitAsync(call, givesUp: true, "is given up", stop));
     }
 
     /// <summary>Names a letter by where it is stored, so that an action finds it without a search.</summary>
@@ -23,6 +25,14 @@ internal static class QueueActions
         var name = PartitionNames.QueueOf(call.Text("name")) ?? call.Text("name");
         await QueuePause.SetAsync(call.Session.Queues, name, isPaused, stop);
         return $"queue '{name}' is {(isPaused ? "paused" : "resumed")}";
+    }
+
+    private static async Task<string> EndWaitAsync(HttpCall call, bool givesUp, string done, CancellationToken stop)
+    {
+        var offset = call.Value("offset", Core.Text.NumberText.Whole<ulong>);
+        var queue = await call.Session.Queues.FindAsync(call.Text("name"), stop);
+        await PendingRetries.EndAsync(queue, [offset], givesUp, stop);
+        return $"the retry of message {offset} of '{queue.Name}' {done}";
     }
 
     private static async Task<string> RetryAsync(HttpCall call, CancellationToken stop)

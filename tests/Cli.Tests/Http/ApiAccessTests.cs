@@ -231,13 +231,17 @@ public sealed class ApiAccessTests
             (await web.ExpectAsync(200, "GET /api/queue?name=jobs&state=dead", Login(worker))).Text,
             StringComparison.Ordinal
         );
-        foreach (var verb in (string[])["pause?", "resume?", "retry?letter=0:jobs&", "drop?all=true&"])
+        foreach (
+            var verb in (string[])["pause?", "resume?", "retry?letter=0:jobs&", "drop?all=true&", "run?offset=0&", "give-up?offset=0&"]
+        )
         {
             await web.ExpectAsync(403, $"POST /api/queue/{verb}name=jobs", Login(worker));
         }
 
         await web.ExpectAsync(403, "POST /v1/queues/jobs/pause", Login(worker));
         await web.ExpectAsync(403, "POST /v1/queues/jobs/dead/drop?all", Login(worker));
+        await web.ExpectAsync(403, "POST /v1/queues/jobs/retries/run?offsets=0", Login(worker));
+        await web.ExpectAsync(403, "POST /v1/queues/jobs/retries/give-up?offsets=0", Login(worker));
         Assert.True(await queues.DescribeAsync("jobs") is { IsPaused: false, DeadLetterCount: 1 });
     }
 

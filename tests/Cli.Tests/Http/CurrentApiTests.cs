@@ -55,6 +55,56 @@ public sealed class CurrentApiTests(ApiCluster cluster) : ApiTests(cluster), ICl
     }
 
     [Fact]
+    public async Task Pending_retries_of_a_partition_are_run_now_or_given_up_once()
+    {
+        var queue = (await Session.Queues.OpenPartitionedAsync("pending", 2)).Partitions[1];
+        await queue.PublishBatchAsync(new ReadOnlyMemory<byte>[3]);
+        foreach (var lease in await queue.ConsumeAsync(new() { Prefetch = 3 }).Take(3).ToArrayAsync())
+        {
+            await lease.FailAsync("declined", TimeSpan.FromHours(1));
+        }
+
+        await A.ExpectAsync(400, "POST /queues/pending/retries/run?partition=2");
+        await A.ExpectAsync(400, "POST /queues/pending/retries/run?offsets=0");
+        var refusal = await A.ExpectAsync(404, "POST /queues/pending/retries/give-up?partition=2&offsets=0,9", "Idempotency-Key: nine");
+        Assert.StartsWith("message 9 of queue 'pending#2of2' awaits no retry", (string?)refusal["detail"], StringComparison.Ordinal);
+        Assert.Equal(3UL, (await queue.StatsAsync()).Delayed);
+
+        await A.ExpectAsync(204, "POST /queues/pending/retries/run?partition=2&offsets=0");
+        await OnceAsync(204, "POST /queues/pending/retries/give-up?partition=2&offsets=1,2");
+        await B.ExpectAsync(404, "POST /queues/pending/retries/give-up?partition=2&offsets=1");
+        Assert.True(await queue.StatsAsync() is { Ready: 1, Delayed: 0, Dead: 2 });
+    }
+
+    [Fact]
+    public async Task A_consumer_postpones_a_message_without_an_attempt_and_then_rejects_it()
+    {
+        var queue = await Session.Queues.OpenAsync("judged", new(AttemptsMax: 5));
+        await queue.PublishAsync(new byte[1]);
+        await OnceAsync(204, $"POST /receipts/{await ReceiveAsync()}/postpone?delay=1h");
+        var retry = (await Session.Queues.DeadLettersOf(queue).ListPendingRetriesAsync().SingleAsync()).Retry!;
+        Assert.Equal("postponed by its consumer", retry.Error);
+        Assert.InRange(retry.Due!.Value - retry.Time, TimeSpan.FromMinutes(59), TimeSpan.FromMinutes(61));
+        await A.ExpectAsync(204, "POST /queues/judged/retries/run?offsets=0");
+
+        // The clocks in the replies are the cluster's, so a slow test cannot shorten the difference.
+        var receipt = await ReceiveAsync();
+        var before = await ClockAsync();
+        await A.ExpectAsync(204, $"POST /receipts/{receipt}/postpone?delay=0s");
+        receipt = await ReceiveAsync();
+        Assert.InRange(await ClockAsync() - before, 1_000UL, ulong.MaxValue);
+
+        await OnceAsync(204, $"POST /receipts/{receipt}/reject?error=gone");
+        await B.ExpectAsync(409, $"POST /receipts/{receipt}/reject");
+        Assert.True((await Session.Queues.DeadLettersOf(queue).ListAsync().SingleAsync()).DeadLetter is { Attempts: 1, Error: "gone" });
+
+        async Task<string> ReceiveAsync() =>
+            (string)(await B.ExpectAsync(200, "POST /queues/judged/receive?wait=20s&visibility=1h"))["messages"][0]!["receipt"]!;
+
+        async Task<ulong> ClockAsync() => (await Session.Queues.Commands.QueryAsync(Protocol.Queues.QueueQuery.Stats(queue.Id))).Clock;
+    }
+
+    [Fact]
     public async Task A_recurring_publish_is_set_paused_and_triggered_once()
     {
         var queue = await Session.Queues.OpenAsync("yearly");

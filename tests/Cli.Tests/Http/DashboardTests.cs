@@ -56,6 +56,7 @@ public sealed class DashboardTests(ServedNode served) : IClassFixture<ServedNode
         await page.GetByText("delivered again: 1").WaitForAsync();
         Assert.Equal(2UL, (await queue.StatsAsync()).Ready);
         await DeletesLettersAsync(page, queue);
+        await EndsRetriesAsync(page, queue);
         await SeesOutputAsync(page);
         served.Node.Kill();
         await page.GetByText("The node does not answer.").WaitForAsync();
@@ -122,6 +123,26 @@ public sealed class DashboardTests(ServedNode served) : IClassFixture<ServedNode
         }
 
         Assert.Equal(0UL, (await queue.StatsAsync()).Dead);
+    }
+
+    private async Task EndsRetriesAsync(IPage page, Client.MessageQueue queue)
+    {
+        await served.Session.Queues.UpdateAsync(queue.Name, static options => options with { AttemptsMax = 5 });
+        var offset = (await queue.PublishAsync("fourth"u8.ToArray())).Offset;
+        await (await queue.ConsumeAsync().FirstAsync()).FailAsync(Hostile, TimeSpan.FromHours(1));
+
+        await page.GetByText("See why they fail").ClickAsync();
+        await page.GetByLabel($"Run now: {offset}").WaitForAsync();
+        Assert.Empty((await page.RunAxe()).Violations.Select(static violation => violation.Help));
+        await page.GetByLabel($"Run now: {offset}").ClickAsync();
+        await page.GetByText("is due now").WaitForAsync();
+        Assert.Equal(1UL, (await queue.StatsAsync()).Ready);
+
+        await page.GetByLabel($"Give up: {offset}").ClickAsync();
+        await page.Locator("#yes").ClickAsync();
+        await page.GetByText("is given up").WaitForAsync();
+        Assert.Equal(1UL, (await queue.StatsAsync()).Dead);
+        await served.Node.Log.FirstAsync(static line => line.Contains("is given up", StringComparison.Ordinal), "the action in the log");
     }
 
     private async Task PausesRecurringAsync(IPage page)

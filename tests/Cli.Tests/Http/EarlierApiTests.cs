@@ -61,6 +61,29 @@ public sealed class EarlierApiTests(EarlierApiCluster cluster) : ApiTests(cluste
     }
 
     [Fact]
+    public async Task Verdicts_are_refused_by_name_and_the_lease_holds()
+    {
+        await A.ExpectAsync(200, "PUT /queues/judged");
+        await A.ExpectAsync(201, "POST /queues/judged/messages x");
+        var receipt = $"/receipts/{(await A.ExpectAsync(200, "POST /queues/judged/receive?visibility=1h"))["messages"][0]!["receipt"]}";
+        foreach (
+            var (path, name) in new[]
+            {
+                ($"{receipt}/reject", "'reject'"),
+                ($"{receipt}/postpone", "'postpone'"),
+                ("/queues/judged/retries/run?offsets=0", "running a retry now"),
+                ("/queues/judged/retries/give-up?offsets=0", "giving up a retry"),
+            }
+        )
+        {
+            var refusal = await B.SendAsync($"POST {path}");
+            Assert.StartsWith($"{name} needs cluster level 10", (string?)refusal["detail"], StringComparison.Ordinal);
+        }
+
+        await A.ExpectAsync(204, $"POST {receipt}/ack");
+    }
+
+    [Fact]
     public async Task A_key_from_csharp_is_refused_and_not_ignored()
     {
         var refusal = await Assert.ThrowsAsync<WetwareException>(() =>

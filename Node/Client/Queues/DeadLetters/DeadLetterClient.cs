@@ -67,12 +67,12 @@ public sealed class DeadLetterClient
     /// The cluster is below level 10, the session lacks the right to manage the queue, or no quorum answered.
     /// </exception>
     public Task<bool> RunRetryNowAsync(ulong offset, CancellationToken cancellationToken = default) =>
-        EndWaitAsync(offset, RetryAction.RunNow, "running a retry now", cancellationToken);
+        EndWaitAsync(offset, givesUp: false, cancellationToken);
 
     /// <summary>Makes a pending retry a dead letter, with its last failure. The next message of its group is delivered.</summary>
     /// <inheritdoc cref="RunRetryNowAsync" path="/param|/returns|/exception"/>
     public Task<bool> GiveUpRetryAsync(ulong offset, CancellationToken cancellationToken = default) =>
-        EndWaitAsync(offset, RetryAction.GiveUp, "giving up a retry", cancellationToken);
+        EndWaitAsync(offset, givesUp: true, cancellationToken);
 
     /// <summary>
     /// Delivers all dead letters in their source queue again, each exactly once, even if several callers retry at the same time. Their
@@ -175,8 +175,8 @@ public sealed class DeadLetterClient
     internal async Task<QueueCommand> PlanDropAsync(ulong offset, CancellationToken stop) =>
         (await FindAsync([offset], stop).ConfigureAwait(false)).Pages.SelectMany(DropsOf).Single();
 
-    private Task<bool> EndWaitAsync(ulong offset, RetryAction action, string what, CancellationToken stop) =>
-        Verdicts.TryAsync(_queue, id => QueueOperation.Revive(id, offset) with { RetryAction = action }, what, stop);
+    private Task<bool> EndWaitAsync(ulong offset, bool givesUp, CancellationToken stop) =>
+        Verdicts.TryAsync(_queue, id => PendingRetries.OperationOf(id, offset, givesUp), PendingRetries.NameOf(givesUp), stop);
 
     private static IEnumerable<QueueCommand> DropsOf(List<FoundLetter> page)
     {

@@ -8,7 +8,7 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.AspNetCore.Api.Routes;
 
-/// <summary>Lists, retries and removes the dead letters of a queue, also those that have moved to its dead-letter queue.</summary>
+/// <summary>The routes for the pending retries and dead letters of a queue, also those that have moved to its dead-letter queue.</summary>
 internal static class DeadLetterApi
 {
     private static readonly Parameter<int?> s_skip = Parameter.Number(
@@ -54,6 +54,8 @@ internal static class DeadLetterApi
                 Parameters = [s_skip, ReadApi.Limit, PartitionChoice.Parameter],
                 Returns = typeof(DeadLetterPage),
             },
+            OnPending("runPendingRetries", "run", "End the delay of some pending retries now.", givesUp: false),
+            OnPending("giveUpPendingRetries", "give-up", "Make some pending retries dead letters.", givesUp: true),
             new("dropDeadLetter", HttpMethods.Delete, "/v1/queues/{name}/dead/{offset}", "Remove a dead letter.", static call =>
                 new DropRequest(call).RunAsync()
             )
@@ -62,6 +64,13 @@ internal static class DeadLetterApi
                 Statuses = [StatusCodes.Status204NoContent],
             },
         ];
+
+    private static Operation OnPending(string id, string verb, string summary, bool givesUp) =>
+        new(id, HttpMethods.Post, "/v1/queues/{name}/retries/" + verb, summary, call => new PendingRetryRequest(call, givesUp).RunAsync())
+        {
+            Parameters = [PendingRetryRequest.Offsets, PartitionChoice.Parameter],
+            Statuses = [StatusCodes.Status204NoContent],
+        };
 
     private static async Task<Reply> ListAsync(
         ApiCall call,

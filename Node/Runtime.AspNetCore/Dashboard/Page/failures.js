@@ -90,5 +90,10 @@ export function pendingRetries(queue, messages, memory, parameters) {
     if (queue.paused) return badge("after the pause", "warn");
     return due ? time(due) : badge("due");
   }
-  return failures({ title: "Pending retries", queue, messages, memory, parameters, first: ["Offset", (row) => row.offset], when: [["Next attempt", next]] });
+  function buttons({ offset, state }) {
+    if (!queue.mayManage || state === "leased") return null;
+    const path = (verb) => `queue/${verb}?${new URLSearchParams({ name: queue.name, offset })}`;
+    return [state === "delayed" && action("Run now", offset, path("run")), action("Give up", offset, path("give-up"), `Make message ${offset} a dead letter?`)];
+  }
+  return failures({ title: "Pending retries", queue, messages, memory, parameters, first: ["Offset", (row) => row.offset], when: [["Next attempt", next]], buttons });
 }
