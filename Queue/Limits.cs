@@ -9,7 +9,9 @@ namespace Wetware.Queue;
 /// </summary>
 internal static class Limits
 {
-    /// <summary>The number of a group's queues that stay reserved for the policy and the revocations. No outbox takes their places.</summary>
+    /// <summary>
+    /// The number of a group's queues that stay reserved for the policy and the revocations. No outbox takes their places.
+    /// </summary>
     public const int KeptQueuesMax = 2;
 
     /// <summary>

@@ -3,7 +3,9 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Queue;
 
-/// <summary>A subscriber of a queue. Its copies go to its inlet: the subscriber itself if it is in this Raft group, or else its outbox.</summary>
+/// <summary>
+/// A subscriber of a queue. Its copies go to its inlet: the subscriber itself if it is in this Raft group, or else its outbox.
+/// </summary>
 /// <remarks>
 /// "orders" is queue 4 of group 1, and its subscriber "orders.mail" is queue 7. A split moves "orders.mail" to group 2. Group 1 then has no
 /// queue 7 with that name, so the copies go to the outbox for queue 7 of group 1, whose relay follows the move. The same happens in group 2

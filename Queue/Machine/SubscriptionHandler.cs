@@ -11,7 +11,9 @@ namespace Wetware.Queue.Machine;
 /// <param name="reply">Receives the reply.</param>
 internal sealed class SubscriptionHandler(QueueState state, ReplyWriter reply)
 {
-    /// <summary>Returns the inlet of a subscriber, and creates its outbox if it needs one. Null if there is no room for another queue.</summary>
+    /// <summary>
+    /// Returns the inlet of a subscriber, and creates its outbox if it needs one. Null if there is no room for another queue.
+    /// </summary>
     public static LiveQueue? OpenInlet(QueueState state, LiveQueue source, Subscription subscription)
     {
         if (subscription.InletIn(state.Queues) is { } inlet)
@@ -152,7 +154,9 @@ internal sealed class SubscriptionHandler(QueueState state, ReplyWriter reply)
             && !name.SequenceEqual(source.Name);
     }
 
-    /// <summary>A waiting message stays, or it would overtake the leased one of its group. It becomes ready once that one has left.</summary>
+    /// <summary>
+    /// A waiting message stays, or it would overtake the leased one of its group. It becomes ready once that one has left.
+    /// </summary>
     private bool CanPass(int slot) =>
         state.Messages.Read(slot).State is MessageState.Ready or MessageState.Delayed
         && !Times.HasPassed(state.Messages.DeliveryOf(slot).Expires, state.Clock);

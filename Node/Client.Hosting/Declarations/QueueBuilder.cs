@@ -9,7 +9,9 @@ using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
 
-/// <summary>Adds handlers, subscribers and recurring publishes to a queue that <see cref="WetwareBuilder.AddQueue"/> has declared.</summary>
+/// <summary>
+/// Adds handlers, subscribers and recurring publishes to a queue that <see cref="WetwareBuilder.AddQueue"/> has declared.
+/// </summary>
 public sealed class QueueBuilder<T>
 {
     private const DynamicallyAccessedMemberTypes HandlerMembers =

@@ -223,7 +223,9 @@ public sealed record QueueCommand
     /// <summary>Pauses or resumes a queue. Below cluster level 9, the status is <see cref="QueueStatus.Malformed"/>.</summary>
     internal static QueueCommand Pause(QueueId queue, bool isPaused) => new(CommandKind.Pause) { Queue = queue, IsPaused = isPaused };
 
-    /// <summary>Adds a subscriber, or replaces the one with its name. At the limit on subscribers, the status is <see cref="QueueStatus.Full"/>.</summary>
+    /// <summary>
+    /// Adds a subscriber, or replaces the one with its name. At the limit on subscribers, the status is <see cref="QueueStatus.Full"/>.
+    /// </summary>
     internal static QueueCommand Subscribe(QueueId queue, Subscriber subscriber) =>
         new(CommandKind.Subscribe) { Queue = queue, Subscriber = subscriber };
 

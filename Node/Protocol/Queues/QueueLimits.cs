@@ -186,7 +186,9 @@ public static class QueueLimits
     /// <summary>The maximum length of a failure's stack trace in UTF-8 bytes, because it is kept in memory. A longer one is truncated.</summary>
     internal const int StackBytesMax = 4096;
 
-    /// <summary>The maximum number of subscribers of a queue. Each gets a copy, so one command stores at most this multiple of its size.</summary>
+    /// <summary>
+    /// The maximum number of subscribers of a queue. Each gets a copy, so one command stores at most this multiple of its size.
+    /// </summary>
     internal const int SubscribersMax = 16;
 
     /// <summary>

@@ -7,7 +7,9 @@ namespace Wetware.Protocol.Queues;
 /// <param name="Id">Its id when it subscribed. A split may have moved it since.</param>
 internal sealed record Subscriber(string Name, QueueId Id)
 {
-    /// <summary>In an answer: the number of the queue that takes the copies in the source's group, which is this one or an outbox.</summary>
+    /// <summary>
+    /// In an answer: the number of the queue that takes the copies in the source's group, which is this one or an outbox.
+    /// </summary>
     public uint Inlet { get; private init; }
 
     /// <exception cref="DecodeException">The list is malformed.</exception>
