@@ -192,6 +192,7 @@ internal static class DefaultMix
         ConsumerDrills.ServiceCostAsync,
         ConsumerDrills.CrashingConsumerAsync,
         ConsumerDrills.BatchUpgradeAsync,
+        WebhookDrills.WebhooksAsync,
         SpaceDrills.MissingPartsAsync,
         BacklogDrills.ConsumersInOutageAsync,
         BacklogDrills.ConsumersOnFullDisksAsync,
