@@ -2,7 +2,6 @@ using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using Wetware.Client;
 using Wetware.Host.Tests.Declarations;
-using Wetware.Testing;
 using static Wetware.Host.Tests.Declarations.Copies;
 
 namespace Wetware.Host.Tests.Recipes;

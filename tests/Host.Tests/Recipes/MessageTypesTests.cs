@@ -1,7 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Wetware.Client;
 using Wetware.Host.Tests.Declarations;
-using Wetware.Testing;
 using static Wetware.Host.Tests.Declarations.Copies;
 
 namespace Wetware.Host.Tests.Recipes;
