@@ -6,6 +6,26 @@ namespace Wetware.Cli.Tests.Http;
 public sealed class CurrentApiTests(ApiCluster cluster) : ApiTests(cluster), IClassFixture<ApiCluster>
 {
     [Fact]
+    public async Task Limits_on_leases_hold_for_consumers_at_different_nodes()
+    {
+        await A.ExpectAsync(400, """PUT /queues/limited {"ratePeriod":"1h"}""");
+        await A.ExpectAsync(200, """PUT /queues/limited {"rate":1,"ratePeriod":"1h"}""");
+        for (var i = 0; i < 3; i++)
+        {
+            await A.ExpectAsync(201, "POST /queues/limited/messages x");
+        }
+
+        Assert.Equal(1, await ReceiveAsync(A));
+        Assert.Equal(0, await ReceiveAsync(B));
+        await A.ExpectAsync(200, """PATCH /queues/limited {"rate":null,"concurrency":2}""", "Idempotency-Key: limited");
+        Assert.Equal(1, await ReceiveAsync(B));
+        Assert.Equal(0, await ReceiveAsync(A));
+
+        static async Task<int> ReceiveAsync(ApiApp user) =>
+            (await user.ExpectAsync(200, "POST /queues/limited/receive?wait=100ms"))["messages"].AsArray().Count;
+    }
+
+    [Fact]
     public async Task The_accepted_limit_refuses_a_whole_batch_and_is_not_remembered()
     {
         var queue = await Session.Queues.OpenAsync("capped", new(AcceptedMax: 1));

@@ -22,6 +22,14 @@ public sealed class EarlierApiCluster : ApiCluster
 public sealed class EarlierApiTests(EarlierApiCluster cluster) : ApiTests(cluster), IClassFixture<EarlierApiCluster>
 {
     [Fact]
+    public async Task Limits_on_leases_are_refused()
+    {
+        await A.ExpectAsync(501, """PUT /queues/unlimited {"rate":1}""");
+        await A.ExpectAsync(200, "PUT /queues/unlimited");
+        await A.ExpectAsync(501, """PATCH /queues/unlimited {"concurrency":1}""", "Idempotency-Key: unlimited");
+    }
+
+    [Fact]
     public async Task A_deletion_whose_response_was_never_stored_spares_the_next_queue_with_its_name()
     {
         var (router, stop) = (Node.Running!.Services.Router, TestContext.Current.CancellationToken);

@@ -34,6 +34,15 @@ internal sealed record QueueSettings
     [Description("The time after which messages are removed, whatever their state.")]
     public TimeSpan? Retention { get; init; }
 
+    [Description("The most messages that are leased at the same time, to all consumers together.")]
+    public uint? Concurrency { get; init; }
+
+    [Description("The most leases that start in a period, for all consumers together.")]
+    public uint? Rate { get; init; }
+
+    [Description("The period of rate. The default is a second.")]
+    public TimeSpan? RatePeriod { get; init; }
+
     [Description("1 to 128. Several are spread over the placement groups.")]
     public byte? Partitions { get; init; }
 
@@ -49,6 +58,9 @@ internal sealed record QueueSettings
             Bytes = options.BytesMax > 0 ? new ByteSize(options.BytesMax) : null,
             DropOldest = options.DropsOldest,
             Retention = options.RetentionMilliseconds > 0 ? TimeSpan.FromMilliseconds(options.RetentionMilliseconds) : null,
+            Concurrency = options.ConcurrencyMax > 0 ? options.ConcurrencyMax : null,
+            Rate = options.RateMax > 0 ? options.RateMax : null,
+            RatePeriod = options.RateMax > 0 ? TimeSpan.FromMilliseconds(options.RatePeriodMilliseconds) : null,
             Partitions = (byte)partitions,
         };
 
@@ -67,6 +79,12 @@ internal sealed record QueueSettings
             Bytes = named.Contains(nameof(Bytes)) ? patch.Bytes : Bytes,
             DropOldest = named.Contains(nameof(DropOldest)) ? patch.DropOldest : DropOldest,
             Retention = named.Contains(nameof(Retention)) ? patch.Retention : Retention,
+            Concurrency = named.Contains(nameof(Concurrency)) ? patch.Concurrency : Concurrency,
+            Rate = named.Contains(nameof(Rate)) ? patch.Rate : Rate,
+
+            // A patch that removes the rate removes its period too.
+            RatePeriod =
+                named.Contains(nameof(RatePeriod)) || (named.Contains(nameof(Rate)) && patch.Rate is null) ? patch.RatePeriod : RatePeriod,
         };
 
     public QueueOptions ToOptions() =>
@@ -79,6 +97,10 @@ internal sealed record QueueSettings
             { DropOldest: true, Messages: null, Bytes: null } => throw Values.Invalid(
                 "'dropOldest' needs 'messages' or 'bytes', which say when the queue is full"
             ),
+            { RatePeriod: not null, Rate: null } => throw Values.Invalid(
+                "'ratePeriod' needs 'rate', which says how many leases can start in it"
+            ),
+            { RatePeriod.TotalMilliseconds: < 1 or > uint.MaxValue } => throw Values.Invalid("'ratePeriod' must be from 1 ms to 49 days"),
             _ => new(
                 Dedupe ?? (DedupeFor is not null),
                 Values.Limit(Accepted, "accepted"),
@@ -91,6 +113,9 @@ internal sealed record QueueSettings
                 DeadLetters = DeadLetters ?? "",
                 DedupeMilliseconds = QueueFailures.LongMilliseconds(Values.Limit(DedupeFor, "dedupeFor"), "the time for deduplication"),
                 RetentionMilliseconds = QueueFailures.LongMilliseconds(Values.Limit(Retention, "retention"), "the retention"),
+                ConcurrencyMax = (uint)Values.Limit(Concurrency, "concurrency"),
+                RateMax = (uint)Values.Limit(Rate, "rate"),
+                RatePeriodMilliseconds = (uint)RatePeriod.GetValueOrDefault().TotalMilliseconds,
             },
         };
 }

@@ -44,6 +44,6 @@ internal sealed class UpdateQueueRequest(ApiCall call) : AdminRequest(call)
             throw Values.Invalid("the number of partitions cannot change");
         }
 
-        return (parts, options => QueueSettings.Of(options, parts.Count).Merge(patch, named).ToOptions().WithLeaseLimitsOf(options));
+        return (parts, options => QueueSettings.Of(options, parts.Count).Merge(patch, named).ToOptions());
     }
 }
