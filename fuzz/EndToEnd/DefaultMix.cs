@@ -193,6 +193,8 @@ internal static class DefaultMix
         ConsumerDrills.CrashingConsumerAsync,
         ConsumerDrills.BatchUpgradeAsync,
         WebhookDrills.WebhooksAsync,
+        LeaseLimitDrills.LeaseLimitsAsync,
+        LeaseLimitDrills.StoredLimitsAsync,
         SpaceDrills.MissingPartsAsync,
         BacklogDrills.ConsumersInOutageAsync,
         BacklogDrills.ConsumersOnFullDisksAsync,
