@@ -115,6 +115,9 @@ internal static class BacklogDrills
 
         await ForwardAsync(Messages, MessageBytes);
         await Task.WhenAll(queues[..^1].Select(AwaitAcksAsync));
+
+        // The client knows of the alarm, so its acks do not wait, and do not ride on a publish that is refused.
+        Expect.That(results.Binding.Sender.HasAlarm);
         await Expect.UntilAsync(30, async () => (await failing.StatsAsync()).Dead == Messages);
         Expect.Equal(Messages, BitConverter.ToInt64(await machine.QueryAsync([])));
 

@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using System.Globalization;
 using Wetware.Client;
 using Wetware.Protocol.Queues;
@@ -72,9 +73,24 @@ public sealed class ConsumerFaultTests : IDisposable
         await queue.PublishBatchAsync(new ReadOnlyMemory<byte>[600], cancellationToken: Stop);
         var options = new HandlerOptions { Visibility = TimeSpan.FromSeconds(1) };
         var (deliveries, returns) = (new List<uint>(), 0);
+        var (consumed, operations) = (0L, new HashSet<object?>());
+        using var metrics = new MeterListener();
+        metrics.InstrumentPublished = static (instrument, listener) =>
+        {
+            if (instrument.Name is "messaging.client.consumed.messages" or "messaging.client.operation.duration")
+            {
+                listener.EnableMeasurementEvents(instrument);
+            }
+        };
+        metrics.SetMeasurementEventCallback<long>((_, count, _, _) => consumed += count);
+        metrics.SetMeasurementEventCallback<double>(
+            (_, _, tags, _) => operations.UnionWith(tags.ToArray().Select(static tag => tag.Value))
+        );
+        metrics.Start();
         await queue.ProcessAsync(HandleAsync, prefetch is { } count ? options with { Prefetch = count } : options, _done.Token);
 
         Assert.True(returns > 0);
+        Assert.Equal((600, true, false), (consumed, operations.Contains("return"), operations.Contains("nack")));
         Assert.Equal(Enumerable.Repeat(1u, 600), deliveries);
         Assert.True(await queue.StatsAsync(Stop) is { Acked: 600, Nacked: 0, Expired: 0 });
 
