@@ -1,5 +1,4 @@
 using Wetware.Client;
-using Wetware.Core;
 using Wetware.Protocol;
 using Wetware.Protocol.Health;
 
@@ -86,7 +85,7 @@ internal static class SubscriberDrills
 
     private static async Task FaultAsync(Drill drill)
     {
-        string[][] splits = drill.Pick<string[][]>(
+        var splits = drill.Pick<string[][]>(
             [
                 [Moved],
                 [Source],

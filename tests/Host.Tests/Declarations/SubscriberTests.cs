@@ -4,7 +4,6 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Wetware.Client;
 using Wetware.Core;
-using Wetware.Protocol.Queues;
 using static Wetware.Host.Tests.Declarations.Copies;
 
 namespace Wetware.Host.Tests.Declarations;
