@@ -4,7 +4,6 @@ using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Tests.Declarations;
 using Wetware.Protocol;
-using Wetware.Protocol.Queues;
 using Wetware.Testing;
 using static Wetware.Host.Tests.Declarations.Copies;
 
@@ -64,7 +63,7 @@ public sealed class VerdictTests
         await queues.PauseAsync("work", Stop);
         await lease.RejectAsync("never", Stop);
 
-        Assert.Equal(1UL, (ulong)(await queues.DescribeAsync("work", Stop)).DeadLetterCount);
+        Assert.Equal(1UL, (await queues.DescribeAsync("work", Stop)).DeadLetterCount);
         Assert.Equal("never", (await queues.DeadLettersOf(queue).ListAsync(Stop).SingleAsync(Stop)).DeadLetter!.Error);
         Assert.Equal(1, (await queues.DeadLettersOf(queue).RetryAllAsync(Stop)).Retried);
         Assert.True(await queue.StatsAsync(Stop) is { Ready: 1, Dead: 0 });

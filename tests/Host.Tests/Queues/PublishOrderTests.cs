@@ -1,5 +1,4 @@
 using System.Buffers;
-using Wetware.Client;
 using Wetware.Core;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
