@@ -111,6 +111,19 @@ public sealed class WriteBufferTests : IDisposable
                 : $"{(number % 8 == 2 ? "a/long/common/prefix/" : "")}{StateHash.Mix((ulong)number, 0) >> 16:x}"
         );
 
+    /// <summary>Follows all pages, because a page ends early when many of its values are on disk.</summary>
+    private static List<KeyValue> ListAll(Replica replica, ReadOnlyMemory<byte> after)
+    {
+        List<KeyValue> keys = [];
+        QueueAnswer page;
+        do
+        {
+            page = replica.Ask(QueueQuery.List(default, keys is [.., var last] ? last.Key : after));
+            keys.AddRange(page.Keys);
+        } while (!page.IsLast);
+        return keys;
+    }
+
     private static void Run(Step[] steps)
     {
         var sharers = 1;
@@ -138,7 +151,7 @@ public sealed class WriteBufferTests : IDisposable
                     names.ForEach(name => Ask(QueueQuery.Get(name)));
                     break;
                 case Verb.List:
-                    Ask(QueueQuery.List(default, names[0]));
+                    Assert.Equal(ModelKeys.Text(ListAll(hot, names[0])), ModelKeys.Text(ListAll(cold, names[0])));
                     break;
                 case Verb.Wait:
                     hot.Now = cold.Now += life;
