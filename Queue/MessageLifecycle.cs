@@ -240,16 +240,11 @@ internal sealed class MessageLifecycle(QueueState owner)
         EndLease(queue, slot, delay: 0, givesBack: true, failure: default);
     }
 
-    /// <summary>Makes a message that awaits its retry ready now, or a dead letter with its last failure.</summary>
+    /// <summary>Makes a message that awaits its retry the next of its priority, or a dead letter with its last failure.</summary>
     public void EndRetryWait(LiveQueue queue, int slot, bool givesUp)
     {
         var isReady = _messages.Read(slot).State == MessageState.Ready;
         Invariant.Check(queue.Lanes is null && (isReady || _messages.Read(slot).State == MessageState.Delayed));
-        if (isReady && !givesUp)
-        {
-            return;
-        }
-
         if (_messages.DueOf(slot) > 0)
         {
             _timers.Remove(queue, slot);
@@ -263,6 +258,11 @@ internal sealed class MessageLifecycle(QueueState owner)
         _messages.Unseal(slot);
         if (!givesUp)
         {
+            if (_messages.TriesOf(slot) is { Mark: not LeaseMark.Suspect } tries)
+            {
+                _messages.SetTries(slot, tries with { Mark = LeaseMark.Returned });
+            }
+
             Schedule(queue, slot, delay: 0);
             return;
         }

@@ -221,10 +221,12 @@ internal sealed class Transaction(QueueState state)
         }
 
         var slot = queue.Lanes is null ? queue.Index.Find(offset) : 0;
-        var isPending =
-            slot != 0
-            && state.Messages.Read(slot).State is MessageState.Delayed or MessageState.Ready
-            && state.Messages.TriesOf(slot).Lease > 0;
+        var isPending = (slot == 0 ? MessageState.None : state.Messages.Read(slot).State) switch
+        {
+            MessageState.Delayed => state.Messages.TriesOf(slot).Lease > 0,
+            MessageState.Ready => queue.Retries.Find(offset) is not null,
+            _ => false,
+        };
         return isPending ? Claim(queue, slot, leaves: false) : QueueStatus.NotDead;
     }
 

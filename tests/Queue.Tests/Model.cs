@@ -551,7 +551,7 @@ internal class Model
         {
             var fits = operation.Cancels
                 ? message is { Lease: 0 }
-                : message is { State: MessageState.Delayed or MessageState.Ready, Lease: > 0 };
+                : message is { State: MessageState.Delayed, Lease: > 0 } or { State: MessageState.Ready, LastError: not null };
             if (!fits)
             {
                 return QueueStatus.NotDead;
@@ -642,11 +642,8 @@ internal class Model
                 Kill(queue, message, message.LastError ?? "");
                 break;
             case OperationKind.Revive when _level >= 10 && operation.RetryAction == RetryAction.RunNow:
-                if (message.State == MessageState.Delayed)
-                {
-                    Line(queue, message, 0);
-                }
-
+                message.IsReturned = !message.IsSuspect;
+                Line(queue, message, 0);
                 break;
             case OperationKind.Revive:
                 (message.Attempts, message.Expires, message.IsSuspect) = (0, 0, false);

@@ -6,7 +6,7 @@ internal enum RetryAction : byte
     /// <summary>The revive is for a dead message.</summary>
     None = 0,
 
-    /// <summary>The message's delay ends.</summary>
+    /// <summary>The message becomes the next of its priority.</summary>
     RunNow = 1,
 
     /// <summary>The message dies of its last failure.</summary>

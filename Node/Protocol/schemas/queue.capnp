@@ -531,8 +531,8 @@ struct Operation {
   # The CRC-32C of the payload or value; 0 for none. If the only copy of the log entry is damaged, it tells which messages are sound.
 
   pendingRetry @49 :UInt8;
-  # Of a `revive`, from cluster level 10 on: the offset is that of a message that was leased before, and is delayed or ready. With 1, its
-  # delay ends. With 2, it dies of its last failure.
+  # Of a `revive`, from cluster level 10 on: the offset is that of a message that is delayed after a lease, or ready with a recorded
+  # failure. With 1, it becomes the next of its priority. With 2, it dies of its last failure.
 
   cancels @50 :Bool;
   # Of a `drop`, from cluster level 10 on: the offset is that of a message that was never leased. If it was, the status is `notDead`.

@@ -59,7 +59,7 @@ public sealed class DeadLetterClient
         }
     }
 
-    /// <summary>Ends the delay of a pending retry, so that a consumer gets it now. It keeps its count of attempts.</summary>
+    /// <summary>Makes a pending retry the next message of its priority, also ahead of a backlog. It keeps its count of attempts.</summary>
     /// <param name="offset">Its offset, as <see cref="ListPendingRetriesAsync"/> returns it.</param>
     /// <param name="cancellationToken">Stops waiting. The call may still take effect.</param>
     /// <returns>False if the message awaits no retry, such as when a consumer has it already.</returns>

@@ -39,7 +39,7 @@ internal static class PendingRetries
         foreach (var offset in offsets.Distinct())
         {
             var message = await queue.PeekAtAsync(offset, stop).ConfigureAwait(false);
-            if (message is not { State: MessageState.Delayed or MessageState.Ready })
+            if (message is not ({ State: MessageState.Delayed } or { State: MessageState.Ready, Retry: not null }))
             {
                 throw NotPending(queue, offset);
             }

@@ -3736,8 +3736,8 @@ internal static class Operation
         public uint Checksum => _raw.GetUInt32(9);
 
         /// <summary>
-        /// Of a `revive`, from cluster level 10 on: the offset is that of a message that was leased before, and is delayed or ready. With 1, its
-        /// delay ends. With 2, it dies of its last failure.
+        /// Of a `revive`, from cluster level 10 on: the offset is that of a message that is delayed after a lease, or ready with a recorded
+        /// failure. With 1, it becomes the next of its priority. With 2, it dies of its last failure.
         /// </summary>
         public byte PendingRetry => _raw.GetUInt8(33);
 
@@ -4070,8 +4070,8 @@ internal static class Operation
         }
 
         /// <summary>
-        /// Of a `revive`, from cluster level 10 on: the offset is that of a message that was leased before, and is delayed or ready. With 1, its
-        /// delay ends. With 2, it dies of its last failure.
+        /// Of a `revive`, from cluster level 10 on: the offset is that of a message that is delayed after a lease, or ready with a recorded
+        /// failure. With 1, it becomes the next of its priority. With 2, it dies of its last failure.
         /// </summary>
         public byte PendingRetry
         {
