@@ -32,6 +32,7 @@ internal sealed class Workload(WetwareSession session, string dataFolder, string
         await WriteOptionsAsync();
         await WriteDeadLettersAsync();
         await WriteFailuresAsync();
+        await WriteVerdictsAsync();
         await WriteKeysAsync();
         await WriteIdempotencyKeysAsync();
         await WriteBatchesAsync();
@@ -44,6 +45,24 @@ internal sealed class Workload(WetwareSession session, string dataFolder, string
         await WriteProgramAsync();
         await WriteRecurringAsync();
         await session.Members.SetPolicyAsync($"[anyone]\nview = true\n\n[role.{prefix}]\nqueues = {{ publish = \"{prefix}/*\" }}\n", limit);
+    }
+
+    /// <summary>A rejected and a postponed message, in a queue whose rate limit still counts their starts.</summary>
+    private async Task WriteVerdictsAsync()
+    {
+        var queue = await OpenAsync(
+            "limited",
+            new()
+            {
+                ConcurrencyMax = 3,
+                RateMax = 20,
+                RatePeriodMilliseconds = 86_400_000,
+            }
+        );
+        await PublishAsync(queue, 3);
+        var leases = await queue.ConsumeAsync(null, limit).Take(2).ToListAsync(limit);
+        await leases[0].RejectAsync("never", limit);
+        await leases[1].PostponeAsync(s_lifetime, limit);
     }
 
     /// <summary>Zeros, which pack well, with a mark of their position in every 50,000.</summary>
