@@ -32,6 +32,9 @@ public sealed class QueueBuilder<T>
         _serializer = serializer;
     }
 
+    /// <summary>Whether the queue's declared options limit its concurrency or its rate.</summary>
+    internal bool HasLeaseLimits { get; init; }
+
     private bool IsSubscriber { get; init; }
 
     /// <summary>
@@ -170,6 +173,8 @@ public sealed class QueueBuilder<T>
         var problem = this switch
         {
             { IsSubscriber: true } => "a subscriber cannot have subscribers",
+            { HasLeaseLimits: true } =>
+                "the queue's own ConcurrencyMax and RateMax would limit nothing; put them into the subscriber's queueOptions",
             { _hasHandler: true } => "the queue's own handler would get no message; declare that one with AddSubscriber too",
             { _subscribers: >= QueueLimits.SubscribersMax } => $"a queue can have {QueueLimits.SubscribersMax} subscribers",
             _ when options.Dedupe => $"its copies have no key; deduplicate in queue '{_name}' instead",

@@ -116,7 +116,7 @@ public sealed class WetwareBuilder(IServiceCollection services)
             ReviewTypes($"queue '{name}'", typeof(T));
         }
 
-        return new(Services, name, SerializerOf);
+        return new(Services, name, SerializerOf) { HasLeaseLimits = options?.HasLeaseLimits == true };
 
         IPayloadSerializer<T> SerializerOf(IServiceProvider provider) =>
             serializer ?? DeclaredJson.Of(provider).SerializerOf<T>(log: DeclaredJson.LogOf(provider, $"queue '{name}'"));

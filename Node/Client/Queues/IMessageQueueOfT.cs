@@ -40,7 +40,7 @@ public interface IMessageQueue<T>
     /// <returns>True if no consumer has had it, and none will. False if it was too late, or the message is gone.</returns>
     /// <exception cref="ArgumentException">The publish has added no message, such as a duplicate, or the partition is not known.</exception>
     /// <exception cref="Core.WetwareException">
-    /// The cluster is below level 10, the session lacks the right to manage the queue, or no quorum answered.
+    /// The queue has subscribers, the cluster is below level 10, the session lacks the right to manage the queue, or no quorum answered.
     /// </exception>
     /// <remarks>The default implementation throws. A wrapper of a real queue must pass the call on.</remarks>
     Task<bool> CancelAsync(PublishResult published, PublishOptions options = default, CancellationToken cancellationToken = default) =>

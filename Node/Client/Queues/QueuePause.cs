@@ -26,6 +26,11 @@ internal static class QueuePause
     public static async Task<QueueCommand> PlanAsync(MessageQueue partition, bool isPaused, CancellationToken stop)
     {
         var queue = await partition.Binding.Commands.DescribeAsync(partition.Name, stop).ConfigureAwait(false);
+        if (isPaused && queue.Subscribers.Length > 0)
+        {
+            throw new WetwareException(FailureReason.Invalid, $"cannot pause queue '{queue.Name}': {Subscriptions.DeliversNothing(queue)}");
+        }
+
         return queue.Level >= FeatureLevel.Pauses
             ? QueueCommand.Pause(queue.Id, isPaused)
             : throw new WetwareException(

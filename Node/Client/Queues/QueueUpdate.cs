@@ -88,6 +88,11 @@ internal static class QueueUpdate
         var queue = await commands.DescribeAsync(name, cancellationToken).ConfigureAwait(false);
         var options = change(queue.Options);
         var problem = Problem(queue.Options, options);
+        if (queue.Subscribers.Length > 0 && options.HasLeaseLimits && !queue.Options.HasLeaseLimits)
+        {
+            problem ??= Subscriptions.DeliversNothing(queue);
+        }
+
         if (problem is null && options.DeadLetters.Length > 0 && options.DeadLetters != queue.Options.DeadLetters)
         {
             problem = await DeadLetterCheck.RefuseAsync(commands, queue, options.DeadLetters, cancellationToken).ConfigureAwait(false);

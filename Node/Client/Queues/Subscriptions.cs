@@ -7,6 +7,10 @@ namespace Wetware.Client;
 /// <summary>Changes the subscribers of a queue, or of one of its partitions: the queues that each get a copy of its new messages.</summary>
 internal static class Subscriptions
 {
+    /// <summary>Says why a control of deliveries would do nothing on a queue with subscribers, and where it belongs.</summary>
+    public static string DeliversNothing(QueueInfo source) =>
+        $"it has subscribers, and delivers nothing itself; use their queues, such as '{source.Subscribers[0].Name}'";
+
     public static string[] NamesOf(QueueInfo source) => Array.ConvertAll(source.Subscribers, static subscriber => subscriber.Name);
 
     /// <summary>Subscribes a queue to a source. It writes nothing if the queue is a subscriber already.</summary>

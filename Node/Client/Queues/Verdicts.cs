@@ -62,7 +62,7 @@ internal static class Verdicts
     }
 
     /// <inheritdoc cref="IMessageQueue{T}.CancelAsync"/>
-    public static Task<bool> CancelAsync(MessageQueue queue, PublishResult published, CancellationToken stop)
+    public static async Task<bool> CancelAsync(MessageQueue queue, PublishResult published, CancellationToken stop)
     {
         if (published.Outcome != PublishOutcome.Accepted)
         {
@@ -72,7 +72,24 @@ internal static class Verdicts
             );
         }
 
-        return TryAsync(queue, id => QueueOperation.Drop(id, published.Offset) with { Cancels = true }, "cancelling a message", stop);
+        if (await TryAsync(queue, Cancel, "cancelling a message", stop).ConfigureAwait(false))
+        {
+            return true;
+        }
+
+        // False must mean "too late", and the copies of subscribers may still be waiting.
+        var source = await queue.Binding.Commands.DescribeAsync(queue.Name, stop).ConfigureAwait(false);
+        if (source.Subscribers.Length > 0)
+        {
+            throw new WetwareException(
+                FailureReason.Unsupported,
+                $"cannot cancel a message of queue '{queue.Name}': each subscriber has a copy of its own"
+            );
+        }
+
+        return false;
+
+        QueueOperation Cancel(QueueId id) => QueueOperation.Drop(id, published.Offset) with { Cancels = true };
     }
 
     /// <summary>The same check for a caller that knows no name of the queue, as the holder of an HTTP receipt.</summary>

@@ -3,7 +3,6 @@ using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Tests.Declarations;
 using Wetware.Protocol.Queues;
-using Wetware.Testing;
 using static Wetware.Host.Tests.Declarations.Copies;
 
 namespace Wetware.Host.Tests.Consumers;

@@ -43,6 +43,28 @@ public sealed class SubscriberTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Controls_that_would_do_nothing_on_the_queue_of_an_event_are_refused_and_work_on_a_subscriber()
+    {
+        var host = await StartAsync(static wetware => wetware.AddQueue<OrderPlaced>(Placed).AddSubscriber<SendMail>("mail"));
+        var queue = host.Services.GetRequiredService<IMessageQueue<OrderPlaced>>();
+        var published = await queue.PublishAsync(new(1), new() { Delay = TimeSpan.FromHours(1) }, Stop);
+        await RefusesAsync("a copy of its own", () => queue.CancelAsync(published, default, Stop));
+        await RefusesAsync("'order-placed.mail'", () => _copies.Queues.PauseAsync(Placed, Stop));
+        await RefusesAsync("'order-placed.mail'", () => _copies.Queues.UpdateAsync(Placed, static all => all with { RateMax = 1 }, Stop));
+        await RefusesAsync("queueOptions", () =>
+            _copies.StartAsync(static wetware =>
+                wetware.AddQueue<OrderPlaced>("other", new() { RateMax = 1 }).AddSubscriber<SendMail>("mail")
+            )
+        );
+
+        await _copies.Queues.PauseAsync("order-placed.mail", Stop);
+        Assert.Equal(1U, (await _copies.Queues.UpdateAsync("order-placed.mail", static all => all with { RateMax = 1 }, Stop)).RateMax);
+
+        static async Task RefusesAsync(string text, Func<Task> call) =>
+            Assert.Contains(text, (await Assert.ThrowsAnyAsync<WetwareException>(call)).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_publish_that_precedes_the_start_of_its_queue_reaches_all_subscribers_of_the_host()
     {
         var host = await _copies.StartAsync(wetware =>
