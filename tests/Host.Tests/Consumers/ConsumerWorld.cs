@@ -146,12 +146,12 @@ internal sealed class ConsumerWorld
             return;
         }
 
-        if (end == HandlerEnd.Pause || message.IsPausing)
+        if (message.IsPausing)
         {
-            end = message.IsPausing ? HandlerEnd.Other : end;
-            message.IsPausing = true;
+            end = HandlerEnd.Other;
         }
 
+        message.IsPausing |= end == HandlerEnd.Pause;
         if (end != HandlerEnd.Pause)
         {
             _running.Remove(message);
