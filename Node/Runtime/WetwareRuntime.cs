@@ -121,8 +121,9 @@ public class WetwareRuntime : IAsyncDisposable
                 throw new ObjectDisposedException(null, _supervisor.Session.Reason);
             }
 
-            if (_supervisor.Running?.Groups.All(static group => group.IsReady) == true)
+            if (_supervisor.Running is { } run && run.Groups.All(static group => group.IsReady))
             {
+                await run.ReadCertificatesAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
                 return;
             }
 

@@ -230,6 +230,27 @@ internal sealed class NodeRun : IAsyncDisposable
         Array.ForEach(ends, end => _ = WatchAsync(end));
     }
 
+    /// <summary>
+    /// Reads the replicated certificates, unless that has happened since the replica caught up. Until then, the node refuses a peer that
+    /// shows an expired certificate, although the cluster has its renewal.
+    /// </summary>
+    public async Task ReadCertificatesAsync()
+    {
+        if (Layers.Access.Admission.Authorities.IsNone || Services.Certificates.IsCurrent)
+        {
+            return;
+        }
+
+        try
+        {
+            await Services.Certificates.ReadAsync().ConfigureAwait(false);
+        }
+        catch (WetwareException failure) when (failure.Reason == FailureReason.Unavailable)
+        {
+            // The Raft loop has stopped, which is reported elsewhere.
+        }
+    }
+
     private AdmissionWatch NewAdmissionWatch(ConnectionServer[] servers)
     {
         var access = Layers.Access;

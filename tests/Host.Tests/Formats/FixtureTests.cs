@@ -64,7 +64,9 @@ public sealed class FixtureTests : IDisposable
     {
         using var fixture = new Fixture(format, "access");
 
-        Assert.Equal(fixture.Expected("access-served"), await AccessItems.ListAsync(fixture.Folder, _limit.Token));
+        var items = await AccessItems.ListAsync(fixture.Folder, _limit.Token);
+        Assert.Contains("the login of client 'log' with an expired certificate succeeds", items);
+        Assert.Equal(fixture.Expected("access-served"), items);
     }
 
     [Theory]
