@@ -9,6 +9,10 @@ namespace Wetware.Client.Hosting;
 /// <remarks>
 /// A handler throws for messages 1 to 8, because 6 violates a constraint. It is called for 1 to 4, which succeeds, then for 5 to 8, 5 and 6,
 /// 5, 6, and 7 and 8. Only 6 spends an attempt.
+/// <para>
+/// A queue's limits count leases, so these further calls would exceed them. There, all eight go back to the queue without spending an
+/// attempt, and each runs alone under its next lease, on whichever copy.
+/// </para>
 /// </remarks>
 /// <param name="handle">Calls the handler.</param>
 /// <param name="timeout">How long one call can take; null for no limit.</param>
@@ -21,6 +25,30 @@ internal sealed class BatchRunner<T>(Func<MessageBatch<T>, CancellationToken, Va
 
     /// <summary>Ends each of some messages. Does not throw.</summary>
     public async Task RunAsync(BatchMember<T>[] members)
+    {
+        await RunTogetherAsync(Array.FindAll(members, static member => !RunsAlone(member.Lease))).ConfigureAwait(false);
+        foreach (var member in Open(members))
+        {
+            await RunTogetherAsync([member]).ConfigureAwait(false);
+        }
+    }
+
+    private static bool RunsAlone(Lease lease) => lease.IsLimited && lease.Deliveries > lease.Attempts;
+
+    private static async Task ReturnAsync(BatchMember<T> member)
+    {
+        try
+        {
+            await member.Lease.ReleaseAsync().ConfigureAwait(false);
+            member.End(null);
+        }
+        catch (Exception failure)
+        {
+            member.End(failure);
+        }
+    }
+
+    private async Task RunTogetherAsync(BatchMember<T>[] members)
     {
         foreach (var lost in members.Where(static member => member.Lost.IsCancellationRequested))
         {
@@ -50,10 +78,11 @@ internal sealed class BatchRunner<T>(Func<MessageBatch<T>, CancellationToken, Va
             }
         }
 
+        await Task.WhenAll(Open(members).Where(static member => member.Lease.IsLimited).Select(ReturnAsync)).ConfigureAwait(false);
         var rest = Open(members);
         var half = (rest.Length + 1) / 2;
-        await RunAsync(rest[..half]).ConfigureAwait(false);
-        await RunAsync(rest[half..]).ConfigureAwait(false);
+        await RunTogetherAsync(rest[..half]).ConfigureAwait(false);
+        await RunTogetherAsync(rest[half..]).ConfigureAwait(false);
     }
 
     private static BatchMember<T>[] Open(BatchMember<T>[] members) => Array.FindAll(members, static member => !member.Ended.IsCompleted);

@@ -111,6 +111,9 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     /// <summary>Whether the headers may contain a W3C trace context. This is a quick check that does not decode them.</summary>
     internal bool MayHaveTrace => _encodedHeaders.Span.IndexOf("traceparent"u8) >= 0;
 
+    /// <summary>Whether its queue limited the number or the rate of leases when it gave this one.</summary>
+    internal bool IsLimited { get; private set; }
+
     internal SessionOwner? Owner => Binding.Commands.Session.Owner;
 
     /// <summary>
@@ -237,6 +240,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
         (_binding, _renewer, _token) = (binding, renewer, message.Token);
         (Payload, _encodedHeaders, _headers) = (message.Payload, message.Headers, null);
         (Attempts, Priority) = (message.Attempts, message.Priority);
+        IsLimited = message.IsLimited;
         State = LeaseState.Held;
         _isLost = false;
         _wasRefused = false;

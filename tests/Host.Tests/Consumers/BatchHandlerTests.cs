@@ -130,6 +130,40 @@ public sealed class BatchHandlerTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_failed_batch_stays_within_the_rate_of_its_queue()
+    {
+        var (starts, stored) = (new List<DateTimeOffset>(), new List<(int Number, uint Attempts)>());
+        var host = await _copies.StartReadyAsync(wetware =>
+        {
+            wetware.Services.AddSingleton<Func<MessageBatch<Parcel>, CancellationToken, ValueTask>>(Handle);
+            wetware
+                .AddQueue<Parcel>("parcels", new() { AttemptsMax = 1, RateMax = 20 })
+                .AddBatchHandler<ParcelBatches>(size: 8, wait: TimeSpan.FromSeconds(1));
+        });
+        var parcels = host.Services.GetRequiredService<IMessageQueue<Parcel>>();
+        await parcels.PublishBatchAsync([.. Enumerable.Range(0, 80).Select(static i => new Parcel("tea", i))], cancellationToken: Stop);
+
+        var queue = await _copies.Queues.FindAsync("parcels", Stop);
+        await Eventually.TrueAsync(async () => await queue.StatsAsync(Stop) is { Acked: 70, Dead: 10 });
+        Assert.Equal(Enumerable.Range(0, 80).Where(static i => i % 8 != 5).Select(static i => (i, 1u)), stored.Order());
+
+        // A batch can add the seven messages that it has gathered in the second before.
+        Assert.All(starts, start => Assert.InRange(starts.Count(other => other >= start && other < start.AddSeconds(1)), 1, 20 + 7));
+
+        ValueTask Handle(MessageBatch<Parcel> batch, CancellationToken stop)
+        {
+            starts.AddRange(Enumerable.Repeat(DateTimeOffset.UtcNow, batch.Count));
+            if (batch.Any(static one => one.Value.Count % 8 == 5))
+            {
+                throw new InvalidOperationException("a constraint is violated");
+            }
+
+            stored.AddRange(batch.Select(static one => (one.Value.Count, one.Message.Attempts)));
+            return default;
+        }
+    }
+
+    [Fact]
     public async Task A_stop_does_not_wait_for_a_batch_to_fill()
     {
         await _copies.StartAsync();
