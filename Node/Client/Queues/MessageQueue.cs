@@ -28,6 +28,9 @@ public sealed class MessageQueue : IMessageQueue
     private volatile QueueBinding _binding;
     private bool _isChecked;
 
+    /// <summary>Whether a publish through this handle has added no message, so that its result had the offset 0 of another one.</summary>
+    private bool _hasResultWithoutOffset;
+
     /// <summary>The cache entry from which this handle was opened; null once the cluster has confirmed that the queue exists.</summary>
     private volatile OpenedQueue? _unconfirmed;
 
@@ -207,6 +210,14 @@ public sealed class MessageQueue : IMessageQueue
         }
 
         QueueFailures.ThrowUnlessOk(reply.Status, Name);
+        if (reply.Purged > 0 && offset == 0 && _hasResultWithoutOffset)
+        {
+            var warning =
+                $"removed message 0 of queue '{Name}'. If that offset came from the result of a duplicate, this was another message; "
+                + "CancelAsync takes the whole result, and refuses such a one";
+            ConsumerErrors.Report(callback: null, commands.Session.Owner, new WetwareException(FailureReason.Invalid, warning));
+        }
+
         return reply.Purged > 0;
     }
 
@@ -536,13 +547,23 @@ public sealed class MessageQueue : IMessageQueue
         Confirm();
         for (var i = 0; !results.IsEmpty && i < command.Outcomes.Length; i++)
         {
-            results.Span[i] = PublishResult.Of(command.Outcomes[i]);
+            results.Span[i] = ResultOf(command.Outcomes[i]);
         }
 
-        var last = PublishResult.Of(command.Outcomes[^1]);
+        var last = ResultOf(command.Outcomes[^1]);
         command.Return();
         owner?.Return();
         return last;
+    }
+
+    internal PublishResult ResultOf(OperationResult outcome)
+    {
+        if (outcome.Outcome != OperationOutcome.Done)
+        {
+            _hasResultWithoutOffset = true;
+        }
+
+        return PublishResult.Of(outcome);
     }
 
     /// <summary>Returns the queue in the current incarnation of the cluster.</summary>

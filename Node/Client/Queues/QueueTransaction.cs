@@ -280,7 +280,9 @@ public sealed class QueueTransaction : IQueueTransaction
             if (_operations[i].Kind == OperationKind.Enqueue)
             {
                 results.Add(
-                    reply.Across?.Operations[i].Queue.Group == home ? PublishResult.Of(outcomes[i]) : new(PublishOutcome.Forwarded, 0)
+                    reply.Across?.Operations[i].Queue.Group == home
+                        ? _queues[i]!.Queue.ResultOf(outcomes[i])
+                        : new(PublishOutcome.Forwarded, 0)
                 );
             }
             else if (_operations[i].Kind is OperationKind.Put or OperationKind.Delete)

@@ -133,6 +133,26 @@ public sealed class VerdictTests
         await Assert.ThrowsAsync<ArgumentException>(() => reminders.CancelAsync(vague, default, Stop));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Removing_by_the_offset_of_a_duplicate_is_reported(bool isDuplicate)
+    {
+        await using var cluster = await TestCluster.StartAsync(cancellationToken: Stop);
+        var warnings = new List<string>();
+        cluster.Session.Keys.Owner!.Log = failure => warnings.Add(failure.Message);
+        var queue = await cluster.Session.Queues.OpenAsync("work", new(Dedupe: true), Stop);
+        var published = await queue.PublishAsync(new byte[1], PublishOptions.Keyed("first"), Stop);
+        if (isDuplicate)
+        {
+            await queue.PublishAsync(new byte[1], PublishOptions.Keyed("second"), Stop);
+            published = await queue.PublishAsync(new byte[1], PublishOptions.Keyed("second"), Stop);
+        }
+
+        Assert.True(await queue.RemoveAsync(published.Offset, Stop));
+        Assert.Equal(isDuplicate, warnings.Exists(static text => text.Contains("duplicate", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public async Task Below_their_level_each_is_refused_by_name_and_the_message_keeps_its_attempts()
     {
