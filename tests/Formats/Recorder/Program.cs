@@ -35,6 +35,7 @@ using (new FixtureSite())
     var first = new Workload(node.Session, data, "snapshot", limit);
     await first.WriteLargeAsync();
     await HttpWorkload.WriteAsync(node, options, "snapshot", limit);
+    await SubscriberWorkload.WriteAsync(node, clientFile, "snapshot", limit);
     await first.WriteAsync();
 
     // The snapshot is from a grace period, which ends in the log.
@@ -50,6 +51,7 @@ using (new FixtureSite())
     await MachineItems.WriteAsync(node.Session, "log", limit);
     await MachineItems.WriteAsClientAsync(node, clientFile, "log", limit);
     await HttpWorkload.WriteAsync(node, options, "log", limit);
+    await SubscriberWorkload.WriteAsync(node, clientFile, "log", limit);
     await new Workload(node.Session, data, "log", limit).WriteAsync();
     groups = node.Groups;
 }

@@ -82,6 +82,11 @@ internal static class ServedItems
         {
             items.Add($"  a known key: {(await queue.PublishAsync(Utf8("again"), PublishOptions.Keyed("key 0"), limit)).Outcome}");
         }
+        else if (queue.Name.EndsWith("/events", StringComparison.Ordinal))
+        {
+            // Its subscribers are listed next, with this event.
+            items.Add($"  a further event: {(await queue.PublishAsync(Utf8("further"), default, limit)).Outcome}");
+        }
         else if (queue.Name.EndsWith("/stream", StringComparison.Ordinal))
         {
             var reader = await session.Queues.OpenReaderAsync(queue, "audit", cancellationToken: limit);
