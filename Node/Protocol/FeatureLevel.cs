@@ -165,6 +165,9 @@ internal static class FeatureLevel
     /// <summary>A JSON machine judges its replies by their fields, and refuses no message for what it loses.</summary>
     public const int JudgedFields = ClusterLevel.Tenth;
 
+    /// <summary>A checkpoint of a machine can leave out the digests of the states, and compare only results.</summary>
+    public const int RationedDigests = ClusterLevel.Tenth;
+
     /// <summary>A lease tells for each message whether its ack can wait for the consumer's next batch.</summary>
     public const int DeferredAcks = ClusterLevel.Tenth;
 

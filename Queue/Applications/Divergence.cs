@@ -16,4 +16,7 @@ internal sealed record Divergence(bool IsOutvoted, LogIndex Entry, string Findin
     /// Whether the members of replies or messages differed. Later checkpoints do not cover those, so they cannot clear it.
     /// </summary>
     public bool IsLasting { get; init; }
+
+    /// <summary>Whether only the states differed. A checkpoint that skips them cannot clear it.</summary>
+    public bool IsOfState { get; init; }
 }

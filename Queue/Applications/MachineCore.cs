@@ -280,7 +280,7 @@ public sealed class MachineCore
     /// <returns>An action that writes the snapshot, on any thread. Exceptions of the state machine pass through it.</returns>
     public Action<Stream> Capture(out bool isCopy)
     {
-        var snapshot = Capture();
+        var snapshot = Capture(Codec?.Copy());
         isCopy = snapshot.IsCopy;
         var chunks = Records.Capture();
         return stream =>
@@ -319,11 +319,13 @@ public sealed class MachineCore
     }
 
     /// <summary>Captures the state without <see cref="Records"/>. Exceptions of the state machine pass through.</summary>
-    internal MachineSnapshot Capture()
+    /// <param name="objects">The result of <see cref="IObjectCodec.Copy"/>, which is then hashed and saved in the place of the state.</param>
+    internal MachineSnapshot Capture(IObjectState? objects = null)
     {
         _effects.CheckTotals();
         var own = new MemoryStream();
-        var digest = _machine.Digest();
+        var hashedLater = Codec is { HasOwnDigest: false } ? objects : null;
+        var digest = hashedLater is null ? _machine.Digest() : null;
         using (var output = new BinaryWriter(own, Encoding.UTF8, leaveOpen: true))
         {
             if (Codec is { JudgesFields: true })
@@ -349,25 +351,27 @@ public sealed class MachineCore
             if (Comparison is not null)
             {
                 output.Write(Checksum);
-                output.Write(digest.HasValue);
-                output.Write(digest ?? 0);
             }
         }
 
         var version = Version;
         var keys = Comparison is null ? null : _keys.Capture();
-        var copy = _machine.Capture(version);
-        return new(Write, IsCopy: copy is not null, digest);
+        var copy = objects is null ? _machine.Capture(version) : objects.Save;
+        return new(WriteHead, copy ?? (output => _machine.Save(output, version)), IsCopy: copy is not null);
 
-        void Write(Stream snapshot)
+        ulong? WriteHead(Stream snapshot)
         {
+            var saved = hashedLater is null ? digest : hashedLater.Digest();
             own.WriteTo(snapshot);
-            using (var output = new BinaryWriter(snapshot, Encoding.UTF8, leaveOpen: true))
+            if (keys is not null)
             {
-                keys?.Invoke(output);
+                using var output = new BinaryWriter(snapshot, Encoding.UTF8, leaveOpen: true);
+                output.Write(saved.HasValue);
+                output.Write(saved ?? 0);
+                keys(output);
             }
 
-            (copy ?? (output => _machine.Save(output, version)))(snapshot);
+            return saved;
         }
     }
 
@@ -601,6 +605,13 @@ public sealed class MachineCore
 
     private void BeginCheckpoint(MachineRequest request)
     {
+        if (request.SkipsState())
+        {
+            var results = Codec is { IsWhole: true } ? Codec.TakeResultDigests() : null;
+            StartComparison().Begin(Applied, request.VoterCount(), Checksum, digest: null, results, skipsState: true);
+            return;
+        }
+
         var members = Codec is { IsWhole: true } ? Codec.TakeDigests() : null;
         if (members is not null && request.Kind == MachineRequestKind.Accept)
         {

@@ -39,6 +39,9 @@ internal sealed class ReplicaComparison
     /// <summary>The latest checkpoint at which a majority has agreed, or all voters have reported.</summary>
     public LogIndex Decided { get; private set; }
 
+    /// <summary>Whether <see cref="Checkpoint"/> compares only results, so that another one must follow for the states.</summary>
+    public bool HasSkippedState { get; private set; }
+
     /// <summary>This replica's checksum at <see cref="Checkpoint"/>.</summary>
     public ulong Checksum => _own.Checksum;
 
@@ -74,7 +77,14 @@ internal sealed class ReplicaComparison
         _nextTrail.Add((index, (ushort)checksum));
     }
 
-    public void Begin(LogIndex checkpoint, ulong voters, ulong checksum, ulong? digest, MemberDigest[]? members = null)
+    public void Begin(
+        LogIndex checkpoint,
+        ulong voters,
+        ulong checksum,
+        ulong? digest,
+        MemberDigest[]? members = null,
+        bool skipsState = false
+    )
     {
         // The checkpoint entry may have fired timers, so the trail includes it.
         Add(checkpoint, checksum);
@@ -91,6 +101,7 @@ internal sealed class ReplicaComparison
         _members = members ?? [];
         _own = new(checksum, digest, members is null ? null : MemberReport.Index(members));
         Checkpoint = checkpoint;
+        HasSkippedState = skipsState;
     }
 
     /// <summary>
@@ -163,8 +174,13 @@ internal sealed class ReplicaComparison
 
     private void Decide(Divergence? divergence)
     {
-        Divergence = divergence;
         Decided = Checkpoint;
+        if (divergence is null && HasSkippedState && Divergence is { IsOfState: true })
+        {
+            return;
+        }
+
+        Divergence = divergence;
         IsAccepted = false;
     }
 
@@ -182,6 +198,7 @@ internal sealed class ReplicaComparison
             )
             {
                 IsLasting = Array.Exists(different, static one => one.IsOfResults),
+                IsOfState = !Array.Exists(different, static one => one.IsOfResults),
             };
         }
 
@@ -191,7 +208,10 @@ internal sealed class ReplicaComparison
                 IsOutvoted: false,
                 Checkpoint,
                 $"digest mismatch: member {voter} reported {theirs.Digest:x16} at index {Checkpoint}, where this node has {_own.Digest:x16}"
-            );
+            )
+            {
+                IsOfState = true,
+            };
         }
 
         // Both trails end at the checkpoint. The trail of a replica that was loaded from a snapshot can be shorter.

@@ -116,12 +116,12 @@ public static class BackupReplay
         );
         try
         {
-            if (core.Codec is { IsWhole: true } && saver.Verifier.BeforeSnapshot(core) is { } loss)
+            if (core.Codec is { IsWhole: true } && saver.Verifier.BeforeSnapshot(core, copy: null, mayDefer: false, out _) is { } loss)
             {
                 throw saver.FailValue(loss);
             }
 
-            saver.Save(core.Machine, core.Capture(), output: null, static () => { });
+            saver.Save(core.Machine, core.Capture(), check: null, output: null, static () => { });
         }
         catch (Exception failure)
         {

@@ -49,8 +49,8 @@ public abstract class JsonMachine<TState, TCommand, TQuery, TReply>
     public abstract TReply Query(TQuery query);
 
     /// <summary>
-    /// Hashes the members of the state, regardless of the order of items. Hashing takes about as long as a snapshot, so a machine with a
-    /// large state should keep a hash of its own, or return null.
+    /// Hashes the members of the state, regardless of the order of items. Commands wait meanwhile, so a large state is compared
+    /// less often. To avoid both, keep a hash of your own.
     /// </summary>
     public virtual ulong? Digest() => Json.Digest();
 
@@ -88,10 +88,27 @@ public abstract class JsonMachine<TState, TCommand, TQuery, TReply>
 
     internal void Restore(TState state) => State = state;
 
+    /// <summary>Returns false unless a derived class overrides <see cref="CopyState"/>.</summary>
+    internal bool TryCopyState(out TState copy)
+    {
+        var isOverridden = new Func<TState>(CopyState).Method.DeclaringType != typeof(JsonMachine<TState, TCommand, TQuery, TReply>);
+        copy = CopyState();
+        return isOverridden;
+    }
+
     internal int VersionNeededBy(TCommand command) => VersionOf(command);
 
     /// <summary>Applies a committed command, and returns its reply. It must be deterministic.</summary>
     protected abstract TReply Apply(TCommand command);
+
+    /// <summary>
+    /// Override it to return a copy of <see cref="State"/>, which is then saved on another thread while the machine applies commands.
+    /// </summary>
+    /// <remarks>
+    /// The copy must have the same values, and may share only objects that cannot change, such as strings and immutable records. Each copy
+    /// is checked. If it is wrong, the node logs a warning, and saves the state itself while commands wait.
+    /// </remarks>
+    protected virtual TState CopyState() => State;
 
     /// <summary>Called when a timer is due. The firing is a log entry, so all replicas run it at the same point.</summary>
     protected virtual void OnTimer(string timer) { }

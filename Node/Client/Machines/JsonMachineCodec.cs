@@ -24,6 +24,7 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
 
     // False after a load: other replicas have also hashed the results between the last checkpoint and the snapshot.
     private bool _hasAllResults = true;
+    private string? _copyFault;
 
     /// <exception cref="InvalidOperationException">A type has no metadata, or a snapshot would certainly lose a field.</exception>
     public JsonMachineCodec(JsonMachine<TState, TCommand, TQuery, TReply> machine, PayloadJson types, LossLog? host = null)
@@ -37,6 +38,10 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
     }
 
     public Action<string>? Warn { get; set; }
+
+    public Action<string>? WarnOfCopy { get; set; }
+
+    public bool CanHashFields => _state.CanHashFields;
 
     public PayloadJson Types { get; }
 
@@ -159,13 +164,38 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
 
     public ulong FingerprintOf(ReadOnlySpan<byte> command) => Commands.FingerprintOf(command);
 
-    public MemberDigest[] TakeDigests()
+    public MemberDigest[] TakeDigests() => [.. TakeResultDigests(), .. HasOwnDigest ? [] : _state.HashMembers(_machine.State) ?? []];
+
+    public MemberDigest[] TakeResultDigests()
     {
         var results = _results.Take();
-        MemberDigest[] all = [.. _hasAllResults ? results : [], .. HasOwnDigest ? [] : _state.HashMembers(_machine.State) ?? []];
+        var isComplete = _hasAllResults;
         _hasAllResults = true;
-        return all;
+        return isComplete ? results : [];
     }
+
+    public IObjectState? Copy()
+    {
+        if (!_machine.TryCopyState(out var copy))
+        {
+            return null;
+        }
+
+        if (_state.FindFault(_machine.State, copy) is not { } fault)
+        {
+            return _state.Detach(copy);
+        }
+
+        if (fault != _copyFault)
+        {
+            _copyFault = fault;
+            WarnOfCopy?.Invoke(fault);
+        }
+
+        return null;
+    }
+
+    public ulong? HashFields(int bytesMax) => _state.HashFields(_machine.State, bytesMax);
 
     public bool TryVerify(int bytesMax, out string? loss) => _state.TryVerify(_machine.State, bytesMax, out loss);
 

@@ -48,6 +48,9 @@ internal sealed class JsonMachineState<TState>
     /// <inheritdoc cref="IObjectCodec.JudgesFields"/>
     public bool JudgesFields { get; set; }
 
+    /// <inheritdoc cref="IObjectCodec.CanHashFields"/>
+    public bool CanHashFields => IsWhole && Whole.CanHashFields;
+
     private JsonTypeInfo<TState> Earlier => field ??= _types.TypeOf<TState>();
 
     private StateJson Whole => field ??= new(_types.Lossless.Whole!.Snapshots, typeof(TState));
@@ -110,7 +113,7 @@ internal sealed class JsonMachineState<TState>
         return state is TState same && DigestOf(same) == digest ? same : (TState)Whole.LoadEarlier(copy, _log)!;
     }
 
-    /// <inheritdoc cref="IObjectCodec.TryVerify" path="/summary"/>
+    /// <inheritdoc cref="IObjectState.TryVerify" path="/summary"/>
     public bool TryVerify(TState state, int bytesMax, out string? loss)
     {
         if (IsWhole)
@@ -123,6 +126,14 @@ internal sealed class JsonMachineState<TState>
             : $"below cluster level {FeatureLevel.WholeValues}, {_earlierRefusal.Value}. Or run 'ww upgrade finalize'";
         return true;
     }
+
+    public ulong? HashFields(TState state, int bytesMax) => FieldHash.Of(Whole.Shape, state, bytesMax);
+
+    /// <inheritdoc cref="CopyCheck.FindFault"/>
+    public string? FindFault(TState state, TState copy) => CopyCheck.FindFault(Whole.Shape, state, copy);
+
+    /// <summary>Binds a copy of the state to the present format, for another thread.</summary>
+    public IObjectState Detach(TState copy) => new Detached(new(_types, _log) { IsWhole = IsWhole, JudgesFields = JudgesFields }, copy);
 
     private ulong? WholeHashOf(TState state) =>
         HashMembers(state)?.Aggregate(0UL, static (sum, member) => sum + JsonDigest.Mix(member.Id + member.Hash));
@@ -138,6 +149,17 @@ internal sealed class JsonMachineState<TState>
             // A value such as NaN must not stop the machine. Its snapshot fails in the same way, and reports it.
             return null;
         }
+    }
+
+    private sealed class Detached(JsonMachineState<TState> format, TState state) : IObjectState
+    {
+        public ulong? Digest() => format.DigestOf(state);
+
+        public void Save(Stream output) => format.Save(output, state);
+
+        public bool TryVerify(int bytesMax, out string? loss) => format.TryVerify(state, bytesMax, out loss);
+
+        public ulong? HashFields(int bytesMax) => format.HashFields(state, bytesMax);
     }
 
     /// <summary>A stream with its first byte put back.</summary>

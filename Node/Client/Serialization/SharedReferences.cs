@@ -4,8 +4,23 @@ using Wetware.Client.Serialization.Code;
 namespace Wetware.Client.Serialization;
 
 /// <summary>Finds out whether a state refers to an object twice, as two indexes or a cycle do. Only then does its JSON need ids.</summary>
-internal static class SharedReferences
+internal sealed class SharedReferences
 {
+    private readonly Func<Shape, StoredMembers> _membersOf;
+    private readonly HashSet<object> _seen = new(ReferenceEqualityComparer.Instance);
+    private readonly Stack<(Shape Shape, object Value)> _open = new();
+    private readonly Dictionary<Type, Parts> _parts = [];
+
+    // Each item of a collection takes at least a byte of JSON.
+    private long _itemsLeft;
+    private bool _isFound;
+
+    private SharedReferences(Func<Shape, StoredMembers> membersOf, long bytesMax)
+    {
+        _membersOf = membersOf;
+        _itemsLeft = bytesMax;
+    }
+
     /// <summary>
     /// Returns the object whose identity a snapshot keeps for a value; null if it keeps none. System.Text.Json gives no id to arrays and
     /// immutable collections.
@@ -13,63 +28,125 @@ internal static class SharedReferences
     public static object? IdentityOf(object value) =>
         Items.Unwrap(value) is { } inner and not (Array or ValueType or string) && !Items.IsImmutable(inner.GetType()) ? inner : null;
 
-    public static bool AreIn(Shape root, object? state, Func<Shape, StoredMembers> membersOf)
+    /// <summary>Returns null as soon as it is certain that the JSON would have more than some bytes.</summary>
+    public static bool? AreIn(Shape root, object? state, Func<Shape, StoredMembers> membersOf, long bytesMax)
     {
-        var seen = new HashSet<object>(ReferenceEqualityComparer.Instance);
-        var open = new Stack<(Shape Shape, object? Value)>([(root, state)]);
-        while (open.TryPop(out var next))
+        var walk = new SharedReferences(membersOf, bytesMax);
+        walk.Visit(root, state);
+        while (!walk._isFound && walk._itemsLeft >= 0 && walk._open.TryPop(out var next))
         {
-            if (next is { Shape: { Optional: { } inner, HasConverter: false }, Value: { } option })
+            if (next.Shape.HasItems)
             {
-                next = (inner, Declarations.Try(() => Items.PartOf(option, "Value")));
+                walk.VisitItems(next.Shape, next.Value);
             }
-
-            if (next.Value is null || Items.IsUnassigned(next.Value) || !(next.Shape.HasItems || next.Shape.Kind == ShapeKind.Object))
+            else
             {
-                continue;
-            }
-
-            if (IdentityOf(next.Value) is { } identity && !seen.Add(identity))
-            {
-                return true;
-            }
-
-            foreach (var part in PartsOf(next.Shape, next.Value, membersOf))
-            {
-                open.Push(part);
+                walk.VisitMembers(next.Shape, next.Value);
             }
         }
 
-        return false;
+        return walk._itemsLeft < 0 ? null : walk._isFound;
+    }
+
+    private static bool IsPlain(Shape shape) => shape is { Kind: ShapeKind.Leaf, Optional: null };
+
+    private void Visit(Shape shape, object? value)
+    {
+        if (value is not null && shape is { Kind: ShapeKind.Leaf, Optional: { } inner, HasConverter: false })
+        {
+            shape = inner;
+            value = ValueOf(value);
+        }
+
+        if (value is null || !(shape.HasItems || shape.Kind == ShapeKind.Object) || Items.IsUnassigned(value))
+        {
+            return;
+        }
+
+        var parts = PartsOf(shape, value);
+        if ((parts.IsOwnIdentity ? value : IdentityOf(value)) is { } identity && !_seen.Add(identity))
+        {
+            _isFound = true;
+        }
+        else if (shape.HasItems || parts.Members.Length > 0)
+        {
+            _open.Push((shape, value));
+        }
+
+        static object? ValueOf(object option) => Declarations.Try(() => Items.PartOf(option, "Value"));
     }
 
     /// <summary>A hand-written property and its field are both stored, so they count as two references.</summary>
-    private static IEnumerable<(Shape, object?)> MembersOf(Shape shape, StoredMembers stored, object owner)
+    private void VisitMembers(Shape shape, object owner)
     {
-        foreach (var (member, _) in stored.Members)
+        foreach (var (member, type, isShadowed) in PartsOf(shape, owner).Members)
         {
-            var type = shape.Of(member.StoredType);
-            if (type is { Kind: ShapeKind.Leaf, Optional: null } || member.HasConverter)
+            Visit(type, member.Role == MemberRole.Filled ? member.GetKept(owner) : Declarations.Try(() => member.GetStored(owner)));
+            if (isShadowed)
             {
-                continue;
-            }
-
-            yield return (type, member.Role == MemberRole.Filled ? member.GetKept(owner) : Declarations.Try(() => member.GetStored(owner)));
-            if (stored.Shadowed.Contains(member))
-            {
-                yield return (shape.Of(member.Field!.FieldType), member.Field.GetValue(owner));
+                Visit(shape.Of(member.Field!.FieldType), member.Field.GetValue(owner));
             }
         }
     }
 
-    private static IEnumerable<(Shape, object?)> PartsOf(Shape shape, object value, Func<Shape, StoredMembers> membersOf) =>
-        shape.Kind switch
+    private void VisitItems(Shape shape, object items)
+    {
+        var count = (items as ICollection)?.Count ?? 0;
+        var keys = shape.Key is { } key && !IsPlain(key) ? key : null;
+        _itemsLeft -= count;
+        if (_itemsLeft < 0 || (keys is null && IsPlain(shape.Item)))
         {
-            ShapeKind.Object => MembersOf(shape, membersOf(shape.Of(value.GetType())), value),
-            _ when shape.SnapshotParts().All(static one => one is { Kind: ShapeKind.Leaf, Optional: null }) => [],
-            ShapeKind.Dictionary => Items
-                .EntriesOf(value)
-                .SelectMany(entry => new (Shape, object?)[] { (shape.Key!, entry.Key), (shape.Item, entry.Value) }),
-            _ => ((IEnumerable)value).Cast<object?>().Select(item => (shape.Item, item)),
-        };
+            return;
+        }
+
+        if (shape.Item is { Kind: ShapeKind.Object, Type.IsValueType: false } && count > _seen.Count)
+        {
+            _seen.EnsureCapacity(_seen.Count + count);
+        }
+
+        if (shape.Kind == ShapeKind.Dictionary && (keys is not null || items is not IDictionary))
+        {
+            foreach (var entry in Items.EntriesOf(items))
+            {
+                Visit(shape.Key!, entry.Key);
+                Visit(shape.Item, entry.Value);
+            }
+
+            return;
+        }
+
+        if (shape.Kind == ShapeKind.Dictionary)
+        {
+            for (var entries = ((IDictionary)items).GetEnumerator(); entries.MoveNext(); )
+            {
+                Visit(shape.Item, entries.Value);
+            }
+
+            return;
+        }
+
+        foreach (var item in (IEnumerable)items)
+        {
+            Visit(shape.Item, item);
+        }
+    }
+
+    private Parts PartsOf(Shape declared, object value) =>
+        _parts.TryGetValue(value.GetType(), out var parts) ? parts : _parts[value.GetType()] = FindParts(declared, value);
+
+    private Parts FindParts(Shape declared, object value)
+    {
+        var actual = declared.Of(value.GetType());
+        var stored = actual.Kind == ShapeKind.Object ? _membersOf(actual) : new([], []);
+        var members =
+            from one in stored.Members
+            let type = declared.Of(one.Member.StoredType)
+            where !IsPlain(type) && !one.Member.HasConverter
+            select (one.Member, type, stored.Shadowed.Contains(one.Member));
+        return new(ReferenceEquals(IdentityOf(value), value), [.. members]);
+    }
+
+    /// <param name="IsOwnIdentity">Whether <see cref="IdentityOf"/> returns each object of the type itself.</param>
+    /// <param name="Members">Its members that can refer to objects.</param>
+    private sealed record Parts(bool IsOwnIdentity, (Member Member, Shape Type, bool IsShadowed)[] Members);
 }

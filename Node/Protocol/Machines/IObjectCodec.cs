@@ -4,7 +4,7 @@ namespace Wetware.Protocol.Machines;
 /// The serialization of a machine whose state and commands are objects that Wetware converts. It lets a replica compare members instead of
 /// bytes, which differ between builds.
 /// </summary>
-internal interface IObjectCodec
+internal interface IObjectCodec : IObjectState
 {
     /// <summary>
     /// Whether the log has reached <see cref="FeatureLevel.WholeValues"/>. Replicated: a snapshot has it, and it never becomes false again.
@@ -22,6 +22,12 @@ internal interface IObjectCodec
     /// of an earlier build with the default JSON do.
     /// </summary>
     bool HasOwnOptions { get; }
+
+    /// <summary>Whether <see cref="IObjectState.HashFields"/> can stand in for <see cref="IObjectState.TryVerify"/>.</summary>
+    bool CanHashFields { get; }
+
+    /// <summary>Takes the warning that the application's copy of its state is not used, with the reason.</summary>
+    Action<string>? WarnOfCopy { get; set; }
 
     /// <summary>Takes the warnings about what values lose, in the place of the host's log.</summary>
     Action<string>? Warn { get; set; }
@@ -46,12 +52,14 @@ internal interface IObjectCodec
     /// <summary>Hashes the members of the state, and those of the replies and messages since the last call.</summary>
     MemberDigest[] TakeDigests();
 
+    /// <summary>Like <see cref="TakeDigests"/>, without the state.</summary>
+    MemberDigest[] TakeResultDigests();
+
     /// <summary>
-    /// Compares the state with a reloaded copy. Returns false if its snapshot would exceed a size, so that nothing is known.
+    /// Returns the application's copy of the state, which one other thread may use. Null if it makes none, or a wrong one, which is
+    /// reported.
     /// </summary>
-    /// <param name="bytesMax">That size.</param>
-    /// <param name="loss">What a snapshot would lose, and the remedy; null if nothing.</param>
-    bool TryVerify(int bytesMax, out string? loss);
+    IObjectState? Copy();
 
     /// <summary>
     /// Returns the state for <see cref="AdoptInitialState"/>; null if it is too large for a log entry, or cannot be saved whole.

@@ -55,6 +55,12 @@ internal static class MachineRequests
     public static MachineRequest Checkpoint(int voters, int level) =>
         new(MachineRequestKind.Checkpoint, Number: (ulong)voters, Account: LevelFrom(FeatureLevel.RejectedEffects, level));
 
+    /// <summary>A checkpoint at which the replicas compare only their results, and do not hash their states.</summary>
+    public static MachineRequest ResultCheckpoint(int voters, int level) => Checkpoint(voters, level) with { Session = 1 };
+
+    /// <summary>Whether a request is from <see cref="ResultCheckpoint"/>.</summary>
+    public static bool SkipsState(this in MachineRequest request) => request is { Kind: MachineRequestKind.Checkpoint, Session: 1 };
+
     /// <summary>Carries what a voter has recorded at a checkpoint.</summary>
     public static MachineRequest Report(LogIndex checkpoint, NodeId voter) => new(MachineRequestKind.Report, checkpoint.Value, voter.Value);
 

@@ -70,6 +70,7 @@ internal sealed class MessageJson
         failure switch
         {
             WetwareException { InnerException: LossException refused } => refused.Loss.ToString(),
+            JsonException { InnerException: WetwareException { InnerException: LossException } refusal } => Explain(refusal),
             JsonException { Path: { } path } => $"{nameof(JsonException)} at {path}",
             _ => failure.GetType().Name,
         };
@@ -221,7 +222,7 @@ internal sealed class MessageJson
             {
                 // Programs catch the JsonException of a cycle by its type.
                 var refusal = Refuse(loss.In(_shape));
-                throw failure is JsonException ? new JsonException(refusal.Message, failure) : refusal;
+                throw failure is JsonException ? new JsonException(refusal.Message, refusal) : refusal;
             }
 
             throw;

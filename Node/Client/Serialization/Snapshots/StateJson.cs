@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using Wetware.Client.Serialization.Code;
@@ -36,12 +37,10 @@ internal sealed class StateJson
 
     public Shape Shape { get; }
 
-    public void Save(Stream output, object? state)
-    {
-        var layout = SharedReferences.AreIn(Shape, state, _contracts.MembersOf) ? Graph : Tree;
-        output.Write(Encoding.UTF8.GetBytes($"{(char)Mark}{layout} {_schema} {_enums}\n"));
-        JsonSerializer.Serialize(output, state, OptionsOf(layout).GetTypeInfo(_type));
-    }
+    /// <summary>Whether equal fields prove that a snapshot is whole. Without dynamic code, some fields cannot be seen.</summary>
+    public bool CanHashFields => RuntimeFeature.IsDynamicCodeSupported && !FindStoredHashes().Any();
+
+    public void Save(Stream output, object? state) => _ = TrySave(output, state, long.MaxValue);
 
     /// <summary>Reads a snapshot whose <see cref="Mark"/> has been read.</summary>
     /// <exception cref="JsonException">This build would lose or misread a value.</exception>
@@ -81,7 +80,12 @@ internal sealed class StateJson
         Loss[] found;
         try
         {
-            writer.Save(saved, state);
+            if (!writer.TrySave(saved, state, bytesMax))
+            {
+                loss = null;
+                return false;
+            }
+
             using var input = saved.OpenRead();
             _ = input.ReadByte();
             found = [.. new FieldComparison(static _ => false).Compare(Shape, state, Load(input, log: null)), .. FindStoredHashes()];
@@ -106,6 +110,20 @@ internal sealed class StateJson
         }
 
         return !saved.HasOverflowed;
+    }
+
+    /// <summary>Returns false, and writes nothing, if the number of items alone shows that the state exceeds a size.</summary>
+    private bool TrySave(Stream output, object? state, long bytesMax)
+    {
+        if (SharedReferences.AreIn(Shape, state, _contracts.MembersOf, bytesMax) is not { } isGraph)
+        {
+            return false;
+        }
+
+        var layout = isGraph ? Graph : Tree;
+        output.Write(Encoding.UTF8.GetBytes($"{(char)Mark}{layout} {_schema} {_enums}\n"));
+        JsonSerializer.Serialize(output, state, OptionsOf(layout).GetTypeInfo(_type));
+        return true;
     }
 
     /// <summary>A copy in this process cannot show that a stored hash code is wrong in the next one.</summary>

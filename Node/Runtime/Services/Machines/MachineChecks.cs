@@ -96,7 +96,7 @@ internal sealed class MachineChecks : IDisposable
             _comparing.Wake();
         }
 
-        if (!runner.IsChecked || (runner.Saver.Fault is not null && _trialAt is null))
+        if (!runner.IsChecked || (runner.NeedsTrial && _trialAt is null))
         {
             _checking.Wake();
         }
@@ -159,14 +159,14 @@ internal sealed class MachineChecks : IDisposable
         {
             runner.IsChecked = Group.Topology.IsReady && await CheckStartAsync(runner, stop).ConfigureAwait(false);
         }
-        else if (runner.Saver.Fault is not null && _loop.Now >= _trialAt)
+        else if (runner.Saver.IsInDoubt || (runner.Saver.Fault is not null && _loop.Now >= _trialAt))
         {
             await runner.TrySnapshotAsync().WaitAsync(stop).ConfigureAwait(false);
             _trialAt = null;
         }
 
         _trialAt = runner.Saver.Fault is null ? null : _trialAt ?? (_loop.Now + TrialMilliseconds);
-        return !runner.IsChecked || runner.Saver.Fault is not null;
+        return !runner.IsChecked || runner.NeedsTrial;
     }
 
     /// <returns>Whether the start checks have finished, whether or not they found a fault.</returns>
@@ -237,7 +237,7 @@ internal sealed class MachineChecks : IDisposable
         if (TakeDue(status.IsLeader, runner))
         {
             var entry =
-                CanUseChecksums(runner) ? NewCheckpoint(runner)
+                CanUseChecksums(runner) ? NewCheckpoint(runner, maySkipState: true)
                 : status.IsLeader ? await runner.CallAsync(NewDigestEntry).WaitAsync(stop).ConfigureAwait(false)
                 : null;
             _ = entry is null ? default : await ProposeAsync(entry, stop).ConfigureAwait(false);
@@ -245,7 +245,7 @@ internal sealed class MachineChecks : IDisposable
 
         lock (_gate)
         {
-            return _changedAt is not null || progress.Checkpoint != _reported;
+            return _changedAt is not null || progress.Checkpoint != _reported || progress.HasSkippedState;
         }
     }
 
@@ -254,6 +254,12 @@ internal sealed class MachineChecks : IDisposable
     {
         lock (_gate)
         {
+            if (_seen.HasSkippedState && runner.Stalls.AllowsDigest)
+            {
+                // The states are compared even if no further command comes.
+                _changedAt ??= _loop.Now;
+            }
+
             var isDue = runner.IsChecked && _loop.Now - _changedAt >= (isLeader ? 1 : 2) * CheckpointMilliseconds;
             if (isDue)
             {
@@ -284,8 +290,14 @@ internal sealed class MachineChecks : IDisposable
     private bool Abstains(MachineRunner runner) =>
         !runner.IsChecked && Group.Topology is { Voters.Length: 2 } status && status.Voters.Contains(status.Node);
 
-    private byte[] NewCheckpoint(MachineRunner runner) =>
-        MachineRequests.Checkpoint(voters: Abstains(runner) ? 1 : Group.Topology.Voters.Length, Group.Status.Level).Encode();
+    /// <summary>The proposer decides whether the states are hashed, because only digests at the same entry can be compared.</summary>
+    private byte[] NewCheckpoint(MachineRunner runner, bool maySkipState = false)
+    {
+        var voters = Abstains(runner) ? 1 : Group.Topology.Voters.Length;
+        var level = Group.Status.Level;
+        var skipsState = maySkipState && level >= FeatureLevel.RationedDigests && !runner.Stalls.AllowsDigest;
+        return (skipsState ? MachineRequests.ResultCheckpoint(voters, level) : MachineRequests.Checkpoint(voters, level)).Encode();
+    }
 
     private Task<Outcome> ProposeAsync(byte[] entry, CancellationToken stop) => _replica.ProposeAsync(entry, default, stop).AsTask();
 }

@@ -33,7 +33,7 @@ internal sealed class DormantMachine(string name, StoredMachine? stored, long by
         _entries = _entryBytes + ((long)Limits.JobBytes * _entries?.Count) > bytesMax ? null : _entries;
     }
 
-    public IStateCapture Capture() =>
+    public IStateCapture Capture(IStateCapture? history) =>
         new Copy(_stored is null ? null : _stored with { Bytes = _stored.Bytes.Share() }, _entries?.ToArray(), Fault.Message);
 
     /// <summary>

@@ -28,5 +28,6 @@ internal interface IMachineState : IDisposable
     void Append(LogIndex index, ulong time, ReadOnlySpan<byte> entry);
 
     /// <summary>Captures the state after the entries so far, as the two sections that <see cref="StoredMachine"/> reads.</summary>
-    IStateCapture Capture();
+    /// <param name="history">The same state as the last snapshot and the entries since, to fall back on; null if there is no log.</param>
+    IStateCapture Capture(IStateCapture? history);
 }

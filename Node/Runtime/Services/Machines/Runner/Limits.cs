@@ -27,10 +27,8 @@ internal static class Limits
     /// </summary>
     public const long CarriedBytesMax = 4 << 20;
 
-    /// <summary>
-    /// The maximum bytes by which the verification of a snapshot can lag behind its writer. At this limit, the writer waits.
-    /// </summary>
-    public const int VerifierBufferBytes = 16 << 20;
+    /// <summary>A snapshot of up to this many bytes is verified, however little memory is free.</summary>
+    public const int VerifiedBytesMin = 16 << 20;
 
     /// <summary>
     /// The assumed bytes of memory of a loaded state, for each byte of its snapshot. A snapshot is verified by loading it into a second
@@ -52,6 +50,24 @@ internal static class Limits
     /// <summary>A state with more bytes is checked only at its snapshots, because commands wait for the check.</summary>
     public const int ReviewedBytesMax = 1 << 20;
 
-    /// <summary>A snapshot with more bytes is verified only by its digest, because the comparison would look like a hung machine.</summary>
+    /// <summary>A snapshot with more bytes is verified only by its digest, because a comparison can look like a hung machine.</summary>
     public const int ComparedBytesMax = 32 << 20;
+
+    /// <summary>
+    /// The digests at checkpoints get one part in this many of a machine's time. That is well below a hundredth, so that they stay out of
+    /// the 99th percentile of its latency.
+    /// </summary>
+    public const int DigestShare = 500;
+
+    /// <summary>The time that digests may take beyond their share, so that one slow digest of a small state delays no other.</summary>
+    public static readonly TimeSpan DigestCredit = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>The states of a changing machine are compared at least this often, whatever that costs.</summary>
+    public static readonly TimeSpan DigestIntervalMax = TimeSpan.FromMinutes(10);
+
+    /// <summary>A snapshot or a digest that stops commands for this long causes a warning.</summary>
+    public static readonly TimeSpan ReportedStallMin = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>The time between two such warnings for one cause.</summary>
+    public static readonly TimeSpan StallWarningInterval = TimeSpan.FromHours(1);
 }

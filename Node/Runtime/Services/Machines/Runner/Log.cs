@@ -43,6 +43,16 @@ internal static partial class Log
     [LoggerMessage(3261, LogLevel.Warning, "machine '{Name}' may lose data: {Problem}")]
     public static partial void MayLoseData(ILogger logger, string name, string problem);
 
+    [LoggerMessage(3262, LogLevel.Warning, "machine '{Name}' has applied no command for {Milliseconds} ms, during a {Cause}; {Remedy}")]
+    public static partial void Stalled(ILogger logger, string name, long milliseconds, string cause, string remedy);
+
+    [LoggerMessage(
+        3263,
+        LogLevel.Warning,
+        "machine '{Name}' stops its commands for snapshots, because the result of CopyState cannot be used: {Problem}"
+    )]
+    public static partial void CopyUnused(ILogger logger, string name, string problem);
+
     [LoggerMessage(3256, LogLevel.Warning, "the disposal of an instance of machine '{Name}' has failed")]
     public static partial void DisposalFailed(ILogger logger, string name, Exception failure);
 }

@@ -26,6 +26,7 @@ internal readonly record struct MachineProgress
         Checkpoint = core.Comparison?.Checkpoint ?? default;
         Decided = core.Comparison?.Decided ?? default;
         HasChanged = core.Checksum != core.Comparison?.Checksum || core.Comparison.IsAccepted;
+        HasSkippedState = core.Comparison is { HasSkippedState: true };
         MayReport = core.Comparison?.MayReport != false;
     }
 
@@ -75,6 +76,9 @@ internal readonly record struct MachineProgress
     /// Whether the machine has produced results since the last checkpoint, at which the replicas compare their checksums.
     /// </summary>
     public bool HasChanged { get; }
+
+    /// <inheritdoc cref="ReplicaComparison.HasSkippedState" path="/summary"/>
+    public bool HasSkippedState { get; }
 
     public bool MayReport { get; }
 }

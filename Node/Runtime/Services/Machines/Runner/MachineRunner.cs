@@ -73,6 +73,8 @@ internal sealed class MachineRunner : IMachineState
         _savedRecordBytes = stored?.Records.Bytes ?? 0;
         _files = files;
         Saver = new(registration, () => changed(this), logger, _ended.Token);
+        Saver.Verifier.StateBytes = _savedBytes;
+        Stalls = new(registration.Name, clock, logger);
         var guard = new Guard(Fail);
         _mailbox = new(() => _watched is { } core ? (core.Commands + core.Applied.Value, Saver.Written) : null, Worsened, clock, guard);
         _thread = guard.CreateThread("wetware-machine", () => Run(stored));
@@ -99,6 +101,8 @@ internal sealed class MachineRunner : IMachineState
     public MachineRegistration Registration { get; }
 
     public MachineSaver Saver { get; }
+
+    public Stalls Stalls { get; }
 
     /// <summary>The requests that wait for replies.</summary>
     public ReplyWaiters Waiters { get; } = new();
@@ -143,7 +147,10 @@ internal sealed class MachineRunner : IMachineState
     /// <summary>Whether a majority of the replicas has recorded other results for the same entries than this one.</summary>
     public bool IsOutvoted => _isOutvoted;
 
-    public bool CanCapture => IsTrusted && Fault is null && Saver.Fault is null && Liveness != MachineLiveness.Hung;
+    public bool CanCapture => IsTrusted && Fault is null && !NeedsTrial && Liveness != MachineLiveness.Hung;
+
+    /// <summary>Whether no state is saved until <see cref="TrySnapshotAsync"/> has succeeded.</summary>
+    public bool NeedsTrial => Saver.Fault is not null || Saver.IsInDoubt;
 
     /// <summary>The counters of the machine after its last batch of work.</summary>
     public MachineProgress Latest
@@ -191,7 +198,7 @@ internal sealed class MachineRunner : IMachineState
     /// </summary>
     public void Append(LogIndex index, ulong time, ReadOnlySpan<byte> entry) => _mailbox.Add(index, time, entry);
 
-    public IStateCapture Capture() => BeginSave();
+    public IStateCapture Capture(IStateCapture? history) => BeginSave(history);
 
     /// <summary>
     /// Tests that the state can be saved and loaded, without storing it. <see cref="Saver"/> has the result. Must not be called while
@@ -199,7 +206,7 @@ internal sealed class MachineRunner : IMachineState
     /// </summary>
     public async Task TrySnapshotAsync()
     {
-        using var job = BeginSave();
+        using var job = BeginSave(history: null);
         Task trial = Task.Factory.StartNew(
             () => job.Save(null),
             CancellationToken.None,
@@ -238,7 +245,7 @@ internal sealed class MachineRunner : IMachineState
     /// </summary>
     public void Join() => _thread.Join(Liveness >= MachineLiveness.Stalled ? TimeSpan.Zero : Limits.DisposalTimeout);
 
-    private SaveJob BeginSave() => Post(_lastSave = new(Saver, CountSaved), bytes: 0);
+    private SaveJob BeginSave(IStateCapture? history) => Post(_lastSave = new(Saver, CountSaved, history), bytes: 0);
 
     private void CountSaved(long bytes, long recordBytes)
     {
@@ -270,9 +277,9 @@ internal sealed class MachineRunner : IMachineState
             while (_mailbox.Take() is { } batch)
             {
                 Work(core, batch);
-                if (Saver.Verifier.AfterBatch(core) is { } loss)
+                if (Saver.Verifier.IsReviewDue(core))
                 {
-                    _ = Saver.FailValue(loss);
+                    Review(core);
                 }
 
                 _files.EndWrites();
@@ -353,6 +360,12 @@ internal sealed class MachineRunner : IMachineState
                 _taken = index;
                 Apply(core, index, time, batch[range]);
             }
+            else if (job is SaveJob save)
+            {
+                var stalled = Stalls.Now;
+                save.Run(core);
+                Stalls.EndSnapshot(stalled, isServing: _isChecked, isJson: core.Codec is not null, save.IsCopy);
+            }
             else
             {
                 job.Run(core);
@@ -367,7 +380,14 @@ internal sealed class MachineRunner : IMachineState
     {
         var request = MachineRequest.Read(entry);
         var version = core.Version;
+        var takesDigest = request.Kind is MachineRequestKind.Checkpoint or MachineRequestKind.Accept && !request.SkipsState();
+        var started = takesDigest ? Stalls.Now : default;
         var reply = core.Apply(index, time, entry);
+        if (takesDigest)
+        {
+            Stalls.EndDigest(started, isServing: _isChecked);
+        }
+
         Saver.Verifier.AfterEntry();
         _isOutvoted = core.Divergence is { IsOutvoted: true };
         if (request.HasCommands || request.Kind == MachineRequestKind.OpenSession)
@@ -394,6 +414,17 @@ internal sealed class MachineRunner : IMachineState
         {
             Log.Unreadable(_logger, Registration.Name, index.Value);
         }
+    }
+
+    private void Review(MachineCore core)
+    {
+        var started = Stalls.Now;
+        if (Saver.Verifier.Review(core) is { } loss)
+        {
+            _ = Saver.FailValue(loss);
+        }
+
+        Stalls.EndCheck(started);
     }
 
     private void Publish(MachineCore core)

@@ -14,7 +14,7 @@ namespace Wetware.Host.Services.Machines.Runner;
 /// concurrent use.
 /// </summary>
 /// <param name="registration">The machine.</param>
-/// <param name="failed">Called when <see cref="Fault"/> has been set.</param>
+/// <param name="failed">Called when <see cref="Fault"/> or <see cref="IsInDoubt"/> has been set.</param>
 /// <param name="logger">Logs failures.</param>
 /// <param name="stop">Canceled when the replica has ended.</param>
 internal sealed class MachineSaver(MachineRegistration registration, Action failed, ILogger logger, CancellationToken stop)
@@ -27,6 +27,9 @@ internal sealed class MachineSaver(MachineRegistration registration, Action fail
 
     /// <summary>Whether the last snapshot was too large to be verified.</summary>
     public bool IsUnverified { get; private set; }
+
+    /// <summary>Whether the last snapshot could be neither proved whole nor refused. A trial, which compares in place, decides.</summary>
+    public bool IsInDoubt { get; private set; }
 
     /// <summary>The bytes of all snapshots so far.</summary>
     public long Written => Volatile.Read(ref _written);
@@ -43,42 +46,55 @@ internal sealed class MachineSaver(MachineRegistration registration, Action fail
             cause: null
         );
 
-    /// <summary>Writes the first section of a <see cref="StoredMachine"/>, and returns its size.</summary>
+    /// <summary>Writes the first section of a <see cref="StoredMachine"/>.</summary>
     /// <param name="running">The instance that is saved.</param>
     /// <param name="snapshot">Its state.</param>
+    /// <param name="check">The comparison of fields that has yet to be done, if any.</param>
     /// <param name="output">Receives the section; null for a trial, which also tries the switch to the build's version.</param>
     /// <param name="written">
     /// Called once the state is written, so that the instance can apply entries again. The verification may still be running.
     /// </param>
+    /// <returns>The size of the section; null if <see cref="IsInDoubt"/> has been set, and nothing was written.</returns>
     /// <exception cref="IOException">The snapshot must not be used.</exception>
-    public long Save(IReplicatedMachine running, MachineSnapshot snapshot, IBufferWriter<byte>? output, Action written)
+    public long? Save(IReplicatedMachine running, MachineSnapshot snapshot, FieldCheck? check, IBufferWriter<byte>? output, Action written)
     {
         var bytesMax = Verifier.BytesMax;
-        using var reload =
-            _lastBytes < bytesMax
-                ? new SnapshotPipe(
-                    input => Verifier.Reload(running, input, snapshot.Digest, output is null ? TrySwitch : null),
-                    bytesMax,
-                    stop
-                )
-                : null;
-        using var section = new ChunkWriter(output, chunk =>
-        {
-            stop.ThrowIfCancellationRequested();
-            Interlocked.Add(ref _written, chunk.Length);
-            reload?.Add(chunk);
-        });
-        Exception? invalid;
+        var reload = _lastBytes < bytesMax ? new SnapshotBuffer(bytesMax) : null;
+        var held = check is { Copy: null } && output is not null ? new HeldOutput(output) : null;
+        var comparedEnd = long.MaxValue;
+        var length = 0L;
+        using var section = new ChunkWriter(held ?? output, Observe);
+        Exception? unsaved = null;
+        Exception? invalid = null;
+        var isProved = false;
         try
         {
-            snapshot.Write(section);
+            var digest = snapshot.WriteHead(section);
+            var head = section.Length;
+            comparedEnd = head + (check?.BytesMax ?? 0);
+            snapshot.WriteState(section);
             section.End();
             written();
-            invalid = reload?.Finish();
+            Verifier.StateBytes = section.Length - head;
+            invalid = reload?.Load(input => Verifier.Reload(running, input, digest, CheckLoaded), stop);
+        }
+        catch (Exception failure) when (section.HasOutputFailed || stop.IsCancellationRequested)
+        {
+            throw new IOException(failure.Message, failure);
         }
         catch (Exception failure)
         {
-            throw section.HasOutputFailed || stop.IsCancellationRequested ? new IOException(failure.Message, failure) : FailSave(failure);
+            unsaved = failure;
+        }
+
+        if (check is not null && length <= comparedEnd && !isProved && !TryJudge(check))
+        {
+            return null;
+        }
+
+        if (unsaved is not null)
+        {
+            throw FailSave(unsaved);
         }
 
         if (invalid is MachineStoppedException { Kind: ConditionKind.MachineStopped } stopped)
@@ -97,9 +113,32 @@ internal sealed class MachineSaver(MachineRegistration registration, Action fail
 
         // The application's Save may have swallowed an exception of the output. Ending the section must have thrown it again.
         Invariant.Check(!section.HasOutputFailed);
+        held?.Release();
         Fault = null;
+        IsInDoubt = false;
         IsUnverified = bytesMax > 0 && reload is not { HasGivenUp: false };
         return _lastBytes = section.Length;
+
+        void Observe(ReadOnlySpan<byte> chunk)
+        {
+            stop.ThrowIfCancellationRequested();
+            Interlocked.Add(ref _written, chunk.Length);
+            reload?.Add(chunk);
+            length += chunk.Length;
+            if (length > comparedEnd)
+            {
+                held?.ReleaseAtNextWrite();
+            }
+        }
+
+        void CheckLoaded(MachineCore loaded)
+        {
+            isProved = check is not null && length <= comparedEnd && loaded.Codec is { } objects && check.Proves(objects);
+            if (output is null)
+            {
+                TrySwitch(loaded);
+            }
+        }
     }
 
     /// <summary>
@@ -110,6 +149,22 @@ internal sealed class MachineSaver(MachineRegistration registration, Action fail
             new(ConditionKind.MachineSaveFailed, $"machine '{registration.Name}' cannot save its state: {MachineText.Describe(failure)}"),
             failure
         );
+
+    /// <summary>Decides about a state whose fields may not have come back. Returns false if it has changed since, so that nobody can.</summary>
+    /// <exception cref="IOException">The snapshot would lose a value.</exception>
+    private bool TryJudge(FieldCheck check)
+    {
+        if (check.Copy is { } copy)
+        {
+            return Verifier.CompareCopy(copy, check.BytesMax) is { } loss ? throw FailValue(loss) : true;
+        }
+
+        Verifier.ComparesInPlace |= !check.IsSkipped;
+        Verifier.StateBytes = 0;
+        IsInDoubt = true;
+        failed();
+        return false;
+    }
 
     /// <summary>
     /// Tries the switch to this build's version on a copy of the state, and saves the result. The real switch is a committed entry: if it
@@ -137,7 +192,8 @@ internal sealed class MachineSaver(MachineRegistration registration, Action fail
             new MachineSaver(registration, static () => { }, NullLogger.Instance, stop).Save(
                 copy.Machine,
                 copy.Capture(),
-                null,
+                check: null,
+                output: null,
                 static () => { }
             );
         }
@@ -159,6 +215,7 @@ internal sealed class MachineSaver(MachineRegistration registration, Action fail
         }
 
         Fault = fault;
+        IsInDoubt = false;
         failed();
         return new(fault.Message, cause);
     }

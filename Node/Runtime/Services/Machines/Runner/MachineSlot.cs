@@ -100,8 +100,8 @@ internal sealed class MachineSlot(MachineCatalog? catalog, PayloadOptions payloa
         // cannot be saved. It is preferred for an early snapshot (one that is taken on demand, as for a backup, and not because the log is
         // long), because a new build can then be checked by replaying those entries.
         var keepsEntries = !state.CanCapture || (isEarly && runner is { CarriedBytes: <= Limits.CarriedBytesMax, NeedsSave: false });
-        var machine =
-            keepsEntries && _history is { } history ? history.Capture(_first, _last, bytes => runner?.CountStored(bytes)) : state.Capture();
+        var history = _history?.Capture(_first, _last, bytes => runner?.CountStored(bytes));
+        var machine = keepsEntries && history is not null ? history : state.Capture(history);
         return new Joined(_names, Clock, machine, queues);
     }
 

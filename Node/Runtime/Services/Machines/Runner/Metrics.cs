@@ -7,6 +7,7 @@ namespace Wetware.Host.Services.Machines.Runner;
 internal static class Metrics
 {
     public const string NameTag = "wetware.machine.name";
+    public const string CauseTag = "wetware.machine.stall.cause";
 
     public static Counter<long> Commands { get; } =
         WetwareTelemetry.Meter.CreateCounter<long>(
@@ -20,6 +21,15 @@ internal static class Metrics
             "wetware.machine.busy.time",
             "s",
             "Time that replicas of state machines have spent on commands, queries and snapshots."
+        );
+
+    public static Histogram<double> StallDuration { get; } =
+        WetwareTelemetry.Meter.CreateHistogram(
+            "wetware.machine.stall.duration",
+            "s",
+            "Time for which a snapshot, a digest or a check of the state has kept a replica from its commands.",
+            tags: null,
+            WetwareTelemetry.Seconds
         );
 
     public static Counter<long> Stops { get; } =

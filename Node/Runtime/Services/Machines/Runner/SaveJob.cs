@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Diagnostics.CodeAnalysis;
 using Wetware.Core;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Queue.Applications;
@@ -12,9 +13,12 @@ namespace Wetware.Host.Services.Machines.Runner;
 /// </summary>
 /// <param name="saver">Writes and verifies the snapshot.</param>
 /// <param name="saved">Called with the bytes of the saved state, and with those of its idempotency records.</param>
-internal sealed class SaveJob(MachineSaver saver, Action<long, long> saved) : IMachineJob, IStateCapture
+/// <param name="history">
+/// Takes the place of a state that is <see cref="MachineSaver.IsInDoubt"/>: the last saved state, and the entries since. Null for a trial.
+/// </param>
+internal sealed class SaveJob(MachineSaver saver, Action<long, long> saved, IStateCapture? history) : IMachineJob, IStateCapture
 {
-    private readonly TaskCompletionSource<Func<IBufferWriter<byte>?, long>> _reached = new();
+    private readonly TaskCompletionSource<Func<IBufferWriter<byte>?, long?>> _reached = new();
     private readonly TaskCompletionSource _written = new();
     private readonly Lock _gate = new();
 
@@ -26,6 +30,9 @@ internal sealed class SaveJob(MachineSaver saver, Action<long, long> saved) : IM
 
     public bool BlocksCommands => true;
 
+    /// <summary>Whether the machine has made a copy of its state.</summary>
+    public bool IsCopy { get; private set; }
+
     public void Run(MachineCore core)
     {
         if (core.Divergence is { IsOutvoted: true } divergence)
@@ -33,28 +40,23 @@ internal sealed class SaveJob(MachineSaver saver, Action<long, long> saved) : IM
             Fail($"a replica that differs from the others saves no state: {divergence.Finding}");
         }
 
-        if (!_reached.Task.IsCompleted && saver.Verifier.BeforeSnapshot(core) is { } loss)
+        if (_reached.Task.IsCompleted || !TryCall(() => core.Codec?.Copy(), out var copy))
+        {
+            return;
+        }
+
+        if (saver.Verifier.BeforeSnapshot(core, copy, mayDefer: history is not null, out var check) is { } loss)
         {
             Fail(saver.FailValue(loss).Message);
+            return;
         }
 
-        if (_reached.Task.IsCompleted)
+        if (!TryCall(() => core.Capture(copy), out var snapshot))
         {
             return;
         }
 
-        MachineSnapshot snapshot;
-        try
-        {
-            snapshot = core.Capture();
-        }
-        catch (Exception failure)
-        {
-            // Fail only the snapshot. The machine can continue, because its state is unchanged and the log still has all entries.
-            Fail(saver.FailSave(failure).Message);
-            return;
-        }
-
+        IsCopy = snapshot.IsCopy;
         lock (_gate)
         {
             if (_records is not null)
@@ -63,7 +65,7 @@ internal sealed class SaveJob(MachineSaver saver, Action<long, long> saved) : IM
             }
         }
 
-        if (_reached.TrySetResult(output => saver.Save(core.Machine, snapshot, output, ReleaseMachine)) && !snapshot.IsCopy)
+        if (_reached.TrySetResult(output => saver.Save(core.Machine, snapshot, check, output, ReleaseMachine)) && !IsCopy)
         {
             Written.Wait();
         }
@@ -73,17 +75,22 @@ internal sealed class SaveJob(MachineSaver saver, Action<long, long> saved) : IM
 
     public void WriteTo(IBufferWriter<byte> output)
     {
-        var bytes = Save(output);
+        if (Save(output) is not { } bytes)
+        {
+            (history ?? throw new IOException("the state could not be verified")).WriteTo(output);
+            return;
+        }
+
         var records = _records ?? throw new IOException("the snapshot has been abandoned");
         StoredRecords.Write(output, records);
         saved(bytes, records.Sum(static chunk => chunk.Length));
         StoredMachine.WriteEntries(output, []);
     }
 
-    /// <summary>Blocks until the state is saved and verified, and returns its size.</summary>
+    /// <summary>Blocks until the state is saved and verified, and returns its size; null if it is in doubt.</summary>
     /// <param name="output">Receives it; null for a trial.</param>
     /// <exception cref="IOException">The snapshot must not be used.</exception>
-    public long Save(IBufferWriter<byte>? output)
+    public long? Save(IBufferWriter<byte>? output)
     {
         try
         {
@@ -98,10 +105,27 @@ internal sealed class SaveJob(MachineSaver saver, Action<long, long> saved) : IM
     public void Dispose()
     {
         ReleaseMachine();
+        history?.Dispose();
         lock (_gate)
         {
             Array.ForEach(_records ?? [], static chunk => chunk.Dispose());
             _records = null;
+        }
+    }
+
+    /// <summary>Fails only the snapshot if the application throws. Its state is unchanged, and the log still has all entries.</summary>
+    private bool TryCall<T>(Func<T> call, [MaybeNullWhen(false)] out T result)
+    {
+        try
+        {
+            result = call();
+            return true;
+        }
+        catch (Exception failure)
+        {
+            Fail(saver.FailSave(failure).Message);
+            result = default;
+            return false;
         }
     }
 

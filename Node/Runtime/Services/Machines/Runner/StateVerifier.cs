@@ -6,7 +6,7 @@ namespace Wetware.Host.Services.Machines.Runner;
 
 /// <summary>
 /// Checks that a new instance of a machine starts without the state of the running one, and has all of it after it has loaded a snapshot.
-/// Only the machine's thread may call it, except for <see cref="Reload"/> and <see cref="BytesMax"/>.
+/// Only the machine's thread may call it, except for <see cref="Reload"/>, <see cref="CompareCopy"/> and the properties.
 /// </summary>
 /// <remarks>
 /// It compares by the best evidence that a machine offers: the objects of a JSON machine, the digest, or else a <see cref="JsonCensus"/> of
@@ -18,7 +18,14 @@ internal sealed class StateVerifier(MachineRegistration registration, ILogger lo
     private ulong _nextReview;
 
     // The last finding in the objects. It stands while the state is too large to be compared.
-    private string? _loss;
+    private volatile string? _loss;
+    private bool _wasTooLarge;
+
+    /// <summary>The size of the application's state in the last snapshot.</summary>
+    public long StateBytes { get; set; }
+
+    /// <summary>Whether a <see cref="FieldCheck"/> by a hash has been in doubt, so that this machine's states are compared in place.</summary>
+    public bool ComparesInPlace { get; set; }
 
     /// <summary>
     /// The size of the largest snapshot that is verified. Verification loads a second instance, so both <c>VerifiedSnapshotBytesMax</c> and
@@ -31,7 +38,7 @@ internal sealed class StateVerifier(MachineRegistration registration, ILogger lo
             var memory = GC.GetGCMemoryInfo();
             var room = memory.TotalAvailableMemoryBytes - GC.GetTotalMemory(forceFullCollection: false);
             room = Math.Min(room, memory.HighMemoryLoadThresholdBytes - memory.MemoryLoadBytes);
-            return Math.Min(registration.VerifiedSnapshotBytesMax, Math.Max(Limits.VerifierBufferBytes, room / Limits.LoadedBytesPerByte));
+            return Math.Min(registration.VerifiedSnapshotBytesMax, Math.Max(Limits.VerifiedBytesMin, room / Limits.LoadedBytesPerByte));
         }
     }
 
@@ -40,6 +47,7 @@ internal sealed class StateVerifier(MachineRegistration registration, ILogger lo
     public void Start(MachineCore core, Stream? saved)
     {
         core.Codec?.Warn = problem => Log.MayLoseData(logger, registration.Name, problem);
+        core.Codec?.WarnOfCopy = problem => Log.CopyUnused(logger, registration.Name, problem);
         _sharing = new(registration, core.Machine);
         if (_sharing.IsTooLarge)
         {
@@ -59,27 +67,52 @@ internal sealed class StateVerifier(MachineRegistration registration, ILogger lo
     public void AfterEntry() => _sharing?.Observe();
 
     /// <summary>
-    /// Checks a small state after each of the first commands, and then whenever their number has doubled. So a loss shows during
-    /// development, and not only at the first snapshot. Returns what a snapshot would lose; null if nothing was found.
+    /// Whether <see cref="Review"/> is due: after each of the first commands while the state is small, and then whenever their number has
+    /// doubled. So a loss shows during development, and not only at the first snapshot.
     /// </summary>
-    public string? AfterBatch(MachineCore core)
+    public bool IsReviewDue(MachineCore core) => core is { Codec: not null, Commands: > 0 } && core.Commands >= _nextReview;
+
+    /// <summary>Checks a small state. Returns what a snapshot would lose; null if nothing was found.</summary>
+    public string? Review(MachineCore core)
     {
-        if (core.Commands == 0 || core.Commands < _nextReview)
+        var loss = CompareObjects(core, StateBytes > Limits.ReviewedBytesMax ? 0 : Limits.ReviewedBytesMax);
+        _nextReview = core.Commands < Limits.ReviewedCommands && !_wasTooLarge ? core.Commands + 1 : 2 * core.Commands;
+        return loss;
+    }
+
+    /// <summary>Does the checks that need the running instance. Returns what a snapshot would lose; null if nothing was found.</summary>
+    /// <param name="core">That instance.</param>
+    /// <param name="copy">The application's copy of its objects, if it has made one.</param>
+    /// <param name="mayDefer">Whether the snapshot has something to fall back on, if <paramref name="deferred"/> ends in doubt.</param>
+    /// <param name="deferred">The comparison that remains to be done after the load; null if there is none.</param>
+    /// <exception cref="MachineStoppedException">The instances share state.</exception>
+    public string? BeforeSnapshot(MachineCore core, IObjectState? copy, bool mayDefer, out FieldCheck? deferred)
+    {
+        _sharing?.Verify();
+        deferred = null;
+        var bytesMax = (int)Math.Min(Limits.ComparedBytesMax, BytesMax);
+        if (_loss is not null || bytesMax == 0 || core.Codec is not { CanHashFields: true } codec)
         {
+            return CompareObjects(core, bytesMax);
+        }
+
+        if (copy is not null || StateBytes > bytesMax)
+        {
+            deferred = new(bytesMax, copy, Hash: null) { IsSkipped = copy is null };
             return null;
         }
 
-        _nextReview = core.Commands < Limits.ReviewedCommands ? core.Commands + 1 : 2 * core.Commands;
-        return CompareObjects(core, Limits.ReviewedBytesMax);
+        if (!mayDefer || ComparesInPlace)
+        {
+            return CompareObjects(core, bytesMax);
+        }
+
+        deferred = new(bytesMax, Copy: null, codec.HashFields(bytesMax));
+        return null;
     }
 
-    /// <summary>Returns what a snapshot would lose; null if nothing was found.</summary>
-    /// <exception cref="MachineStoppedException">The instances share state.</exception>
-    public string? BeforeSnapshot(MachineCore core)
-    {
-        _sharing?.Verify();
-        return CompareObjects(core, Limits.ComparedBytesMax);
-    }
+    /// <summary>Returns what a snapshot of a copy would lose; null if nothing was found.</summary>
+    public string? CompareCopy(IObjectState copy, int bytesMax) => copy.TryVerify(bytesMax, out var loss) ? _loss = loss : null;
 
     /// <summary>Loads a new snapshot into a second instance, and throws if that does not get the same state.</summary>
     /// <param name="running">The instance that is saved.</param>
@@ -114,6 +147,11 @@ internal sealed class StateVerifier(MachineRegistration registration, ILogger lo
         if (core.Codec is { } codec && codec.TryVerify((int)Math.Min(bytesMax, BytesMax), out var loss))
         {
             _loss = loss;
+            _wasTooLarge = false;
+        }
+        else
+        {
+            _wasTooLarge = true;
         }
 
         return _loss;
