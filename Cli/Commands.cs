@@ -108,7 +108,7 @@ internal static class Commands
 
     private static async Task<int> InvokeAsync(ParseResult parsed)
     {
-        var stopsSlowly = parsed.CommandResult.Command is { Name: "start" or "demo" or "lock" };
+        var stopsSlowly = parsed.CommandResult.Command is { Name: "start" or "demo" or "lock" or "bench" };
         using var interruption = new Interruption(stopsSlowly);
         var invocation = new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null };
         InputFiles.Require(parsed.CommandResult);
@@ -237,6 +237,7 @@ internal static class Commands
             new(Access, "auth", AuthCommand.Create),
             new(Access, "policy", PolicyCommand.Create),
             new(Access, "whoami", WhoAmICommand.Create),
+            new(Tools, "bench", Bench.BenchCommand.Create),
             new(Tools, "check", Histories.CheckCommand.Create),
             new(Tools, "capnp", Schemas.CapnpCommand.Create),
             new(Tools, "completion", CompletionCommand.Create, NeedsAll: true),

@@ -31,6 +31,7 @@ Area[] areas =
     new(Wetware.Bench.Groups.GroupBench.Command(), "placement --smoke"),
     new(Wetware.Bench.Queue.QueueBench.Command(), "--smoke"),
     new(Wetware.Bench.Rpc.Driver.Command(), "smoke") { Full = "compare" },
+    new(Wetware.Bench.Rpc.GrpcRival.GrpcBench.Command(), "--smoke") { HasOwnNetwork = true },
     new(Wetware.Bench.Crawls.CrawlBench.Command(), "--pages 200 --runs 1"),
     new(Wetware.Bench.Crawls.ScrapeBench.Command(), Directory.Exists(Wetware.Bench.Crawls.ScrapeBench.Manual) ? ["--pages 50 --list"] : []),
     new(Wetware.Bench.Crawls.FrontierBench.Command(), "--urls 20000 --hosts 100 --cancel"),
@@ -44,6 +45,7 @@ Area[] areas =
     new(Wetware.Bench.Wasm.SingletonBench.Command(), "--kills 1 --ttl 2"),
     // Finalizers allocate after each full collection, the more the more areas have run. BenchmarkDotNet would count that.
     new(Wetware.Bench.Suites.Suites.Command(), "--smoke") { HasOwnProcess = true },
+    new(Wetware.Bench.Suites.CoreBench.Command(), "--smoke") { HasOwnProcess = true },
 ];
 
 return Areas.Run(

@@ -1,6 +1,7 @@
 using Wetware.Bench.Brokers;
 using Wetware.Bench.Growth;
 using Wetware.Bench.Measurements;
+using Wetware.Measuring.Loops;
 
 namespace Wetware.Bench.Baselines;
 

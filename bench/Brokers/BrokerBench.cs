@@ -2,6 +2,7 @@ using System.CommandLine;
 using Wetware.Bench.Measurements;
 using Wetware.Bench.Reports;
 using Wetware.Bench.Start;
+using Wetware.Tooling;
 
 namespace Wetware.Bench.Brokers;
 
@@ -29,7 +30,11 @@ internal static class BrokerBench
     private static readonly string[] s_floors = [Floor.Name, Floor.SecureName];
 
     /// <summary>Rounds of full length, but only two, so that comparing three systems takes three minutes.</summary>
-    private static readonly Schedule s_quick = Schedule.Default with { WarmUp = TimeSpan.FromSeconds(15), Rounds = 2 };
+    private static readonly Schedule s_quick = Schedule.Default with { WarmUp = TimeSpan.FromSeconds(10), Rounds = 2 };
+
+    /// <summary>The offered rates of the quick run, each for a round of <see cref="s_quickOffer"/>.</summary>
+    private static readonly int[] s_quickRates = [200, 1_000, 5_000, 25_000];
+    private static readonly TimeSpan s_quickOffer = TimeSpan.FromSeconds(4);
 
     public static Command Command()
     {
@@ -53,20 +58,33 @@ internal static class BrokerBench
         {
             Description = "Keeps finished loads in this file. If the run fails, the same command continues with the load that failed.",
         };
+        var bytes = new BytesOption();
+        var inFlight = new CountOption("--in-flight", Load.Standard.InFlight, "The concurrent callers of your own load.", min: 1);
         var command = new Command("broker", "Messages and keys: three nodes, beside the floors, Redis, Valkey, RabbitMQ, etcd and NATS.")
         {
             only,
+            bytes,
+            inFlight,
             metrics,
             checkpointFile,
             FloorServer.Command(),
         };
-        var systems = new SystemOptions(command, Features.None, s_floors);
+        var systems = new SystemOptions(command, Features.None, s_floors).WithRunningServers(command);
         var schedule = new ScheduleOptions(command);
         return command.WithReport(
             async (parsed, stop) =>
             {
                 var isSmoke = schedule.IsSmoke(parsed);
+                var isOwn = parsed.GetResult(bytes) is { Implicit: false } || parsed.GetResult(inFlight) is { Implicit: false };
                 var loads = s_loads.Where(load => IsChosen(load.Name));
+                if (isOwn)
+                {
+                    // Without --load, it publishes. With it, each chosen kind of load gets the user's size and callers.
+                    loads = (parsed.GetValue(only) is [_, ..] ? loads : [Load.Standard])
+                        .Select(load => load with { Clients = 1, InFlight = parsed.GetValue(inFlight), Bytes = parsed.GetValue(bytes) })
+                        .Distinct();
+                }
+
                 var kinds = await systems.ReadAsync(parsed, parsed.GetValue(metrics), stop);
                 var checkpoint = parsed.GetValue(checkpointFile) is { } file
                     ? new Checkpoint(file.FullName, Conditions(parsed, kinds, systems.Builds(parsed)))
@@ -77,9 +95,10 @@ internal static class BrokerBench
                     isSmoke ? loads.DistinctBy(static load => load.Operation) : loads,
                     schedule.Read(parsed),
                     checkpoint,
+                    offers: null,
                     stop
                 );
-                if (!isSmoke && IsChosen(IdleConsumers.Name) && systems.Has(parsed, "ww"))
+                if (!isSmoke && !isOwn && IsChosen(IdleConsumers.Name) && systems.Has(parsed, "ww"))
                 {
                     using var folder = new TemporaryFolder();
                     await using var ours = await new WwBroker(folder, WwBuild.Own).StartAsync(stop);
@@ -96,7 +115,7 @@ internal static class BrokerBench
 
     public static Command QuickCommand()
     {
-        var smoke = new Tooling.SmokeOption();
+        var smoke = new SmokeOption();
         var command = new Command(
             "quick",
             "Start here: one load beside the floor and one installed rival, with a report. Takes three minutes."
@@ -113,9 +132,16 @@ internal static class BrokerBench
                     Console.WriteLine("For a rival, put redis-server, valkey-server, rabbitmq-server, etcd or nats-server on the PATH.");
                 }
 
-                Console.Error.WriteLine("This takes about three minutes. 'bench broker' runs all installed rivals and all loads.");
-                var schedule = parsed.GetValue(smoke) ? Schedule.Smoke : s_quick;
-                return CompareAsync(kinds, [Floor.Name], [Load.Standard], schedule, checkpoint: null, stop);
+                var isSmoke = parsed.GetValue(smoke);
+                if (!isSmoke)
+                {
+                    Console.Error.WriteLine("This takes about three minutes. 'bench broker' runs all installed rivals and all loads.");
+                }
+
+                var schedule = isSmoke ? Schedule.Smoke : s_quick;
+                var offering = isSmoke ? schedule : new(schedule.WarmUp, Rounds: 1, s_quickOffer);
+                var offers = new LatencyBench(offering, Load.Standard.Bytes, isSmoke ? s_quickRates[..2] : s_quickRates);
+                return CompareAsync(kinds, [Floor.Name], [Load.Standard], schedule, checkpoint: null, offers, stop);
             },
             "artifacts/quick.html"
         );
@@ -139,6 +165,7 @@ internal static class BrokerBench
         IEnumerable<Load> loads,
         Schedule schedule,
         Checkpoint? checkpoint,
+        LatencyBench? offers,
         CancellationToken stop
     )
     {
@@ -158,9 +185,11 @@ internal static class BrokerBench
                 using var folder = new TemporaryFolder();
                 await using var owner = new Resources();
                 var cells = new List<Comparison.Cell>();
+                var brokers = new List<IBroker>();
                 foreach (var kind in kinds.Where(kind => kind.Features.HasFlag(load.Needs)))
                 {
-                    cells.Add(await load.ConnectAsync(owner.Add(await kind.StartAsync(folder, load.Bytes, stop)), owner, stop));
+                    brokers.Add(owner.Add(await kind.StartAsync(folder, load.Bytes, stop)));
+                    cells.Add(await load.ConnectAsync(brokers[^1], owner, stop));
                 }
 
                 foreach (var floor in load.Operation == Operation.Publish ? floors : [])
@@ -170,13 +199,18 @@ internal static class BrokerBench
 
                 await comparison.MeasureAsync(cells);
                 checkpoint?.Save(load.Name, comparison.RoundsOf(load.Name));
+                if (offers is not null)
+                {
+                    await offers.MeasureAsync(brokers, owner, stop);
+                }
             }
         }
         finally
         {
             // The finished rounds are printed even if a later round fails.
             Console.WriteLine(
-                "Each system has three servers on this machine. No rival uses TLS. Wetware does, and its client batches concurrent calls."
+                "Each system that the benchmark starts has three servers on this machine. No such rival uses TLS. Wetware does. "
+                    + "Its client batches concurrent calls, and opens a second connection to the leader if its own node does not lead."
                     + (
                         floors.Length > 0
                             ? " The floor is no rival: its three processes only send, sync and answer, which takes the least time."
@@ -196,6 +230,7 @@ internal static class BrokerBench
                     + " CPU and bytes written are sums of all servers; memory is that of the largest."
             );
             comparison.Print();
+            offers?.Print();
         }
     }
 }

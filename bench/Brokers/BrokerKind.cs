@@ -28,6 +28,22 @@ internal sealed record BrokerKind(string Name, bool IsInstalled, Features Featur
             await new WwBroker(folder, build) { HasHttp = hasMetrics }.StartAsync(stop)
         );
 
+    /// <summary>This system as servers that already run at an address. Null if that is not supported.</summary>
+    public BrokerKind? At(string address)
+    {
+        Func<CancellationToken, Task<IBroker>>? attach = Name switch
+        {
+            "ww" => stop => Task.FromResult(WwBroker.Attach(address, stop)),
+            "redis" => _ => RedisBroker.AttachAsync(address, "Redis", Durability.Primary),
+            "valkey" => _ => RedisBroker.AttachAsync(address, "Valkey", Durability.Majority),
+            "rabbitmq" => stop => Task.FromResult(RabbitBroker.Attach(address, stop)),
+            "etcd" => _ => Task.FromResult(EtcdBroker.Attach(address)),
+            "nats" => stop => NatsBroker.AttachAsync(address, stop),
+            _ => null,
+        };
+        return attach is null ? null : new(Name, IsInstalled: true, Features & ~Features.Failover, (_, _, stop) => attach(stop));
+    }
+
     private static BrokerKind Redis(string name, Durability wanted) =>
         new(name, RedisBroker.IsInstalled($"{name}-server"), Features.None, (folder, _, stop) =>
             RedisBroker.StartAsync(folder, $"{name}-server", wanted, stop)

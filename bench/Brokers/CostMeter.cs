@@ -1,4 +1,4 @@
-using Wetware.Bench.Measurements;
+using Wetware.Measuring.Loops;
 
 namespace Wetware.Bench.Brokers;
 
@@ -16,9 +16,16 @@ internal sealed class CostMeter(IReadOnlyList<Child> servers, double[] loopTimes
     {
         var before = _last;
         _last = Read(servers, loopTimes);
+        round = round with { ClientTime = _last.Client - before.Client };
+
+        // The costs of servers that were running before the benchmark are unknown.
+        if (servers.Count == 0)
+        {
+            return round;
+        }
+
         return round with
         {
-            ClientTime = _last.Client - before.Client,
             ServerTime = _last.Servers - before.Servers,
             WrittenBytes = _last.Written - before.Written,
             LoopTime = before.Loops.Zip(loopTimes, static (start, end) => (TimeSpan?)TimeSpan.FromSeconds(end - start)).Max(),

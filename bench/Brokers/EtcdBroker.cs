@@ -15,9 +15,8 @@ internal sealed class EtcdBroker : IBroker
     private const int Nodes = 3;
     private readonly Servers _servers = new();
     private readonly int[] _ports = Servers.FreePorts(2 * Nodes);
+    private readonly Messages _messages = new("m/", isCompacted: true);
     private int _leader;
-    private long _published;
-    private long _purged;
 
     private EtcdBroker(TemporaryFolder folder)
     {
@@ -62,25 +61,41 @@ internal sealed class EtcdBroker : IBroker
             async () =>
             {
                 _leader = (_leader + 1) % Nodes;
-                await using var publisher = new Publisher(this, Url(_leader));
+                await using var publisher = new Publisher(_messages, Url(_leader));
                 return await publisher.IsLeaderAsync() ? _servers.All[_leader] : throw new InvalidDataException("etcd has no leader");
             },
             stop
         );
 
     public Task<IPublisher> ConnectAsync(int number, CancellationToken cancellationToken) =>
-        Task.FromResult<IPublisher>(new Publisher(this, Url((_leader + number) % Nodes)));
+        Task.FromResult<IPublisher>(new Publisher(_messages, Url((_leader + number) % Nodes)));
 
     /// <summary>The key of a new message. Keys ascend, as the positions in a queue do.</summary>
-    public string NextKey() => Key(Interlocked.Increment(ref _published));
+    public string NextKey() => _messages.NextKey();
+
+    /// <summary>Uses a cluster that already runs, with keys of its own. It never compacts, which would drop the history of other keys.</summary>
+    public static IBroker Attach(string address)
+    {
+        var prefix = RunningBroker.NewName();
+        var messages = new Messages($"{prefix}/m/", isCompacted: false);
+        return new RunningBroker(
+            "etcd",
+            prefix,
+            _ => Task.FromResult<IPublisher>(new Publisher(messages, address)),
+            async () =>
+            {
+                await using var publisher = new Publisher(messages, address);
+                await publisher.PurgeAsync();
+                await publisher.DeleteAsync($"{prefix}/");
+            }
+        );
+    }
 
     public ValueTask DisposeAsync()
     {
         _servers.Dispose();
         return ValueTask.CompletedTask;
     }
-
-    private static string Key(long number) => $"m/{number:d12}";
 
     private static PutRequest NewPut(string key, ReadOnlyMemory<byte> value) =>
         new() { Key = ByteString.CopyFromUtf8(key), Value = UnsafeByteOperations.UnsafeWrap(value) };
@@ -94,7 +109,7 @@ internal sealed class EtcdBroker : IBroker
     private async Task<Durability> ProbeAsync(CancellationToken stop)
     {
         const int Writes = 16;
-        await using var publisher = new Publisher(this, Url(_leader));
+        await using var publisher = new Publisher(_messages, Url(_leader));
         var before = await CountSyncsAsync(stop);
         for (var i = 0; i < Writes; i++)
         {
@@ -112,7 +127,25 @@ internal sealed class EtcdBroker : IBroker
             .Where(static line => line.StartsWith("etcd_disk_wal_fsync_duration_seconds_count ", StringComparison.Ordinal))
             .Sum(static line => double.Parse(line.Split(' ')[1]));
 
-    private sealed class Publisher(EtcdBroker broker, string url) : IPublisher, IKeyClient
+    /// <summary>The keys that stand for the messages of a queue.</summary>
+    private sealed class Messages(string prefix, bool isCompacted)
+    {
+        private long _published;
+
+        public string Prefix => prefix;
+
+        public bool IsCompacted => isCompacted;
+
+        public long Published => Volatile.Read(ref _published);
+
+        public long Purged { get; set; }
+
+        public string Key(long number) => $"{prefix}{number:d12}";
+
+        public string NextKey() => Key(Interlocked.Increment(ref _published));
+    }
+
+    private sealed class Publisher(Messages messages, string url) : IPublisher, IKeyClient
     {
         /// <summary>The maximum number of keys in one delete request, so that the request ends within its timeout.</summary>
         private const int PurgeKeysMax = 10_000;
@@ -121,12 +154,12 @@ internal sealed class EtcdBroker : IBroker
             options.Credentials = ChannelCredentials.Insecure
         );
 
-        public Task PublishAsync(ReadOnlyMemory<byte> payload) => PutAsync(broker.NextKey(), payload);
+        public Task PublishAsync(ReadOnlyMemory<byte> payload) => PutAsync(messages.NextKey(), payload);
 
         public Task PublishBatchAsync(ReadOnlyMemory<byte>[] payloads)
         {
             var transaction = new TxnRequest();
-            transaction.Success.AddRange(payloads.Select(payload => new RequestOp { RequestPut = NewPut(broker.NextKey(), payload) }));
+            transaction.Success.AddRange(payloads.Select(payload => new RequestOp { RequestPut = NewPut(messages.NextKey(), payload) }));
             return _client.TransactionAsync(transaction);
         }
 
@@ -140,24 +173,26 @@ internal sealed class EtcdBroker : IBroker
         public async Task PurgeAsync()
         {
             long? revision = null;
-            while (broker._purged < broker._published)
+            while (messages.Purged < messages.Published)
             {
-                broker._purged = Math.Min(broker._published, broker._purged + PurgeKeysMax);
+                messages.Purged = Math.Min(messages.Published, messages.Purged + PurgeKeysMax);
                 var range = new DeleteRangeRequest
                 {
-                    Key = ByteString.CopyFromUtf8(Key(0)),
-                    RangeEnd = ByteString.CopyFromUtf8(Key(broker._purged + 1)),
+                    Key = ByteString.CopyFromUtf8(messages.Key(0)),
+                    RangeEnd = ByteString.CopyFromUtf8(messages.Key(messages.Purged + 1)),
                 };
                 revision = (await _client.DeleteAsync(range)).Header.Revision;
             }
 
-            if (revision is not null)
+            if (revision is not null && messages.IsCompacted)
             {
                 await _client.CompactAsync(new CompactionRequest { Revision = revision.Value, Physical = true });
             }
         }
 
-        public Task<long> CountAsync() => CountKeysAsync("m/");
+        public Task<long> CountAsync() => CountKeysAsync(messages.Prefix);
+
+        public async Task DeleteAsync(string prefix) => await _client.DeleteRangeAsync(prefix);
 
         public async Task<long> CountKeysAsync(string prefix)
         {

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Security.Cryptography;
 using Wetware.Bench.Measurements;
 using Wetware.Bench.Start;
+using Wetware.Measuring.Loops;
 
 namespace Wetware.Bench.Brokers;
 

@@ -8,6 +8,9 @@ internal interface IBroker : IAsyncDisposable
 
     Servers Servers { get; }
 
+    /// <summary>How the keys of a load start.</summary>
+    string KeyPrefix => "k/";
+
     /// <summary>The busy time of each server's Raft loop so far, in seconds; empty if they do not report it.</summary>
     Task<double[]> ReadLoopTimesAsync(CancellationToken stop) => Task.FromResult<double[]>([]);
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
 using Wetware.Bench.Measurements;
+using Wetware.Measuring.Loops;
 
 namespace Wetware.Bench.Brokers;
 
@@ -29,7 +30,7 @@ internal sealed record Load(int Clients, int InFlight, int Bytes, Operation Oper
             Operation.TracedPublish => "publish in a recorded span",
             Operation.OpenAndPublish => "open and publish",
             _ => "publish",
-        } + $", {(Clients == 1 ? "" : $"{Clients} x ")}{InFlight} in flight, {(Bytes < 1024 ? $"{Bytes} B" : $"{Bytes >> 10} KB")}";
+        } + $", {(Clients == 1 ? "" : $"{Clients} x ")}{InFlight} in flight, {(Bytes % 1024 != 0 ? $"{Bytes} B" : $"{Bytes >> 10} KB")}";
 
     public Features Needs =>
         Operation switch
@@ -73,15 +74,17 @@ internal sealed record Load(int Clients, int InFlight, int Bytes, Operation Oper
         return new(Name, broker.Name, time => RunAsync(broker, clients, time, stop));
     }
 
-    public Func<ValueTask>[] Callers(params IPublisher[] clients) =>
-        [.. clients.SelectMany(client => Enumerable.Repeat(client, InFlight)).Select(NewCaller)];
+    public Func<ValueTask>[] Callers(params IPublisher[] clients) => Callers("k/", clients);
+
+    private Func<ValueTask>[] Callers(string keyPrefix, IPublisher[] clients) =>
+        [.. clients.SelectMany(client => Enumerable.Repeat(client, InFlight)).Select(client => NewCaller(client, keyPrefix))];
 
     /// <summary>Runs a round, checks it, and leaves the queue empty.</summary>
     private async Task<Round> RunAsync(IBroker broker, IPublisher[] clients, TimeSpan time, CancellationToken stop)
     {
         await using var consumers = new Consumers();
         await consumers.StartAsync(broker, Operation == Operation.EndToEnd ? Clients : 0, stop);
-        var callers = Callers(clients);
+        var callers = Callers(broker.KeyPrefix, clients);
         var meter = new CostMeter(broker.Servers.All, await broker.ReadLoopTimesAsync(stop));
         var round = await ClosedLoop.RunAsync(callers, time, stop);
         round = round with
@@ -97,13 +100,13 @@ internal sealed record Load(int Clients, int InFlight, int Bytes, Operation Oper
         return round;
     }
 
-    private Func<ValueTask> NewCaller(IPublisher client)
+    private Func<ValueTask> NewCaller(IPublisher client, string keyPrefix)
     {
         var payload = RandomNumberGenerator.GetBytes(Bytes);
         var batch = Enumerable.Repeat<ReadOnlyMemory<byte>>(payload, Operation == Operation.Batch ? BatchMessages : 0).ToArray();
         return Operation switch
         {
-            Operation.Keys => new KeyCaller((IKeyClient)client, payload, ReadPercent).CallAsync,
+            Operation.Keys => new KeyCaller((IKeyClient)client, keyPrefix, payload, ReadPercent).CallAsync,
             Operation.Batch => () => new(client.PublishBatchAsync(batch)),
             Operation.TracedPublish => () => new(((IRequestClient)client).PublishTracedAsync(payload)),
             Operation.OpenAndPublish => () => new(((IRequestClient)client).OpenAndPublishAsync(payload)),
@@ -111,9 +114,9 @@ internal sealed record Load(int Clients, int InFlight, int Bytes, Operation Oper
         };
     }
 
-    private sealed class KeyCaller(IKeyClient client, byte[] value, int readPercent)
+    private sealed class KeyCaller(IKeyClient client, string prefix, byte[] value, int readPercent)
     {
-        private readonly string _key = $"k/{Guid.NewGuid():N}";
+        private readonly string _key = $"{prefix}{Guid.NewGuid():N}";
         private int _puts;
 
         public ValueTask CallAsync()

@@ -73,11 +73,28 @@ internal sealed class NatsBroker : IBroker
     }
 
     public Task<IPublisher> ConnectAsync(int number, CancellationToken cancellationToken) =>
-        Task.FromResult<IPublisher>(
-            new Publisher(
-                new NatsConnection(new NatsOpts { Url = Url((_leader + number) % Nodes), RequestTimeout = TimeSpan.FromMinutes(1) })
-            )
+        Task.FromResult<IPublisher>(new Publisher(Open(Url((_leader + number) % Nodes)), Stream));
+
+    /// <summary>Uses a cluster that already runs, with a stream of its own on three servers.</summary>
+    public static async Task<IBroker> AttachAsync(string address, CancellationToken stop)
+    {
+        var stream = RunningBroker.NewName();
+        await using var first = Open(address);
+        await new NatsJSContext(first).CreateStreamAsync(
+            new(stream, [stream]) { NumReplicas = Nodes, Storage = StreamConfigStorage.File },
+            stop
         );
+        return new RunningBroker(
+            "NATS",
+            stream,
+            _ => Task.FromResult<IPublisher>(new Publisher(Open(address), stream)),
+            async () =>
+            {
+                await using var connection = Open(address);
+                await new NatsJSContext(connection).DeleteStreamAsync(stream, CancellationToken.None);
+            }
+        );
+    }
 
     public ValueTask DisposeAsync()
     {
@@ -113,6 +130,8 @@ internal sealed class NatsBroker : IBroker
         return broker;
     }
 
+    private static NatsConnection Open(string url) => new(new NatsOpts { Url = url, RequestTimeout = TimeSpan.FromMinutes(1) });
+
     private static Version Parse(string version) => Version.Parse(version.Split('-')[0]);
 
     /// <summary>Returns null if <c>mayGiveUp</c> is set and the servers have not accepted the stream in time.</summary>
@@ -145,12 +164,12 @@ internal sealed class NatsBroker : IBroker
 
     private string Url(int port) => $"nats://127.0.0.1:{_ports[port]}";
 
-    private sealed class Publisher(NatsConnection connection) : IPublisher
+    private sealed class Publisher(NatsConnection connection, string stream) : IPublisher
     {
         private readonly NatsJSContext _context = new(connection);
 
         public async Task PublishAsync(ReadOnlyMemory<byte> payload) =>
-            (await _context.PublishAsync(Stream, payload, NatsRawSerializer<ReadOnlyMemory<byte>>.Default)).EnsureSuccess();
+            (await _context.PublishAsync(stream, payload, NatsRawSerializer<ReadOnlyMemory<byte>>.Default)).EnsureSuccess();
 
         /// <summary>The library's call for a pipeline: it sends all, and then awaits their acknowledgements.</summary>
         public async Task PublishBatchAsync(ReadOnlyMemory<byte>[] payloads)
@@ -158,7 +177,7 @@ internal sealed class NatsBroker : IBroker
             var futures = new List<NatsJSPublishConcurrentFuture>(payloads.Length);
             foreach (var payload in payloads)
             {
-                futures.Add(await _context.PublishConcurrentAsync(Stream, payload, NatsRawSerializer<ReadOnlyMemory<byte>>.Default));
+                futures.Add(await _context.PublishConcurrentAsync(stream, payload, NatsRawSerializer<ReadOnlyMemory<byte>>.Default));
             }
 
             foreach (var future in futures)
@@ -170,9 +189,9 @@ internal sealed class NatsBroker : IBroker
             }
         }
 
-        public async Task PurgeAsync() => await _context.PurgeStreamAsync(Stream, new StreamPurgeRequest());
+        public async Task PurgeAsync() => await _context.PurgeStreamAsync(stream, new StreamPurgeRequest());
 
-        public async Task<long> CountAsync() => (await _context.GetStreamAsync(Stream)).Info.State.Messages;
+        public async Task<long> CountAsync() => (await _context.GetStreamAsync(stream)).Info.State.Messages;
 
         public ValueTask DisposeAsync() => connection.DisposeAsync();
     }

@@ -120,9 +120,28 @@ internal sealed class RabbitBroker : IBroker
         static bool HasReplica(string data) => Directory.EnumerateDirectories(data, "2F_*", SearchOption.AllDirectories).Any();
     }
 
-    public async Task<IPublisher> ConnectAsync(int number, CancellationToken cancellationToken)
+    /// <summary>Uses a cluster that already runs, with a quorum queue of its own.</summary>
+    public static IBroker Attach(string address, CancellationToken stop)
     {
-        var factory = new ConnectionFactory { HostName = "127.0.0.1", Port = _ports[number % Nodes] };
+        var (queue, factory) = (RunningBroker.NewName(), new ConnectionFactory { Uri = new(address) });
+        return new RunningBroker(
+            "RabbitMQ",
+            queue,
+            _ => ConnectAsync(factory, queue, stop),
+            async () =>
+            {
+                await using var connection = await factory.CreateConnectionAsync(CancellationToken.None);
+                await using var channel = await connection.CreateChannelAsync(cancellationToken: CancellationToken.None);
+                await channel.QueueDeleteAsync(queue, cancellationToken: CancellationToken.None);
+            }
+        );
+    }
+
+    public Task<IPublisher> ConnectAsync(int number, CancellationToken cancellationToken) =>
+        ConnectAsync(new ConnectionFactory { HostName = "127.0.0.1", Port = _ports[number % Nodes] }, Queue, cancellationToken);
+
+    private static async Task<IPublisher> ConnectAsync(ConnectionFactory factory, string queue, CancellationToken cancellationToken)
+    {
         var connection = await factory.CreateConnectionAsync(cancellationToken);
         var options = new CreateChannelOptions(
             publisherConfirmationsEnabled: true,
@@ -131,7 +150,7 @@ internal sealed class RabbitBroker : IBroker
         );
         var channel = await connection.CreateChannelAsync(options, cancellationToken);
         await channel.QueueDeclareAsync(
-            Queue,
+            queue,
             durable: true,
             exclusive: false,
             autoDelete: false,
@@ -142,7 +161,7 @@ internal sealed class RabbitBroker : IBroker
             },
             cancellationToken: cancellationToken
         );
-        return new Publisher(connection, channel);
+        return new Publisher(connection, channel, queue);
     }
 
     public ValueTask DisposeAsync()
@@ -179,14 +198,14 @@ internal sealed class RabbitBroker : IBroker
         return true;
     }
 
-    private sealed class Publisher(IConnection connection, IChannel channel) : IPublisher, IConsumer
+    private sealed class Publisher(IConnection connection, IChannel channel, string queue) : IPublisher, IConsumer
     {
         private static readonly BasicProperties s_persistent = new() { Persistent = true };
 
         public async Task PublishAsync(ReadOnlyMemory<byte> payload) =>
-            await channel.BasicPublishAsync("", Queue, mandatory: false, s_persistent, payload);
+            await channel.BasicPublishAsync("", queue, mandatory: false, s_persistent, payload);
 
-        public Task PurgeAsync() => channel.QueuePurgeAsync(Queue);
+        public Task PurgeAsync() => channel.QueuePurgeAsync(queue);
 
         // RabbitMQ does not confirm acks, so an ack counts as soon as it is sent.
         public async Task ConsumeAsync(Action acked, CancellationToken stop)
@@ -198,10 +217,10 @@ internal sealed class RabbitBroker : IBroker
                 acked();
             };
             await channel.BasicQosAsync(0, IConsumer.Prefetch, global: false, stop);
-            await channel.BasicConsumeAsync(Queue, autoAck: false, consumer, stop);
+            await channel.BasicConsumeAsync(queue, autoAck: false, consumer, stop);
         }
 
-        public async Task<long> CountAsync() => await channel.MessageCountAsync(Queue);
+        public async Task<long> CountAsync() => await channel.MessageCountAsync(queue);
 
         public async ValueTask DisposeAsync()
         {

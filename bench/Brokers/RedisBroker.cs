@@ -60,18 +60,42 @@ internal sealed class RedisBroker(Durability wanted) : IBroker
         );
     }
 
-    public async Task<IPublisher> ConnectAsync(int number, CancellationToken cancellationToken) =>
-        new Publisher(
-            await ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{_ports[0]},asyncTimeout={2 * WaitMilliseconds}"),
-            _ports,
-            wanted
+    /// <summary>Uses a primary that already runs. It must have a replica.</summary>
+    public static async Task<IBroker> AttachAsync(string address, string system, Durability wanted)
+    {
+        var stream = RunningBroker.NewName();
+        await using (var connection = await OpenAsync(address))
+        {
+            if ((await connection.GetDatabase().ExecuteAsync("ROLE")) is var role && ((string?)role[0] != "master" || role[2].Length == 0))
+            {
+                throw new InvalidDataException($"the server of {system} is no primary with a replica");
+            }
+        }
+
+        return new RunningBroker(
+            system,
+            stream,
+            async _ => new Publisher(await OpenAsync(address), stream, rewritten: [], wanted),
+            async () =>
+            {
+                await using var connection = await OpenAsync(address);
+                await connection.GetDatabase().KeyDeleteAsync(stream);
+            }
         );
+    }
+
+    public async Task<IPublisher> ConnectAsync(int number, CancellationToken cancellationToken) =>
+        new Publisher(await OpenAsync(PrimaryAddress), Stream, _ports, wanted);
 
     public ValueTask DisposeAsync()
     {
         _servers.Dispose();
         return ValueTask.CompletedTask;
     }
+
+    /// <summary>With RESP3, which is the client's default, a wait for Valkey can stall for a minute.</summary>
+    private static Task<ConnectionMultiplexer> OpenAsync(string address) =>
+        ConnectionMultiplexer.ConnectAsync($"{address},protocol=resp2,asyncTimeout={2 * WaitMilliseconds}");
 
     private static Task<ConnectionMultiplexer> AdministerAsync(int port) =>
         ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{port},allowAdmin=true");
@@ -103,7 +127,8 @@ internal sealed class RedisBroker(Durability wanted) : IBroker
             : durability.Describe("Redis", info["redis_version"]);
     }
 
-    private sealed class Publisher(ConnectionMultiplexer connection, int[] ports, Durability wanted) : IPublisher
+    /// <summary>A purge rewrites the append-only files of the servers at the ports <c>rewritten</c>.</summary>
+    private sealed class Publisher(ConnectionMultiplexer connection, string stream, int[] rewritten, Durability wanted) : IPublisher
     {
         private readonly IDatabase _database = connection.GetDatabase();
         private readonly Lock _gate = new();
@@ -114,14 +139,14 @@ internal sealed class RedisBroker(Durability wanted) : IBroker
         {
             lock (_gate)
             {
-                return Task.WhenAll(_database.StreamAddAsync(Stream, "m", payload), ShareWaitAsync());
+                return Task.WhenAll(_database.StreamAddAsync(stream, "m", payload), ShareWaitAsync());
             }
         }
 
         public Task PublishBatchAsync(ReadOnlyMemory<byte>[] payloads)
         {
             var pipeline = _database.CreateBatch();
-            var added = Array.ConvertAll<ReadOnlyMemory<byte>, Task>(payloads, payload => pipeline.StreamAddAsync(Stream, "m", payload));
+            var added = Array.ConvertAll<ReadOnlyMemory<byte>, Task>(payloads, payload => pipeline.StreamAddAsync(stream, "m", payload));
             lock (_gate)
             {
                 pipeline.Execute();
@@ -131,9 +156,9 @@ internal sealed class RedisBroker(Durability wanted) : IBroker
 
         public async Task PurgeAsync()
         {
-            await _database.KeyDeleteAsync(Stream);
-            await WaitAsync(replicas: 2);
-            foreach (var port in ports)
+            await _database.KeyDeleteAsync(stream);
+            await WaitAsync(replicas: Math.Max(1, rewritten.Length - 1));
+            foreach (var port in rewritten)
             {
                 await using var admin = await AdministerAsync(port);
                 // Redis refuses this command while the previous rewrite is still running.
@@ -141,7 +166,7 @@ internal sealed class RedisBroker(Durability wanted) : IBroker
             }
         }
 
-        public async Task<long> CountAsync() => await _database.StreamLengthAsync(Stream);
+        public async Task<long> CountAsync() => await _database.StreamLengthAsync(stream);
 
         public ValueTask DisposeAsync() => connection.DisposeAsync();
 

@@ -1,5 +1,5 @@
-using Wetware.Bench.Measurements;
 using Wetware.Fuzz.Processes;
+using Wetware.Measuring.Loops;
 
 namespace Wetware.Bench.Brokers;
 

@@ -11,6 +11,13 @@ internal sealed class SystemOptions
         Description = "The systems. [default: all that are installed]",
         Arity = ArgumentArity.ZeroOrMore,
     };
+    private readonly Option<string[]> _servers = new("--server")
+    {
+        Description =
+            "Uses servers that already run, with a queue and keys that it removes afterwards: ww=HOST:PORT, redis=HOST:PORT, "
+            + "valkey=HOST:PORT, rabbitmq=amqp://HOST, etcd=http://HOST:2379 or nats=nats://HOST. Can be repeated.",
+        HelpName = "SYSTEM=ADDRESS",
+    };
     private readonly BrokerKind[] _rivals;
 
     /// <param name="command">The command to which the arguments are added.</param>
@@ -31,7 +38,28 @@ internal sealed class SystemOptions
         command.Add(_builds);
     }
 
-    public bool Has(ParseResult parsed, string name) => parsed.GetValue(_names) is not [_, ..] names || names.Contains(name);
+    /// <summary>Lets the command use servers that already run. It must then neither stop servers nor need their costs.</summary>
+    public SystemOptions WithRunningServers(Command command)
+    {
+        _servers.Validators.Add(result =>
+        {
+            foreach (var token in result.Tokens.Where(token => Running(token.Value) is null))
+            {
+                result.AddError($"--server must be a system, '=' and its address, such as redis=127.0.0.1:6379, not '{token.Value}'");
+            }
+
+            if (result.Tokens.CountBy(static token => token.Value.Split('=')[0]).Any(static system => system.Value > 1))
+            {
+                result.AddError("--server can name each system only once");
+            }
+        });
+        command.Add(_servers);
+        return this;
+    }
+
+    /// <summary>Whether the benchmark starts a system. Beside servers that already run, it starts only those that are named.</summary>
+    public bool Has(ParseResult parsed, string name) =>
+        parsed.GetValue(_names) is [_, ..] names ? names.Contains(name) : parsed.GetValue(_servers) is not [_, ..];
 
     public WwBuild[] Builds(ParseResult parsed) => _builds.Read(parsed);
 
@@ -44,6 +72,13 @@ internal sealed class SystemOptions
             rivals.RemoveAll(static rival => rival.Name == "nats-default");
         }
 
-        return [.. Builds(parsed).Skip(Has(parsed, "ww") ? 0 : 1).Select(build => BrokerKind.Of(build, hasMetrics)), .. rivals];
+        var builds = Builds(parsed).Skip(Has(parsed, "ww") ? 0 : 1).Select(build => BrokerKind.Of(build, hasMetrics));
+        var running = (parsed.GetValue(_servers) ?? []).Select(Running).OfType<BrokerKind>();
+        return [.. builds.Concat(running).Concat(rivals).OrderBy(static kind => kind.Name != "ww")];
     }
+
+    private BrokerKind? Running(string text) =>
+        text.Split('=', 2) is [var name, [_, ..] address]
+            ? _rivals.Prepend(BrokerKind.Of(WwBuild.Own)).FirstOrDefault(kind => kind.Name == name)?.At(address)
+            : null;
 }

@@ -50,6 +50,26 @@ internal sealed class WwBroker(TemporaryFolder folder, WwBuild build) : IBroker
     /// <summary>The mean resident memory of a node.</summary>
     public long ResidentBytes => Servers.All.Sum(static node => node.Usage.ResidentBytes) / Nodes;
 
+    /// <summary>Uses an open cluster that already runs, with a queue and keys of its own.</summary>
+    public static IBroker Attach(string address, CancellationToken stop)
+    {
+        var name = RunningBroker.NewName();
+        return new RunningBroker(
+            "Wetware",
+            name,
+            async _ => new LinkedClient(await WwClient.ConnectAsync(address, name, partitions: 1, isKeyed: false, stop)),
+            async () =>
+            {
+                await using var client = await WetwareClient.ConnectAsync([address], WetwareClientOptions.Default, CancellationToken.None);
+                var keys = await client.Session.Keys.ListAsync($"{name}/", CancellationToken.None).ToListAsync(CancellationToken.None);
+                await Task.WhenAll(
+                    keys.Select(entry => client.Session.Keys.DeleteAsync(entry.Key, cancellationToken: CancellationToken.None))
+                );
+                await client.Session.Queues.DeleteAsync(name, CancellationToken.None);
+            }
+        );
+    }
+
     /// <summary>Starts the nodes, and waits until all vote.</summary>
     public async Task<WwBroker> StartAsync(CancellationToken stop)
     {

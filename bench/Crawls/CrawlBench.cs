@@ -6,6 +6,7 @@ using Wetware.Bench.Brokers;
 using Wetware.Bench.Measurements;
 using Wetware.Bench.Start;
 using Wetware.Client;
+using Wetware.Measuring.Reports;
 using Wetware.Protocol.Crawls;
 using Wetware.Tooling;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
-using Wetware.Bench.Measurements;
 using Wetware.Bench.Start;
 using Wetware.Client;
+using Wetware.Measuring.Reports;
 using static System.FormattableString;
 
 namespace Wetware.Bench.Embedding;

@@ -2,6 +2,8 @@ using System.CommandLine;
 using Wetware.Bench.Brokers;
 using Wetware.Bench.Measurements;
 using Wetware.Bench.Reports;
+using Wetware.Measuring.Loops;
+using Wetware.Measuring.Reports;
 using static System.FormattableString;
 
 namespace Wetware.Bench.Embedding;

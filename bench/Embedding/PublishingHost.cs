@@ -3,9 +3,9 @@ using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text.Json;
 using Wetware.Bench.Brokers;
-using Wetware.Bench.Measurements;
 using Wetware.Client;
 using Wetware.Host;
+using Wetware.Measuring.Loops;
 
 namespace Wetware.Bench.Embedding;
 

@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
-using Wetware.Bench.Measurements;
 using Wetware.Bench.Start;
 using Wetware.Client;
+using Wetware.Measuring.Reports;
 using static System.FormattableString;
 
 namespace Wetware.Bench.Embedding;

@@ -5,6 +5,7 @@ using Wetware.Bench.Measurements;
 using Wetware.Bench.Reports;
 using Wetware.Bench.Start;
 using Wetware.Fuzz.Processes;
+using Wetware.Measuring.Loops;
 using static System.FormattableString;
 
 namespace Wetware.Bench.Grains;

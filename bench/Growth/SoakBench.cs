@@ -1,9 +1,10 @@
 using System.CommandLine;
 using System.Diagnostics;
 using Wetware.Bench.Brokers;
-using Wetware.Bench.Measurements;
 using Wetware.Bench.Reports;
 using Wetware.Bench.Start;
+using Wetware.Measuring.Loops;
+using Wetware.Measuring.Reports;
 using Wetware.Tooling;
 
 namespace Wetware.Bench.Growth;

@@ -1,4 +1,5 @@
-using Wetware.Bench.Measurements;
+using Wetware.Measuring.Loops;
+using Wetware.Measuring.Reports;
 
 namespace Wetware.Bench.Growth;
 

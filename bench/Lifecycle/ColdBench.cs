@@ -3,6 +3,7 @@ using Wetware.Bench.Brokers;
 using Wetware.Bench.Measurements;
 using Wetware.Bench.Reports;
 using Wetware.Bench.Start;
+using Wetware.Measuring.Loops;
 
 namespace Wetware.Bench.Lifecycle;
 

@@ -4,6 +4,7 @@ using Wetware.Bench.Brokers;
 using Wetware.Bench.Measurements;
 using Wetware.Bench.Reports;
 using Wetware.Bench.Start;
+using Wetware.Measuring.Loops;
 using Wetware.Tooling;
 
 namespace Wetware.Bench.Lifecycle;

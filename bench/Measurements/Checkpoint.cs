@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.Json;
+using Wetware.Measuring.Loops;
 
 namespace Wetware.Bench.Measurements;
 

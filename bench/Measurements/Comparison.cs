@@ -1,14 +1,11 @@
+using Wetware.Measuring.Loops;
+using Wetware.Measuring.Reports;
+
 namespace Wetware.Bench.Measurements;
 
 /// <summary>Runs systems in turns by one schedule, and prints their rates, latencies and costs.</summary>
 internal sealed class Comparison(Schedule schedule)
 {
-    /// <summary>
-    /// The suffix of the first heading of a table whose columns are different measures. The HTML report then scales the bars of each column
-    /// separately.
-    /// </summary>
-    public const string BySystem = ", by system";
-
     /// <summary>The number of servers that store each message, in all systems.</summary>
     private const int Replicas = 3;
 
@@ -76,7 +73,7 @@ internal sealed class Comparison(Schedule schedule)
         foreach (var load in _rounds.GroupBy(static one => one.Load))
         {
             Table.Print(
-                [load.Key + BySystem, .. s_details.Select(static detail => detail.Heading)],
+                [load.Key + Table.BySystem, .. s_details.Select(static detail => detail.Heading)],
                 load.GroupBy(static one => one.System, static one => one.Round).Select(Details)
             );
         }
@@ -93,7 +90,7 @@ internal sealed class Comparison(Schedule schedule)
         {
             Table.Print(
                 [
-                    $"{systems[0]} / {other}{BySystem}",
+                    $"{systems[0]} / {other}{Table.BySystem}",
                     "rate",
                     "ratio",
                     "written per byte and node",

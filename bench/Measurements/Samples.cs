@@ -1,3 +1,5 @@
+using Wetware.Measuring.Reports;
+
 namespace Wetware.Bench.Measurements;
 
 /// <summary>
@@ -24,7 +26,29 @@ internal sealed class Samples(string title, string unit)
             Print($"{first} relative to", others, (row, system) =>
                 Find(row, system) is { } other ? Find(row, first)?.Versus(other, isMoreBetter) : null
             );
+            PrintVerdict(isMoreBetter);
         }
+    }
+
+    /// <summary>Says in words how the first system compares with each other one.</summary>
+    public void PrintVerdict(bool isMoreBetter)
+    {
+        var rows = _all.Select(static one => one.Row).Distinct().ToArray();
+        foreach (var other in Systems.Skip(1))
+        {
+            var pairs =
+                from row in rows
+                let ours = Find(row, Systems[0])
+                let theirs = Find(row, other)
+                where ours is not null && theirs is not null
+                select (ours.Value, theirs.Value);
+            if (Verdict.Compare(title, Systems[0], other, [.. pairs], isMoreBetter) is { } sentence)
+            {
+                Console.WriteLine(Verdict.Line(sentence));
+            }
+        }
+
+        Console.WriteLine();
     }
 
     /// <summary>Prints how each later row compares with the first one. More is better.</summary>

@@ -1,10 +1,10 @@
 using System.CommandLine;
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
-using Wetware.Bench.Measurements;
 using Wetware.Bench.Reports;
 using Wetware.Bench.Start;
 using Wetware.Host;
+using Wetware.Measuring.Reports;
 using Wetware.Tooling;
 
 namespace Wetware.Bench.Queue;

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Text.Unicode;
-using Wetware.Bench.Measurements;
 using Wetware.Bench.Start;
 using Wetware.Core;
+using Wetware.Measuring.Reports;
 using Wetware.Protocol.Queues;
 using Wetware.Tooling;
 

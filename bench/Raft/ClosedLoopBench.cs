@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
-using Wetware.Bench.Measurements;
 using Wetware.Core;
+using Wetware.Measuring.Loops;
 using Wetware.Protocol;
 using Wetware.Raft.Log;
 using Wetware.Raft.Log.Files;

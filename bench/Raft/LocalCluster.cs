@@ -28,7 +28,20 @@ internal sealed class LocalCluster
     public RawNode Leader => _members[0].Node;
 
     /// <summary>The number of commands that the slowest member has applied.</summary>
-    public long Applied => _members.Min(member => member.Applied);
+    public long Applied
+    {
+        get
+        {
+            // LINQ would allocate an enumerator, and the benchmarks would count it.
+            var least = long.MaxValue;
+            foreach (var member in _members)
+            {
+                least = Math.Min(least, member.Applied);
+            }
+
+            return least;
+        }
+    }
 
     /// <summary>Whether all members have applied the same commands in the same order.</summary>
     public bool Agrees => _members.All(member => member.Hash == _members[0].Hash);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
 using System.Text.Json;
+using Wetware.Measuring.Reports;
 using Wetware.Tooling;
 
 namespace Wetware.Bench.Reports;

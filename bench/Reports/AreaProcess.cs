@@ -1,7 +1,7 @@
 using System.CommandLine.Parsing;
 using System.Diagnostics;
-using System.Runtime.InteropServices;
 using Wetware.Host;
+using Wetware.Measuring.Reports;
 using Wetware.Tooling;
 using Wetware.Tooling.Processes;
 
@@ -41,19 +41,8 @@ internal static class AreaProcess
     }
 
     /// <summary>The conditions of a run that begins now.</summary>
-    public static AreaRun Begin(string line)
-    {
-        var load = SystemLines("/proc/loadavg").FirstOrDefault("unknown").Split(' ')[0];
-        var model = SystemLines("/proc/cpuinfo").FirstOrDefault(static one => one.StartsWith("model name", StringComparison.Ordinal));
-        var machine =
-            $"{model?.Split(':')[1].Trim() ?? $"{RuntimeInformation.OSArchitecture}"}, {Environment.ProcessorCount} cores, "
-            + $"{GC.GetGCMemoryInfo().TotalAvailableMemoryBytes >> 30} GiB, {RuntimeInformation.OSDescription}";
-        var versions = $"Wetware {WetwareOptions.Version}, {RuntimeInformation.FrameworkDescription}";
-        return new AreaRun(line, DateTimeOffset.UtcNow, machine, versions, load, ExitCode: 0, []);
-    }
+    public static AreaRun Begin(string line) => AreaRun.Begin(line, WetwareOptions.Version);
 
     /// <summary>Sends SIGTERM, so that the area can stop its nodes and delete its folders. Returns whether the signal was sent.</summary>
     private static bool TryTerminate(Process area) => !OperatingSystem.IsWindows() && ChildProcess.Signal("TERM", area.Id);
-
-    private static string[] SystemLines(string file) => File.Exists(file) ? File.ReadAllLines(file) : [];
 }

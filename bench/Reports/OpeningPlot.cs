@@ -1,4 +1,5 @@
 using System.Globalization;
+using Wetware.Measuring.Reports;
 
 namespace Wetware.Bench.Reports;
 
@@ -65,7 +66,7 @@ internal sealed record OpeningPlot(string Title, string Axis, string Unit, strin
                   plotColorPalette: "#18a394"
             ---
             xychart-beta horizontal
-              title "{Title}"
+              title "{Title} ({Verdict.Direction(isMoreBetter: Unit == "/s")})"
               x-axis [{string.Join(", ", bars.Select(static bar => $"\"{bar.Label}\""))}]
               y-axis "{Axis}" 0 --> {bars.Max(static bar => bar.Value) * 1.05m:0.##}
               bar [{string.Join(", ", bars.Select(static bar => bar.Value.ToString(CultureInfo.InvariantCulture)))}]

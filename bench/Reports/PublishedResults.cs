@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Wetware.Measuring.Reports;
 
 namespace Wetware.Bench.Reports;
 
@@ -82,11 +83,11 @@ internal sealed partial class PublishedResults(string root)
         return length > 0 ? (start, start + length) : throw new InvalidDataException($"the output of bench {run.Command} has no table");
     }
 
-    /// <summary>Output with an empty line around each table and each line of text.</summary>
+    /// <summary>Output with an empty line around each table and each line of text. A page has its own words in place of the verdicts.</summary>
     private static string Markdown(IEnumerable<string> output)
     {
         var (text, wasRow) = (new StringBuilder(), false);
-        foreach (var line in output)
+        foreach (var line in output.Where(static line => !Verdict.IsIn(line)))
         {
             var isRow = line.StartsWith('|');
             text.Append(line.Length == 0 ? "" : (isRow && wasRow ? "\n" : "\n\n") + line);

@@ -1,9 +1,11 @@
 using System.CommandLine;
+using System.Text.RegularExpressions;
+using Wetware.Measuring.Reports;
 
 namespace Wetware.Bench.Reports;
 
 /// <summary>Gives a command the option <c>--report</c>, which also writes its output as a page.</summary>
-internal static class ReportOption
+internal static partial class ReportOption
 {
     /// <summary>Sets the action of a command. A failed check ends it with one line and exit code 1, and is in the report.</summary>
     public static Command WithReport(this Command command, Func<ParseResult, CancellationToken, Task> run, string? defaultPath = null)
@@ -23,6 +25,7 @@ internal static class ReportOption
                         ' ',
                         parsed.Tokens.Select(static token => token.Value.Contains(' ') ? $"'{token.Value}'" : token.Value)
                     );
+                    line = Passwords().Replace(line, "***");
                     await (parsed.GetValue(report) is { } file ? RecordAsync(line, file, () => run(parsed, stop)) : run(parsed, stop));
                     return 0;
                 }
@@ -42,6 +45,10 @@ internal static class ReportOption
         );
         return command;
     }
+
+    /// <summary>A report is passed on, and the address of a server can have a password or token.</summary>
+    [GeneratedRegex(@"(?<=://)[^/ ]+(?=@)|(?<=password=)[^, ]+", RegexOptions.IgnoreCase, 10_000)]
+    private static partial Regex Passwords();
 
     private static async Task RecordAsync(string line, FileInfo file, Func<Task> run)
     {

@@ -10,7 +10,7 @@ namespace Wetware.Bench.Service;
 /// Gives running servers the syncs and the network of a cloud. A routing rule sends all packets for 127.0.0.1 through a device that delays
 /// them, so every system gets the same delay without a setting. The HTTP load uses ::1, and is not delayed.
 /// </summary>
-internal sealed class Cloud(Child link, SlowDisks disks) : IDisposable
+internal sealed class Cloud(Child link, SlowDisks? disks) : IDisposable
 {
     public const string Name = "2 ms syncs, 1 ms round trip";
 
@@ -24,7 +24,7 @@ internal sealed class Cloud(Child link, SlowDisks disks) : IDisposable
     /// <summary>Whether it can be set up. It changes routes, so it needs a network namespace of its own.</summary>
     public static bool IsAvailable => OwnNetwork.IsEntered && CSource.CanCompile && Socket.OSSupportsIPv6 && File.Exists("/dev/net/tun");
 
-    public static async Task<Cloud> StartAsync(string folder, SlowDisks disks, CancellationToken stop)
+    public static async Task<Cloud> StartAsync(string folder, SlowDisks? disks, CancellationToken stop)
     {
         if (!IsAvailable)
         {
@@ -49,14 +49,14 @@ internal sealed class Cloud(Child link, SlowDisks disks) : IDisposable
     public async Task<T> RunAsync<T>(Func<Task<T>> run)
     {
         Ip($"rule add {Rule}");
-        disks.Set(s_sync);
+        disks?.Set(s_sync);
         try
         {
             return await run();
         }
         finally
         {
-            disks.Set(TimeSpan.Zero);
+            disks?.Set(TimeSpan.Zero);
             Ip($"rule del {Rule}");
         }
     }

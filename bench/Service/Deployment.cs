@@ -3,8 +3,8 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Net.Sockets;
 using Wetware.Bench.Brokers;
-using Wetware.Bench.Measurements;
 using Wetware.Bench.Start;
+using Wetware.Measuring.Loops;
 
 namespace Wetware.Bench.Service;
 
@@ -19,6 +19,10 @@ internal sealed class Deployment(string system) : IAsyncDisposable
     private const string Rabbit = "rabbitmq";
     private const string Valkey = "valkey";
     private const int OrderBytes = 32;
+
+    /// <summary>The handlers note the latency of each order in a round of fewer orders than this, and else of every 17th.</summary>
+    private const int SamplesMax = 100_000;
+    private const int SampledEvery = 17;
 
     private static readonly string s_app = Path.Combine(
         AppContext.BaseDirectory,
@@ -40,6 +44,8 @@ internal sealed class Deployment(string system) : IAsyncDisposable
 
     public static string[] Systems { get; } = [Own, Rabbit, Valkey, Channel];
 
+    public bool IsOwn => system == Own;
+
     public bool IsDurable => system != Channel;
 
     /// <summary>Whether it has a broker, whose consumers need a prefetch.</summary>
@@ -53,6 +59,9 @@ internal sealed class Deployment(string system) : IAsyncDisposable
     public string Options { get; private set; } = "none";
 
     private TimeSpan Processor => _copies.Processor + (_broker?.Servers.Processor ?? TimeSpan.Zero);
+
+    private long? WrittenBytes =>
+        _copies.All.Concat(_broker?.Servers.All ?? []).Aggregate((long?)0, static (sum, one) => sum + one.WrittenBytes);
 
     public static bool IsInstalled(string system) =>
         system switch
@@ -143,30 +152,28 @@ internal sealed class Deployment(string system) : IAsyncDisposable
         }
     }
 
-    public async Task SetPrefetchAsync(int count, CancellationToken stop)
-    {
-        foreach (var copy in _addresses)
-        {
-            using var response = await _http.PostAsync($"http://{copy}/prefetch/{count}", content: null, stop);
-            response.EnsureSuccessStatusCode();
-        }
-    }
+    public Task SetPrefetchAsync(int count, CancellationToken stop) => TellAsync($"prefetch/{count}", stop);
 
-    /// <summary>Runs the load, and then waits until as many orders are handled as were accepted.</summary>
-    public async Task<ServiceRound> RunAsync(int connections, TimeSpan time, CancellationToken stop)
+    /// <summary>Runs the closed loop, and then waits until as many orders are handled as were accepted.</summary>
+    public Task<ServiceRound> RunAsync(int connections, TimeSpan time, CancellationToken stop) =>
+        RunAsync((copy, i) => HttpLoad.RunAsync(copy, (connections + i) / Copies, time, stop), SampledEvery, stop);
+
+    /// <summary>Offers a fixed rate, and then waits until as many orders are handled as were accepted.</summary>
+    public async Task<ServiceRound> OfferAsync(int connections, int rate, TimeSpan time, CancellationToken stop)
     {
-        var processor = Processor;
-        var own = Environment.CpuUsage.TotalTime;
-        var started = Stopwatch.GetTimestamp();
-        var loads = _addresses.Select((copy, i) => HttpLoad.RunAsync(copy, (connections + i) / Copies, time, stop));
-        var accepted = (await Task.WhenAll(loads)).Sum();
-        var handled = await CountHandledAsync(stop) - _accepted;
-        var round = new ServiceRound(accepted, handled, Stopwatch.GetElapsedTime(started), Processor - processor, default)
-        {
-            LoadProcessor = Environment.CpuUsage.TotalTime - own,
-        };
-        _accepted += accepted;
-        return round with { Latency = await DrainAsync(stop) };
+        using var responses = new LatencyHistogram();
+        var round = await RunAsync(
+            (copy, i) =>
+                HttpLoad.OfferAsync(
+                    copy,
+                    Math.Max(1, connections / Copies),
+                    new((double)rate / Copies, time, (double)i / Copies, responses),
+                    stop
+                ),
+            rate * time.TotalSeconds < SamplesMax ? 1 : SampledEvery,
+            stop
+        );
+        return round with { Responses = responses.Summarize() };
     }
 
     public async ValueTask DisposeAsync()
@@ -175,6 +182,32 @@ internal sealed class Deployment(string system) : IAsyncDisposable
         _copies.Dispose();
         _http.Dispose();
         await (_broker?.DisposeAsync() ?? ValueTask.CompletedTask);
+    }
+
+    private async Task<ServiceRound> RunAsync(Func<IPEndPoint, int, Task<long>> load, int sampledEvery, CancellationToken stop)
+    {
+        await TellAsync($"sample/{sampledEvery}", stop);
+        var (processor, written) = (Processor, WrittenBytes);
+        var own = Environment.CpuUsage.TotalTime;
+        var started = Stopwatch.GetTimestamp();
+        var accepted = (await Task.WhenAll(_addresses.Select(load))).Sum();
+        var handled = await CountHandledAsync(stop) - _accepted;
+        var round = new ServiceRound(accepted, handled, Stopwatch.GetElapsedTime(started), Processor - processor, default)
+        {
+            LoadProcessor = Environment.CpuUsage.TotalTime - own,
+            WrittenBytes = WrittenBytes - written,
+        };
+        _accepted += accepted;
+        return round with { Latency = await DrainAsync(stop) };
+    }
+
+    private async Task TellAsync(string path, CancellationToken stop)
+    {
+        foreach (var copy in _addresses)
+        {
+            using var response = await _http.PostAsync($"http://{copy}/{path}", content: null, stop);
+            response.EnsureSuccessStatusCode();
+        }
     }
 
     private async Task<Percentiles> DrainAsync(CancellationToken stop)

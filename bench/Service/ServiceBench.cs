@@ -2,6 +2,7 @@ using System.CommandLine;
 using Wetware.Bench.Measurements;
 using Wetware.Bench.Reports;
 using Wetware.Bench.Start;
+using Wetware.Measuring.Reports;
 using Wetware.Tooling;
 
 namespace Wetware.Bench.Service;
@@ -18,14 +19,26 @@ internal static class ServiceBench
     {
         var systems = new Argument<string[]>("system") { Description = "The systems. [default: all that are installed]" };
         var connections = new CountOption("--connections", 192, "The HTTP connections to all copies together.", min: 1);
+        var rates = new RatesOption("Orders a second of an ordinary load, which follows the peak.", [200, 2_000]);
+        var minutes = new CountOption("--long-minutes", 0, "At last, Wetware runs this long at half of its peak.");
         var command = new Command("service", "The README's service from request to handler, beside RabbitMQ, Valkey and a Channel.")
         {
             systems.AcceptOnlyFromAmong(Deployment.Systems),
             connections,
+            rates,
+            minutes,
         };
         var schedule = new ScheduleOptions(command, s_warmUp);
         return command.WithReport(
-            (parsed, stop) => RunAsync(Choose(parsed.GetValue(systems)!), parsed.GetValue(connections), schedule.Read(parsed), stop)
+            (parsed, stop) =>
+            {
+                var offered = new OfferedLoads(
+                    parsed.GetValue(connections),
+                    parsed.GetValue(rates)!,
+                    TimeSpan.FromMinutes(parsed.GetValue(minutes))
+                );
+                return RunAsync(Choose(parsed.GetValue(systems)!), parsed.GetValue(connections), offered, schedule.Read(parsed), stop);
+            }
         );
     }
 
@@ -39,7 +52,7 @@ internal static class ServiceBench
         return Array.FindAll(Deployment.Systems, system => named.Length == 0 ? Deployment.IsInstalled(system) : named.Contains(system));
     }
 
-    private static async Task RunAsync(string[] systems, int connections, Schedule schedule, CancellationToken stop)
+    private static async Task RunAsync(string[] systems, int connections, OfferedLoads offered, Schedule schedule, CancellationToken stop)
     {
         using var folder = new TemporaryFolder();
         var disks = CSource.CanCompile ? new SlowDisks(folder.Take()) : null;
@@ -70,12 +83,14 @@ internal static class ServiceBench
                 }
             }
 
+            await offered.MeasureAsync(cells.FindAll(static cell => cell.IsLocal), disks, schedule, stop);
             Console.WriteLine(
                 $"Three copies, {connections} connections. Each system has a warm-up of {schedule.WarmUp.TotalSeconds} s (the `Channel` a quarter of that), "
                     + $"and {schedule.Rounds} x {schedule.Time.TotalSeconds} s of rounds in turns. Cells have the median of the rounds and their range. {network}"
                     + (schedule.Time < Schedule.Default.Time ? " Rounds this short can miss snapshots and other periodic work.\n" : "\n")
             );
             Print(deployments, cells);
+            offered.Print();
         }
         finally
         {
@@ -113,6 +128,9 @@ internal static class ServiceBench
     private static void Print(Deployment[] deployments, List<ServiceCell> cells)
     {
         PrintFigure("orders handled", "/s", static round => round.Rate);
+        var peaks = new Samples("peak rate", "/s");
+        cells.ForEach(cell => cell.Rounds.ForEach(round => peaks.Add(cell.Setting, cell.Deployment.Name, round.Rate)));
+        peaks.PrintVerdict(isMoreBetter: true);
         PrintFigure("handled of those accepted", " %", static round => 100.0 * round.Handled / round.Accepted);
         PrintFigure("request to handler, p50", " ms", static round => round.Latency.P50);
         PrintFigure("request to handler, p99", " ms", static round => round.Latency.P99);

@@ -11,7 +11,9 @@ internal sealed class ServiceCell(Deployment deployment, Cloud? cloud, int conne
 
     public Deployment Deployment => deployment;
 
-    public string Setting => cloud is null ? "this machine" : Cloud.Name;
+    public bool IsLocal => cloud is null;
+
+    public string Setting => IsLocal ? "this machine" : Cloud.Name;
 
     /// <summary>A rival's best prefetch; null for the other systems.</summary>
     public int? Prefetch { get; private set; }

@@ -1,4 +1,4 @@
-using Wetware.Bench.Measurements;
+using Wetware.Measuring.Loops;
 
 namespace Wetware.Bench.Service;
 
@@ -12,6 +12,15 @@ internal sealed record ServiceRound(long Accepted, long Handled, TimeSpan Time, 
 {
     /// <summary>The processor time of the load.</summary>
     public TimeSpan LoadProcessor { get; init; }
+
+    /// <summary>What the copies and the brokers have written to storage; null if the system does not tell.</summary>
+    public long? WrittenBytes { get; init; }
+
+    /// <summary>The syncs of all servers; null if they were not counted.</summary>
+    public long? Syncs { get; init; }
+
+    /// <summary>In an open loop: from the time at which each request was due to its response.</summary>
+    public Percentiles Responses { get; init; }
 
     public double Rate => Handled / Time.TotalSeconds;
 }

@@ -1,8 +1,12 @@
 namespace Wetware.Bench.Service;
 
-/// <summary>Lengthens the syncs of each of three servers while they run, by a library that they preload.</summary>
+/// <summary>Lengthens and counts the syncs of each of three servers while they run, by a library that they preload.</summary>
 internal sealed class SlowDisks
 {
+    /// <summary>The offsets of the fields that follow the delay in a server's file; see slow-sync.c.</summary>
+    private const int CountsAt = 4;
+    private const int SyncsAt = 8;
+
     private readonly string _folder;
     private readonly string _library;
 
@@ -10,7 +14,10 @@ internal sealed class SlowDisks
     {
         _folder = folder;
         _library = CSource.Compile("slow-sync", folder, "-shared", "-fPIC");
-        Set(TimeSpan.Zero);
+        for (var server = 0; server < Deployment.Copies; server++)
+        {
+            File.WriteAllBytes(FileOf(server), new byte[SyncsAt + sizeof(long)]);
+        }
     }
 
     /// <summary>The variables with which a server must start.</summary>
@@ -22,9 +29,35 @@ internal sealed class SlowDisks
     {
         for (var server = 0; server < Deployment.Copies; server++)
         {
-            using var file = File.OpenHandle(FileOf(server), FileMode.OpenOrCreate, FileAccess.Write);
-            RandomAccess.Write(file, BitConverter.GetBytes(server == except ? 0 : (int)time.TotalMicroseconds), fileOffset: 0);
+            Write(server, offset: 0, server == except ? 0 : (int)time.TotalMicroseconds);
         }
+    }
+
+    /// <summary>Runs something, and counts the syncs of all servers meanwhile.</summary>
+    public async Task<(T Result, long Syncs)> CountAsync<T>(Func<Task<T>> run)
+    {
+        var before = SetCounting(isOn: true);
+        var result = await run();
+        return (result, SetCounting(isOn: false) - before);
+    }
+
+    /// <returns>The syncs that have been counted so far.</returns>
+    private long SetCounting(bool isOn)
+    {
+        var syncs = 0L;
+        for (var server = 0; server < Deployment.Copies; server++)
+        {
+            Write(server, CountsAt, isOn ? 1 : 0);
+            syncs += BitConverter.ToInt64(File.ReadAllBytes(FileOf(server)), SyncsAt);
+        }
+
+        return syncs;
+    }
+
+    private void Write(int server, int offset, int value)
+    {
+        using var file = File.OpenHandle(FileOf(server), FileMode.Open, FileAccess.Write);
+        RandomAccess.Write(file, BitConverter.GetBytes(value), offset);
     }
 
     private string FileOf(int server) => Path.Combine(_folder, $"delay-{server}");

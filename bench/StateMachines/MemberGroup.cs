@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Wetware.Bench.Brokers;
 using Wetware.Bench.Measurements;
+using Wetware.Measuring.Loops;
 
 namespace Wetware.Bench.StateMachines;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using Wetware.Bench.Embedding;
-using Wetware.Bench.Measurements;
+using Wetware.Measuring.Loops;
 using Wetware.Raft.Log;
 using static System.FormattableString;
 

@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Diagnostics;
-using Wetware.Bench.Measurements;
 using Wetware.Bench.Reports;
 using Wetware.Bench.Start;
 using Wetware.Host;
+using Wetware.Measuring.Reports;
 using Wetware.Tooling;
 
 namespace Wetware.Bench.StateMachines;

@@ -14,6 +14,7 @@ public class RoutingTablePaths
     private readonly ConcurrentDictionary<PeerId, PeerRecord> _dictionary = new();
     private readonly PeerRecord[] _records = new PeerRecord[Peers];
     private readonly Query _region = Query.Match(IndexKey.Create(IndexKind.Meta, "region=r7"));
+    private readonly Query _hosts = Query.Match(IndexKey.Create(IndexKind.Host, "host-123", prefix: true));
     private ulong _seq = 1;
     private int _next;
 
@@ -75,7 +76,23 @@ public class RoutingTablePaths
         return count;
     }
 
-    /// <summary>The same from the dictionary, by looking at every record.</summary>
+    /// <summary>The eleven records whose host names start with host-123. Must not allocate.</summary>
+    [Benchmark]
+    [BenchmarkCategory("prefix")]
+    [ZeroAllocation]
+    public int QueryPrefix()
+    {
+        var count = 0;
+        foreach (ref readonly var record in _table.Snapshot().Select(_hosts))
+        {
+            count += record.TtlMs > 0 ? 1 : 0;
+        }
+
+        Invariant.Check(count == 11);
+        return count;
+    }
+
+    /// <summary>The records of one region from the dictionary, by looking at every record.</summary>
     [Benchmark(Baseline = true)]
     [BenchmarkCategory("query")]
     public int DictionaryScan()

@@ -13,7 +13,7 @@ namespace Wetware.Bench.Suites;
 public class RpcPing : IDisposable
 {
     // A new thread of the pool allocates up to 20 KB once. Spread over this many pings, that is less than half a byte each.
-    private const int Pings = 50_000;
+    internal const int Pings = 50_000;
 
     private RpcConnection? _server;
     private RpcConnection? _client;

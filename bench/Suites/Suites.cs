@@ -22,13 +22,15 @@ internal static class Suites
         typeof(FrameRoundTrip),
         typeof(RpcPing),
         typeof(RoutingTablePaths),
+        typeof(GossipFrame),
         typeof(RaftCore),
+        typeof(LogAppend),
         typeof(NodeEnqueue),
         typeof(Queue.QueueBenchmarks),
     ];
 
     // Long enough for tiered compilation and for filling all pools, so that allocated bytes can fail the run. Do not quote its times.
-    private static readonly Job s_smoke = Job
+    public static readonly Job SmokeJob = Job
         .Default.WithWarmupCount(2)
         .WithIterationCount(1)
         .WithGcForce(false)
@@ -53,19 +55,22 @@ internal static class Suites
             filter,
             allocations,
         };
+        command.TreatUnmatchedTokensAsErrors = false;
         command.SetAction(parsed =>
         {
-            var code = parsed.GetValue(allocations) ? 0 : Run(s_all, parsed.GetValue(smoke), parsed.GetValue(filter)!);
+            var code = parsed.GetValue(allocations)
+                ? 0
+                : Run(s_all, parsed.GetValue(smoke), parsed.GetValue(filter)!, [.. parsed.UnmatchedTokens]);
             return code | CheckAllocations(parsed.GetValue(filter)!);
         });
         return command;
     }
 
-    /// <summary>Runs some suites, and returns the exit code.</summary>
-    public static int Run(Type[] suites, bool isSmoke, string filter)
+    /// <summary>Runs some suites with further options of BenchmarkDotNet, and returns the exit code.</summary>
+    public static int Run(Type[] suites, bool isSmoke, string filter, params string[] options)
     {
         // Except in a smoke run, each benchmark has its own process and starts with a cold runtime, so that they do not affect each other.
-        var job = isSmoke ? s_smoke.WithToolchain(InProcessEmitToolchain.Instance) : Job.ShortRun;
+        var job = isSmoke ? SmokeJob.WithToolchain(InProcessEmitToolchain.Instance) : Job.ShortRun;
         var config = ManualConfig
             .Create(DefaultConfig.Instance)
             .WithArtifactsPath(Path.GetFullPath("BenchmarkDotNet.Artifacts"))
@@ -77,8 +82,8 @@ internal static class Suites
         EnterProject();
         var summaries = isSmoke
             ? BenchmarkRunner.Run(suites, config)
-            : [.. BenchmarkSwitcher.FromTypes(suites).Run(["--filter", filter], config)];
-        return summaries.Any(Failed) ? 1 : 0;
+            : [.. BenchmarkSwitcher.FromTypes(suites).Run(["--filter", filter, .. options], config)];
+        return summaries.Any(Failed) || (summaries.Length == 0 && !IsQuestion(options)) ? 1 : 0;
     }
 
     /// <summary>The runtime itself allocates now and then, so the median of several short rounds counts. Returns the exit code.</summary>
@@ -89,7 +94,7 @@ internal static class Suites
             .CreateEmpty()
             .WithArtifactsPath(artifacts.Take())
             .AddLogger(NullLogger.Instance)
-            .AddJob(s_smoke.WithIterationTime(TimeInterval.FromMilliseconds(50)).WithToolchain(InProcessEmitToolchain.Instance))
+            .AddJob(SmokeJob.WithIterationTime(TimeInterval.FromMilliseconds(50)).WithToolchain(InProcessEmitToolchain.Instance))
             .AddDiagnoser(MemoryDiagnoser.Default)
             .AddFilter(new GlobFilter([filter]), new SimpleFilter(MustNotAllocate))
             .WithOptions(ConfigOptions.DisableOptimizationsValidator | ConfigOptions.DisableLogFile);
@@ -112,7 +117,7 @@ internal static class Suites
     private static long? BytesOf(BenchmarkReport report) => report.GcStats.GetBytesAllocatedPerOperation(report.BenchmarkCase);
 
     /// <summary>BenchmarkDotNet looks for the project, which it builds for each job, from the current directory.</summary>
-    private static void EnterProject()
+    public static void EnterProject()
     {
         var folder = new DirectoryInfo(AppContext.BaseDirectory);
         while (folder is not null && !File.Exists(Path.Combine(folder.FullName, "bench.csproj")))
@@ -123,7 +128,11 @@ internal static class Suites
         Directory.SetCurrentDirectory(folder?.FullName ?? Directory.GetCurrentDirectory());
     }
 
-    private static bool Failed(Summary summary) => summary.HasCriticalValidationErrors || summary.Reports.Any(report => !report.Success);
+    /// <summary>Whether BenchmarkDotNet only answers these options. Otherwise, no summary means a wrong option or an empty filter.</summary>
+    public static bool IsQuestion(string[] options) =>
+        Array.Exists(options, static option => option is "--list" or "--info" or "--version");
+
+    public static bool Failed(Summary summary) => summary.HasCriticalValidationErrors || summary.Reports.Any(report => !report.Success);
 
     private static bool MustNotAllocate(BenchmarkCase benchmark) =>
         benchmark.Descriptor.WorkloadMethod.IsDefined(typeof(ZeroAllocationAttribute), inherit: false);

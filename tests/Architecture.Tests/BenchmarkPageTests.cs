@@ -1,6 +1,6 @@
 using Wetware.Architecture.Tests.Code;
-using Wetware.Bench.Measurements;
 using Wetware.Bench.Reports;
+using Wetware.Measuring.Reports;
 
 namespace Wetware.Architecture.Tests;
 

@@ -10,10 +10,10 @@ namespace Wetware.Bench.Service.App;
 /// </summary>
 internal sealed class OrderWorker : IMessageHandler<Order>
 {
-    private const int SampledEvery = 17;
-
     private static readonly ConcurrentQueue<long> s_latencies = new();
     private static long s_handled;
+
+    public static int SampledEvery { get; set; } = 1;
 
     public static long Handled => Volatile.Read(ref s_handled);
 

@@ -49,6 +49,7 @@ else
 
 app.MapGet("/client", () => rival?.Client ?? "");
 app.MapGet("/handled", static () => OrderWorker.Handled);
+app.MapPost("/sample/{every}", static (int every) => OrderWorker.SampledEvery = every);
 app.MapGet("/latencies", OrderWorker.TakeLatencies);
 await app.StartAsync();
 var input = Task.Factory.StartNew(Console.In.ReadToEnd, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using HdrHistogram;
 
-namespace Wetware.Bench.Measurements;
+namespace Wetware.Measuring.Loops;
 
 /// <summary>The durations of operations. Every thread counts by itself, because a shared count would cost more than an operation in memory.</summary>
 internal sealed class LatencyHistogram : IDisposable

@@ -1,4 +1,4 @@
-namespace Wetware.Bench.Measurements;
+namespace Wetware.Measuring.Loops;
 
 /// <summary>What a load has done and cost in a stretch of time. A cost is null if it was not measured.</summary>
 internal sealed record Round(long Operations, TimeSpan Time, Percentiles Latency)

@@ -2,10 +2,9 @@ using System.Net;
 using System.Text;
 using OxyPlot;
 using OxyPlot.Axes;
-using OxyPlot.Legends;
 using OxyPlot.Series;
 
-namespace Wetware.Bench.Reports;
+namespace Wetware.Measuring.Reports;
 
 /// <summary>
 /// Plots a table against its first column, if that column's heading starts with <c>Time</c>, <c>Keys</c> or <c>Offered</c>, the constants
@@ -18,57 +17,62 @@ internal static class LineCharts
     public const string Offered = "offered rate";
 
     private static readonly string[] s_axes = [Time, Keys, Offered];
-    private static readonly OxyColor[] s_colors = Array.ConvertAll(
-        ["#18a394", "#d98a1c", "#d1495b", "#5b6ee1", "#8e5ea2", "#6b8e23", "#555555"],
-        OxyColor.Parse
-    );
+    private static readonly string[] s_colors = ["#18a394", "#d98a1c", "#d1495b", "#5b6ee1", "#8e5ea2", "#6b8e23", "#888888"];
 
-    /// <summary>Returns the pictures as HTML; empty if the table is of another kind.</summary>
-    public static string Draw(string[] headings, List<string[]> rows)
+    /// <summary>Returns each picture as HTML; none if the table is of another kind.</summary>
+    public static List<string> Draw(string[] headings, List<string[]> rows)
     {
-        if (rows.Count < 2 || Array.Find(s_axes, axis => headings[0].StartsWith(axis, StringComparison.Ordinal)) is not { } kind)
+        if (rows.Count == 0 || Array.Find(s_axes, axis => headings[0].StartsWith(axis, StringComparison.Ordinal)) is not { } kind)
         {
-            return "";
+            return [];
         }
 
-        var html = new StringBuilder($"<h3>By {WebUtility.HtmlEncode(headings[0])}</h3>");
+        var pictures = new List<string>();
         foreach (var columns in headings.Index().Skip(1).GroupBy(static column => column.Item.Split(':')[0]))
         {
             var plot = new PlotModel
             {
-                Title = columns.Key,
+                Title = $"{columns.Key} ({Verdict.Direction(isMoreBetter: UnitOf(columns.First().Index) == "(/s)")})",
                 TitleFontSize = 14,
                 DefaultFont = "Arial",
-                DefaultColors = s_colors,
                 Background = OxyColors.White,
             };
-            plot.Legends.Add(
-                new Legend
-                {
-                    LegendPlacement = LegendPlacement.Outside,
-                    LegendPosition = LegendPosition.TopCenter,
-                    LegendOrientation = LegendOrientation.Horizontal,
-                    LegendMargin = 0,
-                }
-            );
+
+            // The legend is text beside the picture, because the exporter underestimates the width of names.
+            var legend = new StringBuilder();
             plot.Axes.Add(NewAxis(AxisPosition.Bottom, $"{kind} {UnitOf(0)}", isLogarithmic: kind == Offered));
             plot.Axes.Add(
                 NewAxis(AxisPosition.Left, UnitOf(columns.First().Index), isLogarithmic: kind == Offered || columns.Key == "latency")
             );
             foreach (var (i, heading) in columns)
             {
-                // The exporter underestimates the width of text, and would clip the legend without the spaces.
-                var line = new LineSeries { Title = heading.Split(": ") is [_, var name] ? name + "    " : null };
+                var color = s_colors[plot.Series.Count % s_colors.Length];
+                var line = new LineSeries { Color = OxyColor.Parse(color), MarkerFill = OxyColor.Parse(color) };
+                if (heading.Split(": ") is [_, var name])
+                {
+                    legend.Append($"<span><b style='color:{color}'>&#9679;</b> {WebUtility.HtmlEncode(name)}</span> ");
+                }
+
+                if (kind == Offered)
+                {
+                    line.MarkerType = MarkerType.Circle;
+                }
+
                 line.Points.AddRange(rows.Select(row => new DataPoint(Read(row[0]).Value, Read(row[i]).Value)));
                 plot.Series.Add(line);
             }
 
             // Each chart is a separate image and not inline SVG, because the SVG of all charts uses the same element ids.
-            var svg = Convert.ToBase64String(Encoding.UTF8.GetBytes(SvgExporter.ExportToString(plot, 530, 280, isDocument: false)));
-            html.Append($"<img alt='{WebUtility.HtmlEncode(columns.Key)} by {kind}' src='data:image/svg+xml;base64,{svg}'>");
+            var svg = Convert.ToBase64String(
+                Encoding.UTF8.GetBytes(
+                    SvgExporter.ExportToString(plot, kind == Offered ? 800 : 530, kind == Offered ? 380 : 280, isDocument: false)
+                )
+            );
+            var picture = $"<img alt='{WebUtility.HtmlEncode(columns.Key)} by {kind}' src='data:image/svg+xml;base64,{svg}'>";
+            pictures.Add($"<figure>{picture}<figcaption>{legend}</figcaption></figure>");
         }
 
-        return html.ToString();
+        return pictures;
 
         string UnitOf(int column) =>
             rows.Select(row => Read(row[column]).Unit).FirstOrDefault(static unit => unit != "") is { } found ? $"({found})" : "";
@@ -76,7 +80,9 @@ internal static class LineCharts
 
     private static Axis NewAxis(AxisPosition position, string title, bool isLogarithmic)
     {
-        Axis axis = isLogarithmic ? new LogarithmicAxis() : new LinearAxis { Minimum = 0, MaximumPadding = 0.05 };
+        Axis axis = isLogarithmic
+            ? new LogarithmicAxis { MinimumPadding = 0.05, MaximumPadding = 0.05 }
+            : new LinearAxis { Minimum = 0, MaximumPadding = 0.05 };
         axis.Position = position;
         axis.Title = title;
         axis.AxisTitleDistance = 16;

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Wetware.Bench.Measurements;
+namespace Wetware.Measuring.Reports;
 
 /// <summary>The median and the range of a figure over some rounds.</summary>
 internal readonly record struct Spread(double Median, double Min, double Max, int Rounds)
@@ -24,14 +24,26 @@ internal readonly record struct Spread(double Median, double Min, double Max, in
 
     public string Describe(string unit) => Format(Median, unit) + (Rounds > 1 ? $" ({Format(Min)} to {Format(Max)})" : "");
 
-    /// <summary>The ratio of the medians, and a verdict. Ranges that overlap are a tie, and one round has no range.</summary>
+    /// <summary>Whether this figure is better, worse, a tie or undecided. Ranges that overlap are a tie, and one round has no range.</summary>
+    public string Outcome(Spread other, bool isMoreBetter)
+    {
+        if (Math.Min(Rounds, other.Rounds) < 2)
+        {
+            return "undecided";
+        }
+
+        if (Min <= other.Max && other.Min <= Max)
+        {
+            return "tie";
+        }
+
+        return (Median > other.Median) == isMoreBetter ? "better" : "worse";
+    }
+
+    /// <summary>The ratio of the medians, and the <see cref="Outcome"/>.</summary>
     public string Versus(Spread other, bool isMoreBetter)
     {
-        var verdict =
-            Math.Min(Rounds, other.Rounds) < 2 ? "undecided"
-            : Min <= other.Max && other.Min <= Max ? "tie"
-            : (Median > other.Median) == isMoreBetter ? "better"
-            : "worse";
+        var verdict = Outcome(other, isMoreBetter);
         return $"{Format(Median / other.Median, " x")}, {verdict}";
     }
 }

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using HdrHistogram;
 
-namespace Wetware.Bench.Measurements;
+namespace Wetware.Measuring.Loops;
 
 /// <summary>Latencies in milliseconds.</summary>
 internal readonly record struct Percentiles(double P50, double P99, double P999, double Max)

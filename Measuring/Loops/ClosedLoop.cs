@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using HdrHistogram;
 
-namespace Wetware.Bench.Measurements;
+namespace Wetware.Measuring.Loops;
 
 /// <summary>Callers that each begin an operation when their last one has returned. They run from the constructor on.</summary>
 internal sealed class ClosedLoop : IDisposable
@@ -28,9 +28,19 @@ internal sealed class ClosedLoop : IDisposable
     public long Total => Volatile.Read(ref _total);
 
     /// <summary>Runs one round, which ends with the last answer.</summary>
-    public static async Task<Round> RunAsync(IEnumerable<Func<ValueTask>> callers, TimeSpan time, CancellationToken stop)
+    public static Task<Round> RunAsync(IEnumerable<Func<ValueTask>> callers, TimeSpan time, CancellationToken stop) =>
+        RunAsync(callers, time, end: default, stop);
+
+    /// <summary>Runs one round, which <c>end</c> can end early, with the figures up to then.</summary>
+    public static async Task<Round> RunAsync(
+        IEnumerable<Func<ValueTask>> callers,
+        TimeSpan time,
+        CancellationToken end,
+        CancellationToken stop
+    )
     {
         using var loop = new ClosedLoop(callers);
+        await using var ending = end.Register(loop.Dispose);
         await loop.WaitAsync(time, stop);
         await loop.DrainAsync(stop);
         return loop.Take();
