@@ -306,10 +306,11 @@ public sealed class WetwareSession
         var held = Granted;
         if (services.FirstOrDefault(service => !held.Contains(service)) is { } missing)
         {
-            throw new WetwareException(
-                FailureReason.Denied,
-                $"this session does not hold '{missing}'; it holds {(held.Count > 0 ? string.Join(", ", held) : "nothing")}"
-            );
+            throw GrantedServices.DeniedToProgram(missing)
+                ?? new WetwareException(
+                    FailureReason.Denied,
+                    $"this session does not hold '{missing}'; it holds {(held.Count > 0 ? string.Join(", ", held) : "nothing")}"
+                );
         }
 
         _source.Current.Session.WriteTo(wire);

@@ -100,6 +100,15 @@ internal sealed class GrantedServices(HeldSession held, Incarnation incarnation)
     /// <summary>Records that the client or node is disposed. Reading a capability then throws with this message.</summary>
     public void End(string reason) => _endReason = reason;
 
+    /// <summary>
+    /// The error for a missing service if this library runs in a ROM, whose runtime is that for browsers; otherwise null. All sessions of a
+    /// ROM, also those from anchors, have only the services that it was granted.
+    /// </summary>
+    public static WetwareException? DeniedToProgram(string service) =>
+        OperatingSystem.IsBrowser()
+            ? new(FailureReason.Denied, $"'{service}' is not granted to this program; start it with --grant {service}")
+            : null;
+
     private T Require<T>(T client, string service)
         where T : struct, ICapabilityClient<T> => T.From(Require(client.Capability, service));
 
@@ -121,6 +130,11 @@ internal sealed class GrantedServices(HeldSession held, Incarnation incarnation)
 
     private WetwareException Denied(string service)
     {
+        if (DeniedToProgram(service) is { } denied)
+        {
+            return denied;
+        }
+
         var account = AccountInfo.Read(Session.Wire);
         return new WetwareException(
             FailureReason.Denied,
