@@ -36,6 +36,7 @@ internal static class PackageVersions
             "Wetware.Protocol",
             "Wetware.Queue",
             "Wetware.Raft",
+            "Wetware.Rom",
             "Wetware.Rpc",
             "Wetware.Runtime",
             "Wetware.Runtime.AspNetCore",
