@@ -123,7 +123,7 @@ public sealed class SimulatedCluster
     public Task StartCopiesOfAsync<TProgram>(int count, Action<IHostBuilder>? configure = null)
     {
         var program = new EntryPoint(typeof(TProgram).Assembly, configure);
-        return _deployment.StartAsync(count, (host, stop) => program.RunAsync(host, Configure, stop));
+        return _deployment.StartAsync(count, (host, stop) => program.RunAsync(host, options => _deployment.Configure(host, options), stop));
     }
 
     /// <summary>Starts a cluster of nodes, each on its own host, and waits until all are ready.</summary>
@@ -157,7 +157,7 @@ public sealed class SimulatedCluster
     public WetwareOptions Configure(WetwareOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
-        return _deployment.Configure(_hosts.Find(static host => host.Computer == OsProcess.Current.Computer)!, options);
+        return (WetwareOptions)_deployment.Configure(_hosts.Find(static host => host.Computer == OsProcess.Current.Computer)!, options);
     }
 
     /// <summary>

@@ -103,7 +103,7 @@ public sealed class SimulatedHost
             : null;
 
     /// <summary>The node of its running program, once that has started.</summary>
-    internal WetwareNode? Node { get; set; }
+    internal WetwareRuntime? Node { get; set; }
 
     /// <summary>
     /// Starts its program, unless that runs. If the program fails with a <see cref="WetwareException"/> or an <see cref="IOException"/>,
@@ -184,9 +184,23 @@ public sealed class SimulatedHost
 
     /// <summary>Runs code in the process of its node. Do not use the node outside that code.</summary>
     /// <exception cref="WetwareException">No node runs (<see cref="FailureReason.Unavailable"/>), or it died meanwhile (<see cref="FailureReason.OutcomeUnknown"/>).</exception>
+    /// <exception cref="InvalidOperationException">The application has the lean runtime. Use a client instead.</exception>
     public async Task<T> RunAsync<T>(Func<WetwareNode, Task<T>> work)
     {
         ArgumentNullException.ThrowIfNull(work);
+        if (Node is not (null or WetwareNode))
+        {
+            throw new InvalidOperationException(
+                $"{Name} has the lean runtime, which is no WetwareNode; call it through cluster.ConnectAsync"
+            );
+        }
+
+        return await CallAsync(node => work((WetwareNode)node)).ConfigureAwait(false);
+    }
+
+    /// <inheritdoc cref="RunAsync{T}(Func{WetwareNode, Task{T}})" path="/summary"/>
+    internal async Task<T> CallAsync<T>(Func<WetwareRuntime, Task<T>> work)
+    {
         var node = Node ?? throw new WetwareException(FailureReason.Unavailable, $"no node runs on {Name}");
         var result = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
         var life = Program;

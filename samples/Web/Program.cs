@@ -5,7 +5,7 @@ using Wetware.Samples.Web;
 
 var builder = WebApplication.CreateBuilder(args);
 builder
-    .AddWetware()
+    .AddWetwareRuntime()
     .AddQueue<Order>("orders", new() { AttemptsMax = 25, DeadLetters = "failed-orders" })
     .AddHandler<OrderWorker>(new() { Concurrency = 16, RetryDelay = TimeSpan.FromSeconds(2) })
     .AddRecurring("morning-tea", "0 8 * * MON-FRI", new("tea"));

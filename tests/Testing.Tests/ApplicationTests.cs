@@ -40,6 +40,25 @@ public class ApplicationTests
         );
 
     [Fact]
+    public Task The_service_of_the_README_runs_on_the_lean_runtime_through_faults_and_a_restore() =>
+        RunAsync(
+            static async cluster =>
+            {
+                await cluster.StartCopiesOfAsync<Samples.Web.OrderWorker>(3);
+                await cluster.InjectFaultsAsync(TimeSpan.FromSeconds(5), SimulatedFaults.PowerLoss);
+                await Assert.ThrowsAsync<InvalidOperationException>(() =>
+                    cluster.Nodes[0].RunAsync(static node => Task.FromResult(node.IsReady))
+                );
+                await using var client = await cluster.ConnectAsync();
+                await client.Session.Keys.PutAsync("kept", "tea"u8.ToArray());
+                await cluster.RestoreAsync(await cluster.BackUpAsync());
+                await using var restored = await cluster.ConnectAsync();
+                Assert.Equal("tea"u8.ToArray(), (await restored.Session.Keys.GetAsync("kept"))!.Value.ToArray());
+            },
+            Once
+        );
+
+    [Fact]
     public Task Any_host_has_the_scenario_s_assembly_and_settings_as_its_application() =>
         RunAsync(static _ =>
         {

@@ -20,7 +20,7 @@ IRivalQueue? rival = builder.Configuration["rival"] switch
 if (rival is null)
 {
     builder
-        .AddWetware()
+        .AddWetwareRuntime()
         .AddQueue<Order>("orders", new() { AttemptsMax = 25, DeadLetters = "failed-orders" })
         .AddHandler<OrderWorker>(new() { Concurrency = 16, RetryDelay = TimeSpan.FromSeconds(2) })
         .AddRecurring("morning-tea", "0 8 * * MON-FRI", new("tea"));
@@ -34,7 +34,7 @@ if (rival is null)
         await orders.PublishAsync(new(item), cancellationToken: stop);
         return Results.Accepted();
     });
-    app.MapGet("/ready", () => app.Services.GetRequiredService<WetwareNode>().Groups is [{ IsReady: true, Voters.Length: 3 }]);
+    app.MapGet("/ready", () => app.Services.GetRequiredService<WetwareRuntime>().Groups is [{ IsReady: true, Voters.Length: 3 }]);
 }
 else
 {

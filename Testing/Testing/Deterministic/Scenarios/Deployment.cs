@@ -31,7 +31,7 @@ internal sealed class Deployment(SimulatedCluster cluster)
     public List<SimulatedHost> Nodes { get; } = [];
 
     /// <summary>The options of the node that became ready last.</summary>
-    public WetwareOptions Options { get; private set; } = WetwareOptions.Default;
+    public RuntimeOptions Options { get; private set; } = RuntimeOptions.Default;
 
     public WetwareClientOptions ClientOptions =>
         WetwareClientOptions.Default with
@@ -50,7 +50,8 @@ internal sealed class Deployment(SimulatedCluster cluster)
     /// <summary>The next answer for <see cref="ServiceName"/>.</summary>
     public Computer? ResolveService() => Nodes.Count == 0 ? null : Nodes[_lookups++ % Nodes.Count].Computer;
 
-    public WetwareOptions Configure(SimulatedHost host, WetwareOptions options) =>
+    /// <summary>Returns options of the same class, with the host's address, peers and data folder.</summary>
+    public RuntimeOptions Configure(SimulatedHost host, RuntimeOptions options) =>
         options with
         {
             DataFolder = ContentFiles.DataFolder,
@@ -184,10 +185,23 @@ internal sealed class Deployment(SimulatedCluster cluster)
         if (_backup is { } backup)
         {
             File.WriteAllBytes("backup", backup.Span);
-            Restorer.Restore("backup", Configure(host, Options));
+            Restorer.Restore("backup", (WetwareOptions)Configure(host, Options as WetwareOptions ?? ForRestore(Options)));
             _backup = null;
         }
     }
+
+    /// <summary>The settings of a lean node that an operator passes to <c>ww restore</c>.</summary>
+    private static WetwareOptions ForRestore(RuntimeOptions lean) =>
+        new()
+        {
+            Namespace = lean.Namespace,
+            IdentityFile = lean.IdentityFile,
+            KeyType = lean.KeyType,
+            Crypto = lean.Crypto,
+            Authority = lean.Authority,
+            Allow = lean.Allow,
+            BlobBytesMax = lean.BlobBytesMax,
+        };
 
     private async Task RetireAsync(SimulatedHost host, bool removes)
     {
@@ -233,7 +247,7 @@ internal sealed class Deployment(SimulatedCluster cluster)
 
         try
         {
-            return await host.RunAsync(node =>
+            return await host.CallAsync(node =>
                     Task.FromResult(node.IsReady ? null : $"{host}: {string.Join("; ", node.Conditions.Select(static one => one.Message))}")
                 )
                 .WaitAsync(s_probeInterval)

@@ -44,7 +44,7 @@ internal sealed class EntryPoint
     /// Sets the address and the peers in the options of the application's node; null if the application is no member of the cluster.
     /// </param>
     /// <param name="stop">Its cancellation stops the application, as SIGTERM would.</param>
-    public async Task RunAsync(SimulatedHost host, Func<WetwareOptions, WetwareOptions>? place, CancellationToken stop)
+    public async Task RunAsync(SimulatedHost host, Func<RuntimeOptions, RuntimeOptions>? place, CancellationToken stop)
     {
         var process = OsProcess.Current;
         var ended = new TaskCompletionSource<object?>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -105,13 +105,15 @@ internal sealed class EntryPoint
         }
     }
 
-    private static WetwareNode Place(IServiceProvider services, Func<WetwareOptions, WetwareOptions> place)
+    private static WetwareRuntime Place(IServiceProvider services, Func<RuntimeOptions, RuntimeOptions> place)
     {
-        var node = services.GetService<WetwareNode>()
-            ?? throw new InvalidOperationException("the application has no node; call AddWetware in it, or start it with StartProgram");
+        var node = services.GetService<WetwareRuntime>()
+            ?? throw new InvalidOperationException(
+                "the application has no node; call AddWetwareRuntime or AddWetware in it, or start it with StartProgram"
+            );
         ref var options = ref OptionsOf(services.GetRequiredService<HostedNode>());
         var shipped = options;
-        options = () => place((WetwareOptions)shipped());
+        options = () => place(shipped());
         return node;
     }
 

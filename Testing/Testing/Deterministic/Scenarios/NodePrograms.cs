@@ -17,7 +17,8 @@ internal static class NodePrograms
         CancellationToken stop
     )
     {
-        var node = host.Node = await WetwareNode.StartAsync(options, (ILoggerFactory)host.Logs, stop).ConfigureAwait(false);
+        var node = await WetwareNode.StartAsync(options, (ILoggerFactory)host.Logs, stop).ConfigureAwait(false);
+        host.Node = node;
         await using (node.ConfigureAwait(false))
         {
             await Task.WhenAny(application?.Invoke(node, stop) ?? Task.CompletedTask, node.Completion).Unwrap().ConfigureAwait(false);
