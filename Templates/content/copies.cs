@@ -17,9 +17,10 @@ using (var build = Start("build", "src", "--verbosity", "quiet"))
     }
 }
 
+var name = Path.GetFileNameWithoutExtension(Directory.GetFiles(Path.Combine(root, "src"), "*.csproj").Single());
 var copies = Array.ConvertAll([1, 2, 3], number =>
     Start(
-        "src/bin/Debug/net10.0/Company.WetwareService.dll",
+        $"src/bin/Debug/net10.0/{name}.dll",
         $"--contentRoot={Path.Combine(root, "src")}",
         "--environment=Development",
         $"--urls=http://127.0.0.1:808{number}",

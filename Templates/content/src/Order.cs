@@ -1,4 +1,4 @@
-namespace Company.WetwareService;
+namespace Service;
 
 /// <param name="Id">The caller chooses it, and can repeat a request with it.</param>
 /// <param name="Item">What is sold.</param>

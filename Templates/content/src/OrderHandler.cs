@@ -1,6 +1,6 @@
 using Wetware.Client;
 
-namespace Company.WetwareService;
+namespace Service;
 
 /// <summary>Books each order. The message is acked when this returns, and retried if it throws.</summary>
 public sealed class OrderHandler(IRemoteMachine<Order, string, long> sales, Warehouse warehouse, ILogger<OrderHandler> logger)

@@ -1,13 +1,14 @@
-using Company.WetwareService;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
+using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
+using Service;
 using Wetware.AspNetCore;
 using Wetware.Client;
 
 var builder = WebApplication.CreateBuilder(args);
 
-var wetware = builder.AddWetware();
+var wetware = builder.AddWetwareRuntime();
 
 // The delay of a retry doubles from a second up to five minutes, so 25 attempts outlast an outage of an hour.
 // A handler waits for a commit, as a request does. So it keeps up only if as many handlers as requests can run at a time.
@@ -17,8 +18,10 @@ wetware
 wetware.AddMachine<Sales>("sales");
 builder.Services.AddHttpClient().AddSingleton<Warehouse>();
 
+// Each process gets an instance id, by which alerts tell the copies apart. OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES override both.
 var telemetry = builder
     .Services.AddOpenTelemetry()
+    .ConfigureResource(resource => resource.AddService(builder.Environment.ApplicationName).AddEnvironmentVariableDetector())
     .WithTracing(traces => traces.AddAspNetCoreInstrumentation().AddSource("Wetware"))
     .WithMetrics(metrics => metrics.AddAspNetCoreInstrumentation().AddMeter("Wetware"));
 if (!string.IsNullOrEmpty(builder.Configuration["OTEL_EXPORTER_OTLP_ENDPOINT"]))

@@ -1,6 +1,6 @@
 using Wetware.Client;
 
-namespace Company.WetwareService;
+namespace Service;
 
 public sealed class SalesState
 {

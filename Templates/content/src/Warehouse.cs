@@ -1,4 +1,4 @@
-namespace Company.WetwareService;
+namespace Service;
 
 /// <summary>Another service, which can be down. Without the setting Warehouse:Url, nothing is called.</summary>
 public sealed class Warehouse(IConfiguration configuration, IHttpClientFactory clients)

@@ -1,9 +1,12 @@
 using System.Net.Http.Json;
 using Microsoft.AspNetCore.Mvc.Testing;
+using Microsoft.Extensions.DependencyInjection;
+using OpenTelemetry;
+using OpenTelemetry.Metrics;
 using Wetware.Testing;
 using Xunit;
 
-namespace Company.WetwareService.Tests;
+namespace Service.Tests;
 
 public sealed class ApiTests
 {
@@ -22,5 +25,10 @@ public sealed class ApiTests
         // If the handler throws, so does this.
         await app.Services.WaitForIdleHandlersAsync(cancellationToken: stop);
         Assert.Equal(2, await http.GetFromJsonAsync<long>("/sales/tea", stop));
+
+        // Alerts tell the copies apart by their instance ids.
+        var telemetry = app.Services.GetRequiredService<MeterProvider>().GetResource().Attributes.ToDictionary();
+        Assert.Equal(typeof(Order).Assembly.GetName().Name, telemetry["service.name"]);
+        Assert.Contains("service.instance.id", telemetry);
     }
 }

@@ -2,7 +2,7 @@ using System.Net.Http.Json;
 using Wetware.Testing;
 using Xunit;
 
-namespace Company.WetwareService.Tests;
+namespace Service.Tests;
 
 public sealed class OrderTests
 {
