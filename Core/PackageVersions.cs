@@ -18,6 +18,7 @@ internal static class PackageVersions
     public static IReadOnlyList<string> Names =>
         [
             "Wetware.AspNetCore",
+            "Wetware.Aspire",
             "Wetware.Capnp",
             "Wetware.Client",
             "Wetware.Client.Hosting",
