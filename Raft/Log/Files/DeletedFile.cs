@@ -1,4 +1,5 @@
 using Microsoft.Win32.SafeHandles;
+using Wetware.Core.Files;
 
 namespace Wetware.Raft.Log.Files;
 
@@ -22,14 +23,14 @@ internal static class DeletedFile
     /// </summary>
     private const long SlowBytes = 32 << 20;
 
-    public static void Close(SafeFileHandle file, DiskThrottle? throttle)
+    public static void Close(SafeFileHandle file, string path, DiskThrottle? throttle)
     {
         // Another reader, such as a backup, must still find all bytes. So the file is only truncated if it is known to be open nowhere
         // else.
         var isShared = NativeDisk.IsOpenElsewhere(file);
         if (isShared == false && throttle is { HasRoom: true })
         {
-            _ = new DiskWork(() => Truncate(file, throttle));
+            _ = new DiskWork(() => Truncate(file, path, throttle));
         }
         else if (isShared != true && RandomAccess.GetLength(file) >= SlowBytes)
         {
@@ -41,11 +42,13 @@ internal static class DeletedFile
         }
     }
 
-    private static void Truncate(SafeFileHandle file, DiskThrottle throttle)
+    private static void Truncate(SafeFileHandle file, string path, DiskThrottle throttle)
     {
         // If a truncation fails, closing the file frees its remaining blocks.
         using (file)
         {
+            // Otherwise a power failure could keep the truncation and lose the deletion. The next start would find a segment that is cut.
+            DiskSync.SyncParent(path);
             for (var left = RandomAccess.GetLength(file); left > 0; throttle.Pause())
             {
                 left -= Math.Min(left, (throttle.StepBytes * (long)WritesPerStep) ?? LargeBytes);

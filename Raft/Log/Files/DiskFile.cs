@@ -101,7 +101,7 @@ internal sealed class DiskFile(SafeFileHandle handle, string path, DiskThrottle?
 
         if (FileLink.IsDeleted(handle) && Length >= DeletedFile.LargeBytes)
         {
-            DeletedFile.Close(handle, throttle);
+            DeletedFile.Close(handle, path, throttle);
         }
         else
         {

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Wetware.Core;
 
 namespace Wetware.Raft.Log.Format;
 
@@ -15,7 +16,8 @@ namespace Wetware.Raft.Log.Format;
 ///   repair it. Cutting the log there would silently drop acknowledged entries.
 /// - If it is in batch 41 and one of its sectors is all zeros, the power failed during the write. The batch is dropped. Reporting damage
 ///   would make the node wait for an entry that perhaps no peer has.
-/// - If it is in batch 41 and no sector is blank, the write was complete and the bytes changed later. It is reported as damaged.
+///   Many disks write only 512 bytes at once, so a blank block of that size counts too, unless one flipped bit explains the checksum.
+/// - If it is in batch 41 and nothing is blank, the write was complete and the bytes changed later. It is reported as damaged.
 /// </remarks>
 internal ref struct SegmentScanner
 {
@@ -357,7 +359,7 @@ internal ref struct SegmentScanner
             if (!IsWhole(header, copies, at))
             {
                 isAnyDamaged = true;
-                if (!TouchesUnwritten(at, bytes))
+                if (!IsUnfinished(at, header.Length))
                 {
                     return false;
                 }
@@ -375,12 +377,26 @@ internal ref struct SegmentScanner
         && _segment.Slice(at, RecordHeader.Bytes).SequenceEqual(copy[..RecordHeader.Bytes])
         && RecordHeader.IsIntact(_segment.Slice(at, RecordHeader.Bytes + header.Length), _salt);
 
-    /// <summary>Whether one of the sectors that contain these bytes is completely zero.</summary>
-    private readonly bool TouchesUnwritten(int at, int bytes)
+    /// <summary>Whether a damaged record has a part that was never written.</summary>
+    private readonly bool IsUnfinished(int at, int payloadBytes)
     {
-        for (var sector = at & -_sectorBytes; sector < at + bytes; sector += _sectorBytes)
+        var bytes = RecordHeader.Padded(payloadBytes);
+        if (TouchesZeros(at, bytes, _sectorBytes))
         {
-            if (!_segment.Slice(sector, _sectorBytes).ContainsAnyExcept((byte)0))
+            return true;
+        }
+
+        // A payload can have such a short run of zeros by itself, so an error that the checksum can correct is no torn write.
+        return TouchesZeros(at, bytes, LogLimits.SectorBytesMin)
+            && BitCorrection.Correct(_segment.Slice(at, RecordHeader.Bytes + payloadBytes).ToArray(), _salt) is null;
+    }
+
+    /// <summary>Whether one of the aligned blocks that contain these bytes is completely zero.</summary>
+    private readonly bool TouchesZeros(int at, int bytes, int blockBytes)
+    {
+        for (var block = at & -blockBytes; block < at + bytes; block += blockBytes)
+        {
+            if (!_segment.Slice(block, blockBytes).ContainsAnyExcept((byte)0))
             {
                 return true;
             }
