@@ -199,6 +199,7 @@ internal static class DefaultMix
         BacklogDrills.ConsumersInOutageAsync,
         BacklogDrills.ConsumersOnFullDisksAsync,
         BacklogDrills.ConsumersWithFullMemoryAsync,
+        PowerDrills.PowerCutsAsync,
     ];
 
     /// <summary>Adds the drills that write hundreds of megabytes, and so run only when they are named.</summary>
@@ -243,6 +244,7 @@ internal static class DefaultMix
         cluster.Log($"drill: {name}");
         var drill = new Drill(cluster);
         await s_allDrills[index](drill);
+        drill.Marks.Require(MarkTable.ByDrill.GetValueOrDefault(name, []));
         await FinalCheck.RunAsync(drill);
         await RemedyCheck.RunAsync(drill, name);
     }

@@ -61,7 +61,7 @@ internal static class ClusterMutants
         return command;
     }
 
-    private static string Plant(Mutant mutant)
+    public static string Plant(Mutant mutant)
     {
         var folder = Directory.CreateDirectory(Path.Combine(AppContext.BaseDirectory, "planted", mutant.Name));
         var image = Path.Combine(folder.FullName, $"Wetware.{mutant.Project}.dll");

@@ -35,11 +35,12 @@ internal static class MutantFuzz
         );
         var check = new Command("check", "Checks that each planted bug still has its passage, and that 'generated' can load its tests.");
         check.SetAction(_ =>
-            CheckPassages() | Generated.MutationScope.Simulated.Select(static part => part.Scope.Tests).OfType<string>().Max(CheckTests)
+            CheckPassages() | Generated.MutationScope.Storage.Select(static part => part.Scope.Tests).OfType<string>().Max(CheckTests)
         );
         command.Add(check);
         command.Add(new Generated.MutationCommand());
         command.Add(ClusterMutants.Command());
+        command.Add(DurabilityMutants.Command());
         command.Add(Generated.ControlMutants.Command());
         command.Add(Generated.TrialServer.Command());
         return command;
@@ -87,6 +88,7 @@ internal static class MutantFuzz
             .. Catalogue.All,
             .. QueueMutants.All,
             .. ClusterMutants.All,
+            .. DurabilityMutants.All,
             .. VatMutants.All,
             .. MembershipMutants.All,
             .. LeaderMutants.All,

@@ -107,7 +107,7 @@ internal static class BootstrapDrills
     /// </summary>
     private static List<DrillNode> Prepare(Drill drill, int count, int expected, params string[] further)
     {
-        var nodes = Enumerable.Range(0, count).Select(_ => new DrillNode(drill.Cluster, drill.Options)).ToList();
+        var nodes = Enumerable.Range(0, count).Select(_ => new DrillNode(drill, drill.Options)).ToList();
         var hasNames = drill.Coin();
         string[] join = [.. nodes.Select(node => hasNames ? $"{node.Host.Name}:8822" : node.Address), .. further];
         foreach (var node in nodes)

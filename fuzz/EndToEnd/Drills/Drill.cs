@@ -62,6 +62,8 @@ internal sealed class Drill(SimulatedCluster cluster)
 
     public Traffic Traffic { get; } = new();
 
+    public Marks Marks { get; } = new();
+
     public DrillNode Leader => Nodes.Find(static node => node.Leads) ?? throw new Violation("no node leads");
 
     public DrillNode Learner => Nodes.Find(static node => !node.Votes) ?? throw new Violation("all nodes vote");
@@ -138,7 +140,7 @@ internal sealed class Drill(SimulatedCluster cluster)
     /// <summary>Starts a node that joins through one member.</summary>
     public DrillNode Launch(WetwareOptions? options = null) =>
         new(
-            cluster,
+            this,
             (options ?? Options) with
             {
                 Join = Nodes.Count == 0 ? [] : [Pick(Nodes.Where(static node => node.Host.IsRunning)).Address],

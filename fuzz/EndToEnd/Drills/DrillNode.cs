@@ -17,10 +17,13 @@ internal sealed class DrillNode : ILoggerFactory, ILogger
 
     private const double PollSeconds = 0.05;
 
-    public DrillNode(SimulatedCluster cluster, WetwareOptions options)
+    private readonly Marks _marks;
+
+    public DrillNode(Drill drill, WetwareOptions options)
     {
+        _marks = drill.Marks;
         Options = options;
-        Host = cluster.StartHost($"node{cluster.Hosts.Count}", RunAsync);
+        Host = drill.Cluster.StartHost($"node{drill.Cluster.Hosts.Count}", RunAsync);
     }
 
     public SimulatedHost Host { get; }
@@ -149,7 +152,7 @@ internal sealed class DrillNode : ILoggerFactory, ILogger
 
     IDisposable? ILogger.BeginScope<TState>(TState state) => null;
 
-    bool ILogger.IsEnabled(LogLevel logLevel) => ((ILogger)Host.Logs).IsEnabled(logLevel);
+    bool ILogger.IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Information || ((ILogger)Host.Logs).IsEnabled(logLevel);
 
     void ILogger.Log<TState>(
         LogLevel logLevel,
@@ -159,6 +162,7 @@ internal sealed class DrillNode : ILoggerFactory, ILogger
         Func<TState, Exception?, string> formatter
     )
     {
+        _marks.Add(eventId.Name);
         Messages.Add((logLevel, formatter(state, exception)));
         ((ILogger)Host.Logs).Log(logLevel, eventId, state, exception, formatter);
     }

@@ -15,14 +15,14 @@ internal static class FoundingDrills
         var closed = $"/ip4/{first.Host.Address}/tcp/1";
         foreach (var address in (string[])[closed, $"{first.Address}/p2p/{drill.Nodes[1].Peer}"])
         {
-            var refused = new DrillNode(drill.Cluster, drill.Options with { Join = [address] });
+            var refused = new DrillNode(drill, drill.Options with { Join = [address] });
             await Expect.UntilAsync(8, () => refused.Refusal is not null);
             refused.Host.Kill();
         }
 
         drill.Nodes.ForEach(static node => node.Host.Pause());
         var impatient = drill.Launch(drill.Options with { JoinTimeout = TimeSpan.FromSeconds(7) });
-        drill.Nodes.Add(new(drill.Cluster, drill.Options with { Join = drill.Coin() ? [closed, first.Address] : [first.Address, closed] }));
+        drill.Nodes.Add(new(drill, drill.Options with { Join = drill.Coin() ? [closed, first.Address] : [first.Address, closed] }));
         await Task.Delay(6_000);
         Expect.That(impatient.Refusal is null);
         await Expect.UntilAsync(7, () => impatient.Refusal is not null);

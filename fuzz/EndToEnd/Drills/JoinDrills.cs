@@ -10,7 +10,7 @@ internal static class JoinDrills
     public static async Task NoFounderAsync(Drill drill)
     {
         drill.HasTrouble = true;
-        DrillNode[] pair = [new(drill.Cluster, drill.Options), new(drill.Cluster, drill.Options)];
+        DrillNode[] pair = [new(drill, drill.Options), new(drill, drill.Options)];
         pair[0].Options = drill.Options with { Join = [pair[1].Address] };
         pair[1].Options = drill.Options with { Join = [pair[0].Address] };
         await Expect.UntilAsync(10, () => pair[0].Groups.Count > 0);
@@ -46,8 +46,8 @@ internal static class JoinDrills
         DrillNode[] waiting =
         [
             empty,
-            new(drill.Cluster, drill.Options with { Join = [voter.Address, empty.Address, closed] }),
-            new(drill.Cluster, drill.Options with { Join = [closed, empty.Address, voter.Address] }),
+            new(drill, drill.Options with { Join = [voter.Address, empty.Address, closed] }),
+            new(drill, drill.Options with { Join = [closed, empty.Address, voter.Address] }),
         ];
         await Task.Delay(12_000);
         foreach (var node in waiting)
@@ -79,7 +79,7 @@ internal static class JoinDrills
         Expect.That(node.Refusal is null);
         drill.Nodes.Add(node);
         await drill.SettleAsync();
-        var own = new DrillNode(drill.Cluster, drill.Options);
+        var own = new DrillNode(drill, drill.Options);
         own.Options = drill.Options with { Join = [own.Address] };
         await Expect.UntilAsync(8, () => own.Refusal is not null);
         own.Host.Kill();

@@ -250,7 +250,7 @@ internal static class MemberDrills
         var hidden = drill.Pick(drill.PickFollower(), drill.Learner);
         var wrong = hidden.Options with { Advertise = [$"/ip4/{drill.Cluster.Self.Address}/tcp/1"] };
         await hidden.RestartAsync(wrong);
-        var refused = new DrillNode(drill.Cluster, wrong with { Join = [drill.Pick(drill.Besides(hidden)).Address] });
+        var refused = new DrillNode(drill, wrong with { Join = [drill.Pick(drill.Besides(hidden)).Address] });
         await Expect.UntilAsync(30, () => hidden.HasAsync(ConditionKind.Unreachable));
         await Expect.UntilAsync(30, () => refused.SaysAsync(ConditionKind.NotJoined, "the leader cannot reach this node"));
         await Task.Delay(12_000);

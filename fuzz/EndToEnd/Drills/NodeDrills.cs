@@ -119,7 +119,7 @@ internal static class NodeDrills
         var original = drill.PickVoter();
         var key = await original.Host.RunAsync(static _ => File.ReadAllTextAsync($"{DrillNode.Folder}/identity.pem"));
         var options = drill.Options with { Join = [original.Address] };
-        var clone = new DrillNode(drill.Cluster, options with { IdentityFile = "key.pem" })
+        var clone = new DrillNode(drill, options with { IdentityFile = "key.pem" })
         {
             BeforeStart = () => PrivateFile.Write("key.pem", key),
         };

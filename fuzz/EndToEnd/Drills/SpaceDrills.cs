@@ -107,6 +107,12 @@ internal static class SpaceDrills
         }
 
         await AwaitCatchUpAsync(drill, follower);
+        if (kind == 1)
+        {
+            // The other state fits only in the place of its own, so the follower restarts to replace that.
+            drill.Marks.Require("Restarting", "Repaired");
+        }
+
         Expect.Equal(id, follower.Id);
         Expect.That(kind > 0 || LastSentBytes(drill) <= StateBytes / 4);
         await Expect.UntilAsync(30, async () => !await follower.HasAsync(ConditionKind.DiskFull));

@@ -11,8 +11,10 @@ internal sealed class Child : IDisposable
 
     private static readonly TimeSpan s_lookEvery = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>The limit on elapsed time. It catches a blocked process, which never reaches the limit on processor time.</summary>
-    private static readonly TimeSpan s_waitMax = TimeSpan.FromMinutes(10);
+    /// <summary>
+    /// The limit on elapsed time is this many times that on processor time. It catches a blocked process, which never reaches the latter.
+    /// </summary>
+    private const int WaitShare = 10;
 
     private readonly Process _process;
 
@@ -42,7 +44,7 @@ internal sealed class Child : IDisposable
         var (before, clock) = (Used(), Stopwatch.StartNew());
         while (!task.Wait(s_lookEvery))
         {
-            if (Used() - before > limit || clock.Elapsed > s_waitMax)
+            if (Used() - before > limit || clock.Elapsed / WaitShare > limit)
             {
                 return false;
             }

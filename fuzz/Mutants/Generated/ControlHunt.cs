@@ -19,6 +19,8 @@ internal sealed class ControlHunt(ClusterCampaign campaign, IReadOnlyList<Mutati
 
     public Func<Mutation, bool> Includes { get; init; } = static _ => true;
 
+    public Action<Mutation, string>? OnKill { get; init; }
+
     public int[] Alive() => [.. Enumerable.Range(0, mutants.Count).Except(Killed).Where(number => Includes(mutants[number]))];
 
     /// <summary>Runs each mutant alone against the trials that reach it, first those that reach most of its file.</summary>
@@ -57,11 +59,13 @@ internal sealed class ControlHunt(ClusterCampaign campaign, IReadOnlyList<Mutati
         }
     }
 
-    public async Task TryAsync(ulong seed)
+    /// <param name="seed">The seed.</param>
+    /// <param name="only">A trial or a drill; empty for what the seed chooses.</param>
+    public async Task TryAsync(ulong seed, string only = "")
     {
-        if (await RunAsync(seed, Alive()) is { } failure && await FindReachedAsync(seed, trial: "") is { } reached)
+        if (await RunAsync(seed, Alive(), only) is { } failure && await FindReachedAsync(seed, only) is { } reached)
         {
-            await SearchAsync(seed, [.. Alive().Intersect(reached)], failure);
+            await SearchAsync(seed, only, [.. Alive().Intersect(reached)], failure);
         }
     }
 
@@ -82,6 +86,7 @@ internal sealed class ControlHunt(ClusterCampaign campaign, IReadOnlyList<Mutati
     private void Kill(int number, string how)
     {
         Killed.Add(number);
+        OnKill?.Invoke(mutants[number], how);
         Console.WriteLine($"killed      {mutants[number]}\n    {how}");
     }
 
@@ -89,28 +94,28 @@ internal sealed class ControlHunt(ClusterCampaign campaign, IReadOnlyList<Mutati
     /// Finds the mutants in a set that fail alone, and returns whether the set fails. If <c>failure</c> is given, the set is known to fail,
     /// and runs again only if it has a single mutant.
     /// </summary>
-    private async Task<bool> SearchAsync(ulong seed, int[] suspects, string? failure = null)
+    private async Task<bool> SearchAsync(ulong seed, string only, int[] suspects, string? failure = null)
     {
-        if (suspects.Length == 0 || (failure = (suspects.Length > 1 ? failure : null) ?? await RunAsync(seed, suspects)) is null)
+        if (suspects.Length == 0 || (failure = (suspects.Length > 1 ? failure : null) ?? await RunAsync(seed, suspects, only)) is null)
         {
             return false;
         }
 
         if (suspects is [var killed])
         {
-            Kill(killed, $"seed {seed}: {failure}");
+            Kill(killed, $"{only} seed {seed}: {failure}".TrimStart());
             return true;
         }
 
         // A mutant that no passing run has reached yet is the likeliest cause, so try those first.
         int[] fresh = [.. suspects.Except(Reached)];
         var first = fresh.Length > 0 && fresh.Length < suspects.Length ? fresh : suspects[..(suspects.Length / 2)];
-        await SearchAsync(seed, [.. suspects.Except(first)], await SearchAsync(seed, first) ? null : failure);
+        await SearchAsync(seed, only, [.. suspects.Except(first)], await SearchAsync(seed, only, first) ? null : failure);
         return true;
     }
 
     /// <summary>Returns the first line of the failure; null if the run has passed.</summary>
-    private async Task<string?> RunAsync(ulong seed, int[] active, string trial = "")
+    private async Task<string?> RunAsync(ulong seed, int[] active, string trial)
     {
         var result = await campaign.RunAsync(new(seed), $"{trial}:{string.Join(' ', active)}");
         if (result.Problem is not null)

@@ -29,6 +29,9 @@ internal static class ControlMutants
         (MutationScope.ClientRetries, 0.2),
     ];
 
+    /// <summary>The assemblies that can have mutants, in the order in which those are numbered.</summary>
+    public static string[] Assemblies { get; } = ["Wetware.Runtime", "Wetware.Client", "Wetware.Raft", "Wetware.Queue"];
+
     public static Command Command()
     {
         var seed = new SeedOption();
@@ -128,16 +131,16 @@ internal static class ControlMutants
     /// Runs in the simulator's worker process. The argument has a trial or nothing, a colon, and the numbers of the active mutants. The
     /// output has a digit for each mutant that says if it was reached.
     /// </summary>
-    private static async Task RunMutatedAsync(SimulatedCluster cluster)
+    public static async Task RunMutatedAsync(SimulatedCluster cluster)
     {
         var parts = cluster.Argument.Split(':');
         var numbers = Array.ConvertAll(parts[1].Split(' ', StringSplitOptions.RemoveEmptyEntries), static text =>
             int.Parse(text, CultureInfo.InvariantCulture)
         );
         var reached = new List<byte[]>();
-        foreach (var (scope, _) in s_scopes)
+        foreach (var switches in Assemblies.Select(static name => Assembly.Load(name).GetType("MutantSwitch")).OfType<Type>())
         {
-            reached.Add((byte[])Assembly.Load(scope.Assembly).GetType("MutantSwitch")!.GetMethod("Activate")!.Invoke(null, [numbers])!);
+            reached.Add((byte[])switches.GetMethod("Activate")!.Invoke(null, [numbers])!);
             numbers = Array.ConvertAll(numbers, number => number - reached[^1].Length);
         }
 

@@ -20,6 +20,7 @@ internal sealed class LibraryTests
         _tests = (
             from type in assembly.GetExportedTypes()
             from method in type.GetMethods()
+            where project != "Host.Tests" || IsOfConsensusAlone(type, method)
             from row in RowsOf(method).Index()
             select KeyValuePair.Create($"{type.FullName}.{method.Name}#{row.Index}", (method, row.Item))
         ).ToDictionary(StringComparer.Ordinal);
@@ -55,6 +56,13 @@ internal sealed class LibraryTests
             return failure.InnerException!.GetType().Name is var kind && kind == "SkipException" ? null : kind;
         }
     }
+
+    /// <summary>The other tests of the runtime start nodes, for which they need their own runner.</summary>
+    private static bool IsOfConsensusAlone(Type type, MethodInfo method) =>
+        type.Namespace == "Wetware.Host.Tests.Consensus"
+        && !type.GetCustomAttributes()
+            .Concat(method.GetCustomAttributes())
+            .Any(static one => one.GetType().Name is "SimulatedAttribute" or "MediumAttribute" or "LongAttribute");
 
     private static IEnumerable<object?[]> RowsOf(MethodInfo method) =>
         from attribute in method.GetCustomAttributes()

@@ -15,6 +15,10 @@ internal sealed class MutationCommand : Command
     private readonly CountOption _steps = new("--steps", 10_000, "The events of each seed.", min: 1);
     private readonly MinutesOption _minutes = new(100) { Description = "Stops after this time, with exit code 3." };
     private readonly Option<bool> _alone = new("--simulator-only") { Description = "Does not run the tests on the survivors." };
+    private readonly Option<bool> _storage = new("--storage")
+    {
+        Description = "Samples Raft/Log, Queue and Node/Runtime/Consensus, and runs the trials and drills on the survivors too.",
+    };
     private readonly Option<bool> _unreached = new("--unreached") { Description = "Only lists all mutants that no seed reaches." };
     private readonly Option<bool> _resume = new("--resume")
     {
@@ -24,7 +28,7 @@ internal sealed class MutationCommand : Command
     public MutationCommand()
         : base("generated", "A sample of mechanical changes of Raft, the queues and the log writer, for the simulator and the tests.")
     {
-        Array.ForEach<Option>([_seed, _count, _seeds, _safeSeeds, _steps, _minutes, _alone, _unreached, _resume], Options.Add);
+        Array.ForEach<Option>([_seed, _count, _seeds, _safeSeeds, _steps, _minutes, _alone, _storage, _unreached, _resume], Options.Add);
         SetAction(parsed =>
         {
             try
@@ -71,11 +75,12 @@ internal sealed class MutationCommand : Command
     private int Run(ParseResult parsed)
     {
         var (clock, seed) = (System.Diagnostics.Stopwatch.StartNew(), parsed.GetValue(_seed));
-        var folder = Folder($"{seed}");
+        var isStorage = parsed.GetValue(_storage);
+        var folder = Folder(isStorage ? $"storage-{seed}" : $"{seed}");
         var journal = new Journal(Path.Combine(folder, "journal.tsv"), parsed.GetValue(_resume));
-        List<(MutationScope Scope, int Population, Fate[] Fates)> parts = [];
+        List<(MutationScope Scope, Schemata Sample, Fate[] Fates)> parts = [];
         var isUnfinished = false;
-        foreach (var (scope, share) in MutationScope.Simulated)
+        foreach (var (scope, share) in isStorage ? MutationScope.Storage : MutationScope.Simulated)
         {
             var schemata = Schemata.Build(scope, seed, Math.Max(1, (int)Math.Round(parsed.GetValue(_count) * share)), folder);
             var tests =
@@ -90,12 +95,18 @@ internal sealed class MutationCommand : Command
                 run.Test(tests);
             }
 
-            parts.Add((scope, schemata.Population, run.Fates));
+            parts.Add((scope, schemata, run.Fates));
             isUnfinished |= run.IsUnfinished;
         }
 
+        if (isStorage && !isUnfinished && !parsed.GetValue(_alone))
+        {
+            var time = TimeSpan.FromMinutes(parsed.GetValue(_minutes)) - clock.Elapsed;
+            isUnfinished = !DrillRun.RunAsync(parts, journal, time).GetAwaiter().GetResult();
+        }
+
         using var report = new StringWriter();
-        MutationReport.Write(report, parts);
+        MutationReport.Write(report, parts.ConvertAll(part => (part.Scope, part.Sample.Population, Fate.Of(part.Sample, journal))));
         report.Write(isUnfinished ? "UNFINISHED: continue with --resume\n" : "");
         File.WriteAllText(Path.Combine(folder, "report.txt"), report.ToString());
         Console.Write(report);

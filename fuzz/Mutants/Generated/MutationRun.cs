@@ -10,9 +10,6 @@ namespace Wetware.Fuzz.Mutants.Generated;
 /// </summary>
 internal sealed class MutationRun(Schemata schemata, Journal journal, int steps, TimeSpan time) : IDisposable
 {
-    private const string BySimulator = "simulator";
-    private const string ByTests = "tests";
-
     /// <summary>Each process JIT-compiles the code for itself, and may take 2 GiB.</summary>
     private const int ProcessesMax = 4;
 
@@ -26,8 +23,7 @@ internal sealed class MutationRun(Schemata schemata, Journal journal, int steps,
     public bool IsUnfinished { get; private set; }
 
     /// <summary>The outcome for each mutant so far, in the order of the mutants' numbers.</summary>
-    public Fate[] Fates =>
-        Array.ConvertAll(schemata.Mutants, one => new Fate(one, journal.Find(one.Id, BySimulator), journal.Find(one.Id, ByTests)));
+    public Fate[] Fates => Fate.Of(schemata, journal);
 
     /// <summary>Runs one seed after another against all mutants that are still alive. Most mutants fail the first seed.</summary>
     /// <param name="seeds">The number of seeds.</param>
@@ -45,7 +41,7 @@ internal sealed class MutationRun(Schemata schemata, Journal journal, int steps,
             ForEach(left, (process, one) =>
             {
                 var failure = process.Kill(one.Index, Measure(process, $"seed {seed}", build));
-                journal.Add(one.Item.Mutant.Id, failure is null ? build : BySimulator, failure ?? $"{seed}");
+                journal.Add(one.Item.Mutant.Id, failure is null ? build : Fate.BySimulator, failure ?? $"{seed}");
             });
         }
     }
@@ -67,7 +63,7 @@ internal sealed class MutationRun(Schemata schemata, Journal journal, int steps,
                 .OrderBy(static test => test.Time)
                 .Select(test => process.Kill(one.Index, test))
                 .FirstOrDefault(static found => found is not null);
-            journal.Add(one.Item.Mutant.Id, failure is null ? build : ByTests, failure ?? "passed");
+            journal.Add(one.Item.Mutant.Id, failure is null ? build : Fate.ByTests, failure ?? "passed");
         });
     }
 

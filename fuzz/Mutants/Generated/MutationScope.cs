@@ -15,6 +15,14 @@ internal sealed record MutationScope(string Project, params string[] Paths)
     /// <summary>The code that the Raft simulator runs, with each part's share of a sample.</summary>
     public static (MutationScope Scope, double Share)[] Simulated { get; } = [(Raft, 0.45), (Queue, 0.45), (LogWriter, 0.1)];
 
+    /// <summary>The code that stores and replicates data, in equal shares. The drills run against it too.</summary>
+    public static (MutationScope Scope, double Share)[] Storage { get; } =
+    [
+        (Raft with { Paths = ["Log/"], HasRealFiles = true }, 1 / 3.0),
+        (Queue, 1 / 3.0),
+        (new("Node/Runtime", "Consensus/") { Tests = "Host.Tests" }, 1 / 3.0),
+    ];
+
     public static MutationScope ControlPlane { get; } =
         new(
             "Node/Runtime",
@@ -53,9 +61,11 @@ internal sealed record MutationScope(string Project, params string[] Paths)
 
     public string Assembly => $"Wetware.{Path.GetFileName(Project)}";
 
-    /// <summary>The real files of the log are left out, because the Raft simulator replaces them.</summary>
+    /// <summary>Whether it has the real files of the log, which the Raft simulator replaces.</summary>
+    private bool HasRealFiles { get; init; }
+
     public bool Contains(string file) =>
         Paths.Any(path => file.StartsWith($"{Project}/{path}", StringComparison.Ordinal))
         && !file.StartsWith($"{Project}/obj/", StringComparison.Ordinal)
-        && !file.StartsWith("Raft/Log/Files/", StringComparison.Ordinal);
+        && (HasRealFiles || !file.StartsWith("Raft/Log/Files/", StringComparison.Ordinal));
 }

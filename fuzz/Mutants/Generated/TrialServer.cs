@@ -25,7 +25,7 @@ internal static class TrialServer
     private static void Serve(string path, long events)
     {
         var assembly = System.Reflection.AssemblyName.GetAssemblyName(path).Name;
-        var scope = MutationScope.Simulated.Single(part => part.Scope.Assembly == assembly).Scope;
+        var scope = MutationScope.Storage.Single(part => part.Scope.Assembly == assembly).Scope;
         var (context, answers) = (new MutantContext(scope.Assembly, File.ReadAllBytes(path)), Console.Out);
         var hunt = context.LoadFromAssemblyName(typeof(RaftHunt).Assembly.GetName()).GetType(typeof(RaftHunt).FullName!)!;
         var activate = context.LoadFromAssemblyName(new(scope.Assembly)).GetType("MutantSwitch")!.GetMethod("Activate")!;

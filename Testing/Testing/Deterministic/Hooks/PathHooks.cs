@@ -53,10 +53,22 @@ internal static unsafe class PathHooks
     /// Simulates the C library's <c>open</c>, which Wetware uses to sync a folder, and to reopen an open file for direct I/O.
     /// </summary>
     [Hook("libc.open")]
-    public static long OpenDirectly(byte* name, int flags) =>
-        ReadText(name).Split(OwnDescriptors) is ["", var number] && Find(long.Parse(number, CultureInfo.InvariantCulture)) is OpenFile file
+    public static long OpenDirectly(byte* name, int flags)
+    {
+        if (ReadText(name).Split(OwnDescriptors) is not ["", var number])
+        {
+            return Open(name, default, 0);
+        }
+
+        if (Find(long.Parse(number, CultureInfo.InvariantCulture)) is not OpenFile file)
+        {
+            return Open(name, default, 0);
+        }
+
+        return Disk.HasDirectWrites
             ? Kernel.Current.Descriptors.Add(new OpenFile(Disk, file.Node, syncsWrites: (flags & DataSync) != 0))
-            : Open(name, default, 0);
+            : Result(Errno.Invalid);
+    }
 
     /// <summary>
     /// Reports these calls as not implemented. Wetware has a fallback for each of them, because old kernels do not have them.

@@ -45,6 +45,12 @@ internal sealed class FileSystem
     /// <summary>The typical latency of a sync.</summary>
     public TimeSpan Latency { get; set; } = TimeSpan.FromMilliseconds(1);
 
+    /// <summary>Whether files can be opened with <c>O_DIRECT</c>. Some file systems refuse that.</summary>
+    public bool HasDirectWrites { get; set; } = true;
+
+    /// <summary>Whether a power failure loses all unsynced sectors and names, and not a random part of them.</summary>
+    public bool LosesAllUnsynced { get; set; }
+
     public static bool Contains(string path) => path == MountPoint || path.StartsWith(MountPoint + "/", StringComparison.Ordinal);
 
     public FileNode? Find(string path) =>
@@ -138,15 +144,15 @@ internal sealed class FileSystem
     /// </summary>
     public void Crash(ref Prng random)
     {
-        Commit((int)random.Below((ulong)_journal.Count + 1));
+        Commit(LosesAllUnsynced ? 0 : (int)random.Below((ulong)_journal.Count + 1));
         _journal.Clear();
         Recover(_root, ref random);
     }
 
-    private static void Recover(FileNode node, ref Prng random)
+    private void Recover(FileNode node, ref Prng random)
     {
         node.IsDeleted = false;
-        node.Content?.Crash(ref random, DiskFaults.None);
+        node.Content?.Crash(ref random, LosesAllUnsynced ? new() { SurviveChance = 0 } : DiskFaults.None);
         node.Names = new(node.DurableNames, StringComparer.Ordinal);
         foreach (var child in node.Names.Values)
         {
