@@ -244,7 +244,7 @@ internal static class DefaultMix
         cluster.Log($"drill: {name}");
         var drill = new Drill(cluster);
         await s_allDrills[index](drill);
-        drill.Marks.Require(MarkTable.ByDrill.GetValueOrDefault(name, []));
+        drill.Marks.Require(MarkTable.ByDrill.GetValueOrDefault(s_allDrills[index].Method.Name, []));
         await FinalCheck.RunAsync(drill);
         await RemedyCheck.RunAsync(drill, name);
     }

@@ -18,7 +18,13 @@ internal static class DurabilityMutants
     private const string Blocks = "Node/Runtime/Services/Blobs/BlockFolder.cs";
     private const string Changes = "Queue/Keys/ChangeLog.cs";
 
-    private static readonly Dictionary<string, ulong> s_gateSeeds = new(StringComparer.Ordinal) { [Power] = 8, [Room] = 1 };
+    private static readonly Dictionary<string, ulong> s_gateSeeds = new(StringComparer.Ordinal)
+    {
+        [Power] = 8,
+        [Room] = 1,
+        ["SmallFiles"] = 1,
+        ["LogFiles"] = 1,
+    };
 
     private static readonly (Mutant Bug, string Check)[] s_all =
     [
@@ -38,10 +44,15 @@ internal static class DurabilityMutants
             ),
             Power
         ),
-        (new("ballast-drops-folder-sync", "Raft/Log/Files/Ballast.cs", "SyncFolder() => files.SyncFolder();", "SyncFolder() { }"), Power),
+        (
+            new("ballast-drops-folder-sync", "Raft/Log/Files/Ballast.cs", "SyncFolder() => files.SyncFolder();", "SyncFolder() { }"),
+            "LogFiles"
+        ),
         (new("ballast-drops-sync", "Raft/Log/Files/Ballast.cs", "Sync() => file.Sync();", "Sync() { }"), Power),
         (new("small-file-not-synced", "Core/Files/AtomicFile.cs", "DiskSync.Sync(file);", ""), Power),
-        (new("small-file-name-not-synced", "Core/Files/AtomicFile.cs", "DiskSync.SyncParent(path);", ""), Power),
+        (new("small-file-name-not-synced", "Core/Files/AtomicFile.cs", "DiskSync.SyncParent(path);", ""), "SmallFiles"),
+        (new("new-folder-not-synced", DiskSync, "absent.ForEach(SyncParent);", ""), "SmallFiles"),
+        (new("rename-not-synced", DiskSync, "SyncParent(to);", ""), "SmallFiles"),
         (new("part-file-not-synced", "Raft/Log/Files/PartFiles.cs", "file.Sync();", ""), Power),
         (new("map-not-synced", "Raft/Log/Files/PartFiles.cs", "map.Sync();", ""), Power),
         (
@@ -53,7 +64,7 @@ internal static class DurabilityMutants
             ),
             Power
         ),
-        (new("truncated-before-deleted", "Raft/Log/Files/DeletedFile.cs", "DiskSync.SyncParent(path);", ""), Power),
+        (new("truncated-before-deleted", "Raft/Log/Files/DeletedFile.cs", "DiskSync.SyncParent(path);", ""), "LogFiles"),
         (new("block-not-synced", Blocks, "DiskSync.Sync(file, FileOf(cid));", ""), Power),
         (
             new(

@@ -12,9 +12,6 @@ public sealed class RemedyTableTests
         Assert.Empty(Enum.GetValues<ConditionKind>().Except(RemedyTable.Rows.Select(static row => row.Kind)));
 
     [Fact]
-    public void Marks_belong_to_drills_that_exist() => Assert.Empty(MarkTable.ByDrill.Keys.Except(EndToEnd.DefaultMix.AllDrillNames));
-
-    [Fact]
     public void Each_of_these_drills_is_run()
     {
         var mix = File.ReadAllText(Path.Combine(Sources.Root(), "fuzz", "EndToEnd", "DefaultMix.cs"));

@@ -1,4 +1,5 @@
 using Wetware.Fuzz.EndToEnd.Trials.Clients;
+using Wetware.Fuzz.EndToEnd.Trials.Files;
 using Wetware.Fuzz.EndToEnd.Trials.Groups;
 using Wetware.Fuzz.EndToEnd.Trials.Joining;
 using Wetware.Fuzz.EndToEnd.Trials.Placement;
@@ -60,6 +61,8 @@ internal static class TrialList
         Once(SenderTrials.CommandNumbersAsync),
         Once(SessionTrials.SwitchesAsync),
         Once(SessionTrials.QueryRetriesAsync),
+        Once(FileTrials.SmallFilesAsync),
+        Once(FileTrials.LogFilesAsync),
     ];
 
     public static string[] Names => Array.ConvertAll(s_all, static trial => trial.Name);
