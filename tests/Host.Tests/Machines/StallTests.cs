@@ -319,7 +319,7 @@ public sealed class StallTests : IAsyncDisposable
 
         public bool IsSlow { get; set; }
 
-        public IReadOnlyList<int> Marks { get; set; } = Enumerable.Range(0, 0).ToList();
+        public IReadOnlyList<int> Marks { get; set; } = (List<int>)[];
 
         public Dictionary<string, int>? Index { get; set; }
 
@@ -358,7 +358,7 @@ public sealed class StallTests : IAsyncDisposable
                     State.IsSlow = true;
                     break;
                 case "array":
-                    State.Marks = Enumerable.Range(0, 1).ToArray();
+                    State.Marks = (int[])[1];
                     break;
                 case "no comparer":
                     State.Index = null;
