@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Diagnostics;
 using System.IO.Compression;
 using System.Reflection;
@@ -109,11 +110,16 @@ internal static class RuntimeChecks
         var json = JsonSerializer.Serialize(order);
         Check.Equal("""{"Item":"tea","Sizes":[1,2],"Extras":{"milk":1}}""", json);
         Check.Equal(json, JsonSerializer.Serialize(JsonSerializer.Deserialize<Order>(json)));
+
+        // No code calls the constructors and properties of these types, so only the package's roots keep them.
+        const string Shelf = """{"Pair":{"Key":"a","Value":1},"Tuple":{"Item1":1,"Item2":2,"Item3":3},"Sorted":[1],"Frozen":[2]}""";
+        Check.Equal(Shelf, JsonSerializer.Serialize(JsonSerializer.Deserialize<Collections>(Shelf)));
+        Trace.WriteLine("This goes nowhere, and must not trap.");
         Check.Equal("é", new Regex("<b>(.*?)</b>", RegexOptions.Compiled).Match("a <b>é</b>").Groups[1].Value);
         Check.Equal("BA7816BF", Convert.ToHexString(SHA256.HashData("abc"u8))[..8]);
         Check.Equal(20, HMACSHA1.HashData("key"u8, "abc"u8).Length);
         Check.Equal(16, Rfc2898DeriveBytes.Pbkdf2("tea"u8, "salt"u8, 2, HashAlgorithmName.SHA512, 16).Length);
-        Check.Throws<PlatformNotSupportedException>(static () => Aes.Create());
+        Check.Throws<PlatformNotSupportedException>(static () => Aes.Create().EncryptEcb(new byte[16], PaddingMode.None));
 
         using var packed = new MemoryStream();
         using (var packer = new GZipStream(packed, CompressionMode.Compress, leaveOpen: true))
@@ -131,6 +137,13 @@ internal static class RuntimeChecks
     private static int Fail() => throw new FormatException();
 
     private sealed record Order(string Item, List<int> Sizes, Dictionary<string, DayOfWeek> Extras);
+
+    private sealed record Collections(
+        KeyValuePair<string, int> Pair,
+        Tuple<int, int, int> Tuple,
+        SortedSet<int> Sorted,
+        ImmutableList<int> Frozen
+    );
 
     private static class Broken
     {
