@@ -52,6 +52,8 @@ internal sealed class MemberLab
     /// <summary>The number of Raft messages in these requests.</summary>
     public long Messages { get; set; }
 
+    private bool IsPlaced { get; init; }
+
     private int GroupCount { get; init; } = 1;
 
     private int HeartbeatTicks { get; init; } = 1;
@@ -60,9 +62,14 @@ internal sealed class MemberLab
     public LabHost this[int host] => _hosts[host];
 
     /// <summary>Starts hosts that vote in all groups from the beginning. No group has a leader yet.</summary>
-    public static MemberLab Founded(int size, int groups = 1, int heartbeatTicks = 1)
+    public static MemberLab Founded(int size, int groups = 1, int heartbeatTicks = 1, bool isPlaced = false)
     {
-        var lab = new MemberLab { GroupCount = groups, HeartbeatTicks = heartbeatTicks };
+        var lab = new MemberLab
+        {
+            GroupCount = groups,
+            HeartbeatTicks = heartbeatTicks,
+            IsPlaced = isPlaced,
+        };
         MemberInfo[] founders = [.. Enumerable.Range(0, size).Select(_ => lab.NewMember())];
         lab._hosts.AddRange(founders.Select(info => new LabHost(lab, info, clock: 0, founders)));
         return lab;
@@ -299,6 +306,7 @@ internal sealed class MemberLab
             {
                 Members = Policy with { ZoneOf = member => lab._zones[member.Node] },
                 TimeAtZero = clock,
+                IsPlaced = lab.IsPlaced,
                 IdleTickSpan = lab.HeartbeatTicks,
             };
             for (var i = 0; i < lab.GroupCount; i++)

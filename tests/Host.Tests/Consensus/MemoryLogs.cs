@@ -79,7 +79,21 @@ internal sealed class MemoryLogs : ILogWriter
 
     public DiskFault Trouble { get; set; }
 
-    public long BytesOf(GroupId group) => 0;
+    /// <summary>The size that each group's log claims to have.</summary>
+    public long Bytes { get; set; }
+
+    public SpaceGrant Grant { get; init; } = SpaceGrant.Unlimited;
+
+    /// <summary>What a group has last reported.</summary>
+    public SpaceDemand Demand { get; private set; }
+
+    public SpaceGrant Plan(GroupId group, in SpaceDemand demand)
+    {
+        Demand = demand;
+        return Grant;
+    }
+
+    public long BytesOf(GroupId group) => Bytes;
 
     public void ReadSnapshot(GroupId group, Snapshot snapshot, Action<IStoredBytes> load) => load(new BytesInMemory(snapshot.Data));
 

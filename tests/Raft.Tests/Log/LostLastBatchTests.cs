@@ -35,6 +35,29 @@ public sealed class LostLastBatchTests
         }
     }
 
+    /// <summary>Otherwise the member could vote a second time in the later term.</summary>
+    [Fact]
+    public void An_older_vote_in_a_segment_does_not_replace_the_one_in_the_state_file()
+    {
+        var disk = new SimulatedDisk(1) { IsPrompt = true };
+        WriteAheadLog.Open(disk, Logs.Small).Dispose();
+        ulong last;
+        using (var log = WriteAheadLog.Open(disk, Logs.Small))
+        {
+            log.Group(new(1)).SetHardState(new(new(1), new(2), default));
+            log.Commit();
+            log.Group(new(1)).SetHardState(new(new(2), new(3), default));
+            last = log.OpenBatch;
+            log.Commit();
+            Assert.True(log.Room.Reclaim() > 0);
+        }
+
+        Assert.True(Logs.TryLose(disk, last));
+        using var reopened = WriteAheadLog.Open(disk, Logs.Small);
+        var state = reopened.Group(new(1)).HardState;
+        Assert.Equal((2UL, 3UL), (state.Term.Value, state.Vote.Value));
+    }
+
     [Fact]
     public void Each_start_finds_the_same_loss_if_only_the_link_is_left_of_its_copy()
     {
