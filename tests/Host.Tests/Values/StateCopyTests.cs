@@ -57,6 +57,18 @@ public sealed class StateCopyTests
         Assert.Null(Replica.Start(static () => new Echo<int, int>(static one => one)).Codec.Copy());
     }
 
+    [Fact]
+    public void The_checks_of_a_large_state_give_up_before_they_read_it()
+    {
+        var (replica, _) = Start(new Counted(50_000), static all => all);
+        var items = ((Copying<Counted>)replica.Core.Machine).State.Value!;
+        Assert.False(replica.Codec.TryVerify(bytesMax: 40_000, out _));
+        Assert.Equal(0, items.Read);
+        Assert.Null(replica.Codec.HashFields(bytesMax: 400_000));
+        Assert.InRange(items.Read, 1, 5_000);
+        Assert.NotNull(replica.Codec.HashFields(bytesMax: 4_000_000));
+    }
+
     private static void Accepts<T>(T value, Func<T, T> copy)
     {
         var (replica, faults) = Start(value, copy);
@@ -102,6 +114,26 @@ public sealed class StateCopyTests
 
         [JsonIgnore]
         public int Cache { get; set; }
+    }
+
+    private sealed class Counted(int count)
+        : List<Line>(Enumerable.Range(0, count).Select(static i => new Line("tea", i))),
+            System.Collections.IEnumerable
+    {
+        public Counted()
+            : this(0) { }
+
+        [JsonIgnore]
+        public int Read { get; private set; }
+
+        System.Collections.IEnumerator System.Collections.IEnumerable.GetEnumerator()
+        {
+            foreach (var line in this)
+            {
+                Read++;
+                yield return line;
+            }
+        }
     }
 
     private sealed class Stock

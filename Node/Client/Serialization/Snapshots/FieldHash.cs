@@ -13,6 +13,9 @@ namespace Wetware.Client.Serialization.Snapshots;
 /// </remarks>
 internal sealed class FieldHash
 {
+    /// <summary>The items from which the size of a long collection is estimated.</summary>
+    private const int SampleItems = 4_096;
+
     private readonly Shape _root;
     private readonly Dictionary<Type, RawType> _types = [];
 
@@ -117,6 +120,7 @@ internal sealed class FieldHash
         }
 
         Mix(type.Shape.Kind == ShapeKind.Object && type.Shape.Public.FindStatic(value) is not null ? 1 : 0);
+        _bytesLeft -= type.NameBytes;
         foreach (var field in type.Fields)
         {
             Add(field.GetValue(value));
@@ -149,9 +153,10 @@ internal sealed class FieldHash
         var comparer = Comparers.Of(type.Shape, items);
         Mix(comparer is StringComparer ? comparer.GetHashCode() : comparer?.GetType().TypeHandle.Value ?? 0);
         var count = 0L;
+        var before = _bytesLeft;
         if (items is IDictionary dictionary)
         {
-            for (var entries = dictionary.GetEnumerator(); _bytesLeft >= 0 && entries.MoveNext(); count++)
+            for (var entries = dictionary.GetEnumerator(); Fits() && entries.MoveNext(); count++)
             {
                 Add(entries.Key);
                 Add(entries.Value);
@@ -159,13 +164,24 @@ internal sealed class FieldHash
         }
         else
         {
-            for (var all = ((IEnumerable)items).GetEnumerator(); _bytesLeft >= 0 && all.MoveNext(); count++)
+            for (var all = ((IEnumerable)items).GetEnumerator(); Fits() && all.MoveNext(); count++)
             {
                 Add(all.Current);
             }
         }
 
         Mix(count);
+
+        // Gives up early if the whole collection would take twice the bytes that are left.
+        bool Fits()
+        {
+            if (count == SampleItems && items is ICollection whole && (before - _bytesLeft) * whole.Count / count > 2 * before)
+            {
+                _bytesLeft = -1;
+            }
+
+            return _bytesLeft >= 0;
+        }
     }
 
     private RawType TypeOf(object value) =>

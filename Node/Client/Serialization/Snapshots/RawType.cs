@@ -25,6 +25,7 @@ internal sealed class RawType
         HasIdentity = !type.IsValueType && !type.IsArray && !IsLeaf && !IsTool && !Items.IsImmutable(type);
         var fields = HasItems ? Declarations.FieldsOf(type) : lineage.SelectMany(Declarations.OwnFieldsOf);
         Fields = IsLeaf || IsTool ? [] : [.. fields.Where(static one => !Declarations.IsIgnored(Declarations.DeclarationOf(one)))];
+        NameBytes = isOwn ? Fields.Sum(static one => Declarations.NameOf(one).Length + "\"\":".Length) : 0;
         IsReadOnly = FindReadOnly(type);
     }
 
@@ -46,6 +47,9 @@ internal sealed class RawType
 
     /// <summary>Its fields, except for those that are marked as ignored.</summary>
     public FieldInfo[] Fields { get; }
+
+    /// <summary>About how many bytes the names of those fields take in JSON.</summary>
+    public int NameBytes { get; }
 
     /// <summary>Whether the fields and items of an object can never be replaced. What they refer to may still change.</summary>
     public bool IsReadOnly { get; }
