@@ -7,6 +7,7 @@ if (OperatingSystem.IsWindows())
     WindowsConsole.Prepare();
 }
 
+TerminalWriter.Install();
 if (args is ["run", ..])
 {
     RunCommand.WarmUp();

@@ -52,7 +52,7 @@ internal static class RepeatedList
                     // If the screen cannot be cleared, print an empty line after each result. Otherwise a change to an empty list would be
                     // invisible.
                     var isAppended = Console.IsOutputRedirected || !AnsiColors.HasEscapes;
-                    Console.Write(isAppended ? next.Output + Environment.NewLine : "\e[H\e[J" + next.Output);
+                    Console.Write(isAppended ? next.Output + Environment.NewLine : TerminalWriter.Own("\e[H\e[J") + next.Output);
                     Console.Error.Write(next.Error);
                     shown = next;
                 }

@@ -15,8 +15,10 @@ internal static class AnsiColors
 
     /// <summary>Green or red text for standard output.</summary>
     public static string Verdict(bool isGood, string text) =>
-        IsWanted && !Console.IsOutputRedirected ? $"\e[{(isGood ? 32 : 31)}m{text}\e[0m" : text;
+        IsWanted && !Console.IsOutputRedirected ? Paint(isGood ? 32 : 31, text) : text;
 
     /// <summary>Red text for standard error.</summary>
-    public static string Error(string text) => IsOnForErrors ? $"\e[31m{text}\e[0m" : text;
+    public static string Error(string text) => IsOnForErrors ? Paint(31, text) : text;
+
+    private static string Paint(int color, string text) => TerminalWriter.Own($"\e[{color}m") + text + TerminalWriter.Own("\e[0m");
 }

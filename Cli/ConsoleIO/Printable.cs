@@ -9,24 +9,21 @@ namespace Wetware.Cli.ConsoleIO;
 internal static class Printable
 {
     /// <summary>The text, with escapes such as <c>\x0a</c> for its control characters.</summary>
-    public static string Of(string text) =>
-        text.Any(static one => char.IsControl(one) || IsOverride(one)) ? string.Concat(text.Select(Escape)) : text;
+    public static string Of(string text) => text.Any(NeedsEscape) ? string.Concat(text.Select(Escape)) : text;
 
     /// <summary>Decodes UTF-8 text, and escapes its control characters.</summary>
     public static string Of(ReadOnlySpan<byte> text) => Of(Encoding.UTF8.GetString(text));
 
-    /// <summary>Like <see cref="Of(ReadOnlySpan{byte})"/> for a document, which keeps its line feeds and tabs.</summary>
-    public static string OfLines(ReadOnlySpan<byte> text) =>
-        string.Concat(Encoding.UTF8.GetString(text).Select(static one => one is '\n' or '\t' ? $"{one}" : Escape(one)));
+    public static bool NeedsEscape(char one) => char.IsControl(one) || IsOverride(one);
 
-    /// <summary>Whether a character forces the direction of the text after it, and so can reverse the rest of a row.</summary>
-    private static bool IsOverride(char one) => one is '\u202d' or '\u202e';
-
-    private static string Escape(char one) =>
+    public static string Escape(char one) =>
         one switch
         {
             _ when char.IsControl(one) => $"\\x{(int)one:x2}",
             _ when IsOverride(one) => $"\\u{(int)one:x4}",
             _ => $"{one}",
         };
+
+    /// <summary>Whether a character forces the direction of the text after it, and so can reverse the rest of a row.</summary>
+    private static bool IsOverride(char one) => one is '\u202d' or '\u202e';
 }

@@ -6,15 +6,22 @@ namespace Wetware.Cli.ConsoleIO;
 
 /// <summary>
 /// Writes to standard output or error, and ends this process on a broken pipe, like SIGPIPE. The stream of the console hides a broken pipe,
-/// so a program whose output is piped into <c>head</c> would never end.
+/// so a program whose output is piped into <c>head</c> would never end. A pipe or a file gets the bytes as they are. A terminal gets them as
+/// text, through <see cref="TerminalWriter.Filter"/>.
 /// </summary>
-internal sealed class ProgramOutput(bool isError = false) : SequentialStream(FileAccess.Write)
+/// <param name="isError">Whether it writes to standard error.</param>
+/// <param name="isTrusted">Whether the bytes are those of a program that the user runs, which may control the terminal.</param>
+internal sealed class ProgramOutput(bool isError = false, bool isTrusted = false) : SequentialStream(FileAccess.Write)
 {
     private const int BrokenPipe = 32;
     public const int BrokenPipeExit = 141;
 
     private static readonly ProgramOutput s_output = new();
     private static readonly byte[] s_lineEnd = Encoding.UTF8.GetBytes(Environment.NewLine);
+
+    /// <summary>Decodes the bytes for a terminal, where a character can span two writes. Null for a pipe or a file.</summary>
+    private readonly Decoder? _decoder =
+        isTrusted || (isError ? Console.IsErrorRedirected : Console.IsOutputRedirected) ? null : Encoding.UTF8.GetDecoder();
 
     private Stream Fallback => field ??= isError ? Console.OpenStandardError() : Console.OpenStandardOutput();
 
@@ -44,6 +51,12 @@ internal sealed class ProgramOutput(bool isError = false) : SequentialStream(Fil
 
     private bool TryWrite(ReadOnlySpan<byte> buffer)
     {
+        if (_decoder is not null)
+        {
+            var text = new char[Encoding.UTF8.GetMaxCharCount(buffer.Length)];
+            buffer = Encoding.UTF8.GetBytes(TerminalWriter.Filter(text.AsSpan(0, _decoder.GetChars(buffer, text, flush: false))));
+        }
+
         using var blocking = Interruption.Blocking();
         while (!buffer.IsEmpty)
         {

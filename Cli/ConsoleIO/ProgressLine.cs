@@ -35,7 +35,7 @@ internal sealed class ProgressLine : IDisposable
             WaitNotice.EndForCommand();
 
             // Turn off line wrapping for this text, so that the number of terminal rows to erase later is known.
-            Console.Error.Write($"{Erase()}\e[?7l{line}\e[?7h");
+            Console.Error.Write(Erase() + TerminalWriter.Own("\e[?7l") + line + TerminalWriter.Own("\e[?7h"));
             _lines = 1 + line.AsSpan().Count('\n');
         }
         else if (Elapsed - _printed >= s_quietInterval)
@@ -57,5 +57,5 @@ internal sealed class ProgressLine : IDisposable
 
     public void Dispose() => Clear();
 
-    private string Erase() => _lines > 1 ? $"\r\e[{_lines - 1}A\e[J" : "\r\e[J";
+    private string Erase() => TerminalWriter.Own(_lines > 1 ? $"\r\e[{_lines - 1}A\e[J" : "\r\e[J");
 }

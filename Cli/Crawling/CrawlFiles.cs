@@ -213,7 +213,9 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
         if (_list is null)
         {
             // On a terminal, erase the progress line first.
-            Console.Error.WriteLine($"{(Console.IsErrorRedirected ? "" : "\r\e[K")}ww: missing {entry.Url}: {Printable.Of(entry.Reason)}");
+            Console.Error.WriteLine(
+                $"{(Console.IsErrorRedirected ? "" : TerminalWriter.Own("\r\e[K"))}ww: missing {entry.Url}: {Printable.Of(entry.Reason)}"
+            );
         }
         else
         {

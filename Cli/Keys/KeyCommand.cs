@@ -29,7 +29,10 @@ internal static class KeyCommand
     private static Command Get()
     {
         var (key, json) = (Key(), SharedOptions.Json());
-        var raw = new Option<bool>("--raw") { Description = "Print exactly the bytes of the value, without a line end." };
+        var raw = new Option<bool>("--raw")
+        {
+            Description = "Print exactly the bytes of the value, without a line end. A terminal gets control characters as escapes.",
+        };
         var command = new Command("get", "Print the value of a key.") { key, raw, json };
         Conflicts.Refuse(command, raw, json);
         return WithKeys(command, async (parsed, keys, timeout, stop) =>

@@ -14,11 +14,11 @@ internal sealed class ProgramRun(bool isJson, string? nodeName = null) : IDispos
 
     private readonly Stream _output =
         isJson ? new PrefixedLineWriter(Console.Out, output => JsonSerializer.Serialize(new { nodeName, output }))
-        : nodeName is null ? new ProgramOutput()
+        : nodeName is null ? new ProgramOutput(isTrusted: true)
         : new PrefixedLineWriter(Console.Out, line => $"/{nodeName}  {line}");
 
     private readonly Stream _error = nodeName is null
-        ? new ProgramOutput(isError: true)
+        ? new ProgramOutput(isError: true, isTrusted: true)
         : new PrefixedLineWriter(Console.Error, line => $"/{nodeName}  {line}");
 
     /// <summary>Attaches the console's streams to a request. If several programs share the console, none gets standard input.</summary>

@@ -3,7 +3,6 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Unicode;
 using Wetware.Capnp;
-using Wetware.Cli.ConsoleIO;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
@@ -24,7 +23,7 @@ internal readonly record struct MessageText(bool IsJson, bool IsHex)
     public ReadOnlySpan<byte> Line(Lease lease) =>
         IsJson
             ? Json(lease.Offset, lease.Attempts, state: null, lease.Priority, () => lease.Headers, lease.Payload, letter: null)
-            : Plain(lease.Payload);
+            : Content(lease.Payload);
 
     /// <summary>The line for a message that stays in its queue.</summary>
     public ReadOnlySpan<byte> Line(in ScannedMessage message)
@@ -41,7 +40,7 @@ internal readonly record struct MessageText(bool IsJson, bool IsHex)
                 message.DeadLetter,
                 message.Retry
             )
-            : Plain(message.Payload);
+            : Content(message.Payload);
     }
 
     /// <summary>
@@ -105,10 +104,6 @@ internal readonly record struct MessageText(bool IsJson, bool IsHex)
             s_options
         );
     }
-
-    /// <summary>A pipe or a file gets the stored bytes, but a terminal must not obey a publisher.</summary>
-    private ReadOnlySpan<byte> Plain(ReadOnlyMemory<byte> payload) =>
-        Console.IsOutputRedirected ? Content(payload) : Encoding.UTF8.GetBytes(Printable.OfLines(Content(payload)));
 
     private ReadOnlySpan<byte> Content(ReadOnlyMemory<byte> payload) =>
         IsHex ? Encoding.UTF8.GetBytes(Convert.ToHexStringLower(payload.Span)) : payload.Span;
