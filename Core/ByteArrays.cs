@@ -42,7 +42,7 @@ internal static class ByteArrays
         byte[]? array = null;
         if (ShelfOf(size).Take(new(ref array)) == 0)
         {
-            return GC.AllocateUninitializedArray<byte>(size);
+            return LargeArrays.Allocate(size);
         }
 
         Interlocked.Add(ref s_keptBytes, -size);

@@ -21,7 +21,7 @@ internal static class Compaction
             return false;
         }
 
-        state.Payloads.CountCopy(chunk);
+        state.Payloads.CountCopy(chunk.Live);
         Empty(state, chunk);
         return true;
     }

@@ -8,13 +8,20 @@ namespace Wetware.Queue;
 /// Adds and removes the records of dead letters and of pending retries for all queues, and keeps their totals and indexes. Invariant: the
 /// totals are those of all records, each record belongs to a live message, and each dead letter is in one group, none of which is empty.
 /// </summary>
-internal sealed class DeadLetterLedger
+/// <remarks>The limits on the records are the same for all replicas, and can exceed a replica's memory. So records move to disk.</remarks>
+internal sealed class DeadLetterLedger(RecordPager pager)
 {
     private readonly Dictionary<string, List<LetterGroup>> _bySource = new(StringComparer.Ordinal);
 
     // Both are replicated, because they decide whether another record may be added.
     private long _letterBytes;
     private long _retryBytes;
+    private int _groups;
+
+    // What the names of source queues add to a snapshot, beyond the bytes that each record counts anyway.
+    private long _longNameBytes;
+
+    public RecordPager Pager => pager;
 
     public StackTraces Stacks { get; } = new();
 
@@ -27,8 +34,12 @@ internal sealed class DeadLetterLedger
         where one.HasMoved
         select (source.Key, one);
 
-    /// <summary>About how many bytes of memory the records take.</summary>
-    public long Bytes => _letterBytes + _retryBytes + Stacks.Bytes;
+    /// <summary>About how many bytes the records take in a snapshot.</summary>
+    public long Bytes => _letterBytes + _retryBytes + Stacks.Bytes + _longNameBytes;
+
+    /// <summary>About how many bytes of memory the records need even if all their pages are on disk.</summary>
+    public long BytesNeeded =>
+        ((long)pager.Count * Limits.RecordPageOverheadBytes) + ((long)_groups * Limits.LetterGroupBytes) + Stacks.Bytes;
 
     /// <summary>The records' contribution to the digest (the hash of the replicated state); 0 without records.</summary>
     public ulong HashSum { get; private set; }
@@ -37,7 +48,9 @@ internal sealed class DeadLetterLedger
 
     public bool HasRoomForRetry => _retryBytes < Limits.RetryBytesMax;
 
-    public static DeadLetterRecord? Find(LiveQueue queue, ulong offset) => queue.Letters.Find(offset);
+    public DeadLetterRecord? Find(LiveQueue queue, ulong offset) => Find(queue.Letters, offset);
+
+    public DeadLetterRecord? FindRetry(LiveQueue queue, ulong offset) => Find(queue.Retries, offset);
 
     /// <summary>The dead letters of a queue, by the queues that hold them.</summary>
     public IReadOnlyList<LetterGroup> From(ReadOnlySpan<byte> source) =>
@@ -53,20 +66,20 @@ internal sealed class DeadLetterLedger
     public void Set(LiveQueue queue, ulong offset, DeadLetterRecord record)
     {
         Remove(queue, offset);
-        queue.Letters = queue.Letters.Add(offset, record);
-        Stacks.Retain(record.Stack);
+        Add(queue.Letters, offset, record);
         _letterBytes += record.Bytes;
         HashSum += HashOf(queue, offset, record);
 
         var source = Encoding.UTF8.GetString(record.Source);
         if (!queue.LetterGroups.TryGetValue(source, out var group))
         {
-            group = queue.LetterGroups[source] = new(record.Source, queue);
+            group = queue.LetterGroups[source] = new(record.Source, queue, pager);
+            _groups++;
             _bySource.TryAdd(source, []);
             _bySource[source].Add(group);
         }
 
-        group.Records = group.Records.Add(offset, record);
+        group.Records.Add(offset, []);
         group.Bytes += record.PayloadBytes + record.Bytes;
     }
 
@@ -78,17 +91,17 @@ internal sealed class DeadLetterLedger
             return;
         }
 
-        queue.Letters = queue.Letters.Remove(offset);
-        Stacks.Release(record.Stack);
+        Remove(queue.Letters, offset, record);
         _letterBytes -= record.Bytes;
         HashSum -= HashOf(queue, offset, record);
 
         var source = Encoding.UTF8.GetString(record.Source);
         var group = queue.LetterGroups[source];
-        group.Records = group.Records.Remove(offset);
+        group.Records.Remove(offset);
         group.Bytes -= record.PayloadBytes + record.Bytes;
         if (group.Records.Count == 0)
         {
+            _groups--;
             queue.LetterGroups.Remove(source);
             _bySource[source].Remove(group);
             if (_bySource[source].Count == 0)
@@ -101,8 +114,7 @@ internal sealed class DeadLetterLedger
     public void SetRetry(LiveQueue queue, ulong offset, DeadLetterRecord record)
     {
         RemoveRetry(queue, offset);
-        queue.Retries = queue.Retries.Add(offset, record);
-        Stacks.Retain(record.Stack);
+        Add(queue.Retries, offset, record);
         _retryBytes += record.Bytes;
         HashSum += ~HashOf(queue, offset, record);
     }
@@ -110,14 +122,32 @@ internal sealed class DeadLetterLedger
     /// <summary>Removes the record of a message's last failed attempt, if it has one.</summary>
     public void RemoveRetry(LiveQueue queue, ulong offset)
     {
-        if (queue.Retries.Find(offset) is { } record)
+        if (FindRetry(queue, offset) is { } record)
         {
-            queue.Retries = queue.Retries.Remove(offset);
-            Stacks.Release(record.Stack);
+            Remove(queue.Retries, offset, record);
             _retryBytes -= record.Bytes;
             HashSum -= ~HashOf(queue, offset, record);
         }
     }
+
+    private DeadLetterRecord? Find(RecordSet records, ulong offset) =>
+        records.TryFind(offset, out var bytes) ? DeadLetterRecord.Decode(bytes, Stacks.All) : null;
+
+    private void Add(RecordSet records, ulong offset, DeadLetterRecord record)
+    {
+        records.Add(offset, record.Encode(stackalloc byte[DeadLetterRecord.EncodedBytesMax]));
+        Stacks.Retain(record.Stack);
+        _longNameBytes += LongNameBytesOf(record);
+    }
+
+    private void Remove(RecordSet records, ulong offset, DeadLetterRecord record)
+    {
+        records.Remove(offset);
+        Stacks.Release(record.Stack);
+        _longNameBytes -= LongNameBytesOf(record);
+    }
+
+    private static int LongNameBytesOf(DeadLetterRecord record) => Math.Max(0, record.Source.Length - Limits.DeadLetterNameBytes);
 
     private static ulong HashOf(LiveQueue queue, ulong offset, DeadLetterRecord record) =>
         StateHash.Mix(StateHash.Mix((ulong)queue.Number, offset), record.Hash);

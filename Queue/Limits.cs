@@ -180,10 +180,13 @@ internal static class Limits
     internal const int LeavingPagesMax = 128;
 
     /// <summary>
-    /// The memory budget for message pages is the size of the payload cache divided by this, in addition to that cache. Key leaves get at
-    /// least as much.
+    /// The memory budget for message pages is the size of the payload cache divided by this, in addition to that cache. Failure records get
+    /// as much, and key leaves at least as much.
     /// </summary>
     internal const int IndexCachePart = 16;
+
+    /// <summary>Stored replies stay in memory up to the size of the payload cache divided by this, in addition to that cache.</summary>
+    internal const int ReplyCachePart = 4;
 
     /// <summary>
     /// The size in bytes at which the in-memory tail of a short packed list (a list of a packed queue's messages) becomes a block. Each
@@ -251,11 +254,23 @@ internal static class Limits
     /// </summary>
     internal const int BlockChunksMax = 2;
 
-    /// <summary>Bytes of memory that the record of a dead letter takes without its error text.</summary>
+    /// <summary>Bytes that the record of a dead letter counts without its error text.</summary>
     internal const int DeadLetterBytes = 144;
 
+    /// <summary>The longest name of a source queue with which a record in a snapshot is no larger than it counts.</summary>
+    internal const int DeadLetterNameBytes = DeadLetterBytes - 40;
+
+    /// <summary>The size of a page of failure records in bytes: small enough to read and search the whole page for one record.</summary>
+    internal const int RecordPageBytes = 8 << 10;
+
+    /// <summary>Bytes of memory that a page of failure records takes while it is on disk, with the references to it.</summary>
+    internal const int RecordPageOverheadBytes = 96;
+
+    /// <summary>Bytes of memory that the index of one source's dead letters in one queue takes, with the longest name.</summary>
+    internal const int LetterGroupBytes = 1 << 10;
+
     /// <summary>
-    /// The maximum bytes of all dead-letter records, which are kept in memory. At the limit, a message that uses up its attempts gets no
+    /// The maximum bytes of all dead-letter records, which each snapshot writes. At the limit, a message that uses up its attempts gets no
     /// record. It stays in its own queue, where retrying it needs no record.
     /// </summary>
     internal const long DeadLetterBytesMax = 256L << 20;

@@ -11,7 +11,15 @@ namespace Wetware.Queue;
 /// Invariant: <see cref="Ready"/>, <see cref="Delayed"/>, <see cref="Leased"/>, <see cref="Waiting"/> and <see cref="Dead"/> count the live
 /// messages by state.
 /// </summary>
-internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, uint account, MessageStore messages, ColdStore cold)
+internal sealed class LiveQueue(
+    int number,
+    byte[] name,
+    QueueOptions options,
+    uint account,
+    MessageStore messages,
+    ColdStore cold,
+    RecordPager records
+)
 {
     public readonly int Number = number;
     public readonly byte[] Name = name;
@@ -54,13 +62,13 @@ internal sealed class LiveQueue(int number, byte[] name, QueueOptions options, u
     public byte[] DeadLetters = System.Text.Encoding.UTF8.GetBytes(options.DeadLetters);
 
     /// <summary>The records of its dead letters, by their offsets. Only the <see cref="DeadLetterLedger"/> changes them.</summary>
-    public RecordSet Letters = RecordSet.Empty;
+    public readonly RecordSet Letters = new(records);
 
     /// <summary>The same records, by the names of their source queues.</summary>
     public readonly Dictionary<string, LetterGroup> LetterGroups = new(StringComparer.Ordinal);
 
     /// <summary>The last failures of the messages that get another attempt. Only the <see cref="DeadLetterLedger"/> changes them.</summary>
-    public RecordSet Retries = RecordSet.Empty;
+    public readonly RecordSet Retries = new(records);
 
     /// <summary>Whether an operator has paused it. Invariant: a paused queue has no lanes, whose pause is another one.</summary>
     public bool IsPaused;

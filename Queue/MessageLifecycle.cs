@@ -19,6 +19,15 @@ internal sealed class MessageLifecycle(QueueState owner)
     private readonly DirtyQueues _dirty = owner.Dirty;
     private byte[] _scratch = [];
 
+    /// <summary>Called at the end of a command. Each Raft group would otherwise keep a copy of its largest message with headers.</summary>
+    public void DropLargeScratch()
+    {
+        if (_scratch.Length > Limits.PayloadChunkBytes)
+        {
+            _scratch = [];
+        }
+    }
+
     /// <summary>Adds a message at the queue's next offset.</summary>
     public ulong Enqueue(LiveQueue queue, in NewMessage added)
     {
@@ -206,7 +215,7 @@ internal sealed class MessageLifecycle(QueueState owner)
         {
             var offset = _messages.OffsetOf(slot);
             owner.Letters.RemoveRetry(queue, offset);
-            if (owner.Letters.HasRoomForRetry)
+            if (owner.Letters.HasRoomForRetry && !failure.IsUnrecorded)
             {
                 owner.Letters.SetRetry(queue, offset, owner.Letters.NewRecord(queue.Name, offset, tries.Attempts, failure, owner.Date));
             }
@@ -268,7 +277,7 @@ internal sealed class MessageLifecycle(QueueState owner)
         }
 
         _messages.SetTries(slot, AfterNack(_messages.TriesOf(slot), wasHandled: true));
-        var last = queue.Retries.Find(_messages.OffsetOf(slot));
+        var last = owner.Letters.FindRetry(queue, _messages.OffsetOf(slot));
         Kill(queue, slot, new(last?.Error, last?.Stack?.Text));
     }
 
@@ -278,7 +287,7 @@ internal sealed class MessageLifecycle(QueueState owner)
         Invariant.Check(_messages.Read(slot).State == MessageState.Dead);
         _messages.Unseal(slot);
         _messages.SetTries(slot, new(_messages.TriesOf(slot).Lease, Attempts: 0));
-        if (DeadLetterLedger.Find(queue, _messages.OffsetOf(slot))?.IsFrom(queue) == true)
+        if (owner.Letters.Find(queue, _messages.OffsetOf(slot))?.IsFrom(queue) == true)
         {
             owner.Letters.Remove(queue, _messages.OffsetOf(slot));
         }
@@ -357,6 +366,7 @@ internal sealed class MessageLifecycle(QueueState owner)
             Group = _messages.GroupOf(slot),
         };
         var offset = Copy(queue, slot, other, moved);
+        _payloads.CountCopy(_messages.Read(slot).Payload.Length);
         Discard(queue, slot);
         return offset;
     }
@@ -584,7 +594,7 @@ internal sealed class MessageLifecycle(QueueState owner)
     /// </summary>
     private void Bury(LiveQueue queue, int slot, AttemptFailure failure)
     {
-        if (owner.Letters.IsFull)
+        if (owner.Letters.IsFull || failure.IsUnrecorded)
         {
             return;
         }
@@ -605,7 +615,7 @@ internal sealed class MessageLifecycle(QueueState owner)
         {
             (offset, queue) = (Move(queue, slot, other), other);
         }
-        else if (DeadLetterLedger.Find(queue, offset) is { } first)
+        else if (owner.Letters.Find(queue, offset) is { } first)
         {
             // The message was a dead letter already. Keep its original source in the record, so that it can still be moved back there.
             record = record! with { Source = first.Source, Offset = first.Offset };
@@ -624,6 +634,11 @@ internal sealed class MessageLifecycle(QueueState owner)
         if (message.State != MessageState.None)
         {
             queue.CountOf(message.State)--;
+        }
+
+        if (message.State is MessageState.Leased or MessageState.Delayed && state is MessageState.Ready or MessageState.Dead)
+        {
+            _messages.Unpin(slot);
         }
 
         queue.CountOf(state)++;

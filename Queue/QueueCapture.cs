@@ -25,7 +25,8 @@ public sealed class QueueCapture
     {
         state.CheckTotals();
         (_applied, _digest, _state, _sessions) = (applied, digest, state, sessions);
-        (_frozen, _frozenSessions) = (FrozenState.Of(state), sessions.Freeze());
+        _frozen = FrozenState.Of(state);
+        _frozenSessions = sessions.Freeze(_frozen.Cold);
         _frozen.Payloads.AllowsLost = state.Level >= Protocol.FeatureLevel.DamageTolerance;
     }
 

@@ -36,7 +36,7 @@ public sealed class QueueMachine : IDisposable
     private byte[]? _large;
     private readonly PayloadOptions _payloads;
     private QueueState _state;
-    private SessionTable _sessions = new();
+    private SessionTable _sessions;
     private CommandHandler _commands;
 
     /// <summary>Makes an empty machine whose payloads are in memory.</summary>
@@ -51,6 +51,7 @@ public sealed class QueueMachine : IDisposable
         ArgumentNullException.ThrowIfNull(payloads);
         _payloads = payloads with { Queries = _reads, Prefetched = _prefetched };
         _state = new QueueState(_payloads);
+        _sessions = NewSessions(_state);
         _commands = new CommandHandler(_state, _sessions, _reply, _incoming);
         Repair = new PayloadRepair(_state);
     }
@@ -113,6 +114,7 @@ public sealed class QueueMachine : IDisposable
         _state.Payloads.BytesHeld
         + _state.Cold.BytesHeld
         + _state.IndexBytes
+        + _state.Letters.Pager.CachedBytes
         + _state.Dirty.PackedBytes
         + _state.Keys.BytesHeld
         + _sessions.BytesHeld
@@ -278,11 +280,11 @@ public sealed class QueueMachine : IDisposable
         try
         {
             Open(Copy(query));
-            answer.Write(_queries.Answer(_state, _incoming.GetRoot<Wire.Query.Reader>()));
+            _queries.Answer(_state, _incoming.GetRoot<Wire.Query.Reader>(), answer);
         }
         catch (DecodeException)
         {
-            answer.Write(_queries.Refuse(_state, QueueStatus.Malformed));
+            _queries.Refuse(_state, QueueStatus.Malformed, answer);
         }
         catch (DamagedRecordException damage) when (damage.Record.Queue != ColdStore.Queue)
         {
@@ -374,6 +376,33 @@ public sealed class QueueMachine : IDisposable
         {
             return 0;
         }
+    }
+
+    /// <summary>Whether a failure of a leased message would move it to a dead-letter queue; false if its index cannot be read.</summary>
+    internal bool WouldMove(QueueId id, ulong offset, bool isFinal)
+    {
+        try
+        {
+            return _state.Queues.Find(id) is { DeadLetters.Length: > 0 } queue
+                && queue.Index.Find(offset) is not 0 and var slot
+                && (isFinal || _state.Lifecycle.IsLastAttempt(queue, slot));
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>The number of messages that are leased or delayed. It looks at each queue, and allocates nothing.</summary>
+    internal long CountLeasedOrDelayed()
+    {
+        var count = 0UL;
+        for (var i = 0; i < _state.Queues.All.Count; i++)
+        {
+            count += _state.Queues.All[i].Leased + _state.Queues.All[i].Delayed;
+        }
+
+        return (long)count;
     }
 
     /// <summary>The counts of a queue, or null if the queue does not exist.</summary>
@@ -487,7 +516,8 @@ public sealed class QueueMachine : IDisposable
     public void Restore(IStoredBytes snapshot)
     {
         ArgumentNullException.ThrowIfNull(snapshot);
-        var (state, sessions) = (new QueueState(_payloads), new SessionTable());
+        var state = new QueueState(_payloads);
+        var sessions = NewSessions(state);
         var replaced = state;
         try
         {
@@ -558,6 +588,8 @@ public sealed class QueueMachine : IDisposable
         _state.Keys.Changes.Trim();
         _sessions.Trim();
     }
+
+    private SessionTable NewSessions(QueueState state) => new(new(state.Cold, () => _payloads.CacheBytes / Limits.ReplyCachePart));
 
     private bool TryOpen(ReadOnlyMemory<byte> command, out CommandReader reader)
     {

@@ -23,7 +23,7 @@ internal sealed class QueueState : IDisposable
     public readonly TimerSchedule Timers = new();
     public readonly KeySetReclaimer ForgottenKeys = new();
     public readonly DirtyQueues Dirty = new();
-    public readonly DeadLetterLedger Letters = new();
+    public readonly DeadLetterLedger Letters;
     public readonly MessageLifecycle Lifecycle;
     private readonly List<LiveQueue> _withLanes = [];
     private readonly List<LaneSet> _lanes = [];
@@ -33,6 +33,7 @@ internal sealed class QueueState : IDisposable
     public QueueState(PayloadOptions payloads)
     {
         (Payloads, Cold) = (new PayloadStore(payloads), new ColdStore(payloads));
+        Letters = new(new RecordPager(Cold, () => payloads.CacheBytes / Limits.IndexCachePart));
         Messages = new MessageStore(
             new MessagePager(Cold, () => payloads.CacheBytes / Limits.IndexCachePart),
             new IndexParts(payloads.IndexPartOffsetsLog)
@@ -50,7 +51,7 @@ internal sealed class QueueState : IDisposable
     /// <summary>About how many bytes of memory the messages and the dedupe keys take, without payloads.</summary>
     public long IndexBytes =>
         Messages.Bytes
-        + Letters.Bytes
+        + Letters.BytesNeeded
         + ((long)Messages.Cache.Count * Limits.ColdPageBytes)
         + ((long)Timers.Count * sizeof(int))
         + (Dirty.DedupeKeys * Limits.DedupeKeyBytes);
@@ -215,6 +216,7 @@ internal sealed class QueueState : IDisposable
 
         Dirty.Seal();
         Keys.EndChange();
+        Lifecycle.DropLargeScratch();
     }
 
     /// <summary>
@@ -237,7 +239,7 @@ internal sealed class QueueState : IDisposable
     public LiveQueue AddQueue(int number, ReadOnlySpan<byte> name, in QueueOptions options, uint account)
     {
         Invariant.Check(Queues.Find(name) is null);
-        var queue = new LiveQueue(number, name.ToArray(), options, account, Messages, Cold)
+        var queue = new LiveQueue(number, name.ToArray(), options, account, Messages, Cold, Letters.Pager)
         {
             Backlog = options.IsPacked
                 ? new Backlog(new ReplicatedBlockStore(number, Messages, Payloads, options.IsCompressed ? _codec : null))

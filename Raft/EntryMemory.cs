@@ -52,7 +52,7 @@ internal sealed class EntryMemory(bool poisons = false)
     {
         if (bytes > PayloadBytesMax)
         {
-            return GC.AllocateUninitializedArray<byte>(bytes);
+            return LargeArrays.Allocate(bytes);
         }
 
         if (bytes > _open.Length - _used)

@@ -63,6 +63,7 @@ internal static class RecoverCommand
                 recovery.Include(other);
             }
 
+            recovery.RequireRoom();
             var assessment = recovery.Assess();
             if (change.IsDry(parsed))
             {

@@ -37,6 +37,9 @@ public sealed class ClusterRecovery : IDisposable
     private readonly List<ClusterRecovery> _others = [];
     private readonly List<SurvivingFolder> _survivors = [];
 
+    /// <summary>The groups that were loaded from this folder.</summary>
+    private readonly List<OfflineGroup> _own = [];
+
     private ClusterRecovery(DataFolder folder, PeerId peer, string ns)
     {
         _folder = folder;
@@ -151,7 +154,7 @@ public sealed class ClusterRecovery : IDisposable
     }
 
     /// <summary>Writes the new log, and puts it in the place of the old one.</summary>
-    /// <exception cref="StorageException">The disk is full or has failed. The old log is unchanged.</exception>
+    /// <exception cref="StorageException">The disk has too little room, or has failed. The old log keeps its content, and nothing else is left.</exception>
     /// <exception cref="WetwareException">The most up-to-date folder belongs to a removed member. Nothing has changed.</exception>
     public void Run() => Run(force: false);
 
@@ -167,11 +170,23 @@ public sealed class ClusterRecovery : IDisposable
         var log = _folder.LogFolder;
         Remove(log + Begun);
         Remove(log + ConsensusStore.Recovered);
-        using (var fresh = ConsensusStore.Open(log + Begun, Peer, _namespace, NullLogger.Instance))
+        RequireRoom();
+        try
         {
+            using var fresh = ConsensusStore.OpenSuccessor(_log, log + Begun, Peer, _namespace, NullLogger.Instance);
             var former = _groups.First.Members.Members.FirstOrDefault(member => member.Peer == Peer);
             var self = new MemberInfo(MemberInfo.NodeOf(Peer, fresh.Identity.Incarnation), Peer, former?.Addresses ?? [], Votes: true);
             _groups.Continue(fresh, self, _groups.First.Members, progress: null);
+        }
+        catch (Exception failure)
+        {
+            Remove(log + Begun);
+            if (failure is DiskFullException)
+            {
+                throw new StorageException($"{failure.Message}; nothing was changed", failure);
+            }
+
+            throw;
         }
 
         _log.Dispose();
@@ -193,6 +208,25 @@ public sealed class ClusterRecovery : IDisposable
         }
 
         _folder.Dispose();
+    }
+
+    /// <summary>
+    /// Checks that the new log fits beside the old one. It shares the files of the messages and large values in this folder, so only the
+    /// rest of the state needs room.
+    /// </summary>
+    /// <exception cref="StorageException">It does not fit. The message says what is needed.</exception>
+    internal void RequireRoom()
+    {
+        // The remains of an interrupted recovery hide the free space. Run checks again when it has removed them.
+        if (Directory.Exists(_folder.LogFolder + Begun) || Directory.Exists(_folder.LogFolder + ConsensusStore.Recovered))
+        {
+            return;
+        }
+
+        var all = _groups.All.Values;
+        var shared = all.Intersect(_own).Sum(static group => Math.Max(0, group.State.SharedBytes - group.State.DiskUse.UnwrittenBytes));
+        var copied = all.Sum(static group => group.State.Bytes) - shared + ConsensusStore.UnsharableBytes(_log, shared);
+        OfflineRoom.Require(_folder, copied, "the recovery");
     }
 
     private static void Remove(string folder)
@@ -228,6 +262,7 @@ public sealed class ClusterRecovery : IDisposable
             }
         }
 
+        _own.AddRange(_groups.All.Values);
         Last = _groups.First.Last;
         Voters = _groups.First.Voters;
         Committed = stored.HardState.Commit < Last ? stored.HardState.Commit : Last;

@@ -191,4 +191,7 @@ internal static class FeatureLevel
     /// cancel a message that was never leased.
     /// </summary>
     public const int Verdicts = ClusterLevel.Tenth;
+
+    /// <summary>A node can mark a failure so that it gets no record, and takes no room on a full disk.</summary>
+    public const int UnrecordedFailures = ClusterLevel.Tenth;
 }

@@ -35,7 +35,7 @@ internal static class DeadLetterMarks
         }
 
         var holder = state.Queues.Find(mark.Queue)!;
-        if (holder.HasSubscribers)
+        if (holder.HasSubscribers || mark.IsUnrecordedAt(state.Level))
         {
             return OperationOutcome.Absent;
         }

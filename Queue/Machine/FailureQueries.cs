@@ -53,12 +53,12 @@ internal static class FailureQueries
 
     public static void FillRecords(Wire.Answer.Entry.Builder entry, QueueState state, LiveQueue queue, int slot)
     {
-        if (queue.Letters.Find(entry.Offset) is { } letter)
+        if (state.Letters.Find(queue, entry.Offset) is { } letter)
         {
             Fill(entry.InitDeadLetter(), letter, state.Messages.GroupOf(slot));
         }
 
-        if (queue.Retries.Find(entry.Offset) is { } failure)
+        if (state.Letters.FindRetry(queue, entry.Offset) is { } failure)
         {
             Fill(entry.InitLastFailure(), failure, group: 0);
             var message = state.Messages.Read(slot);
@@ -90,7 +90,7 @@ internal static class FailureQueries
             FillHolders(answer, state.Letters.From(queue.Name));
         }
 
-        if (Choose(queue, index, scan.Source.Utf8) is not { } records)
+        if (Choose(state, queue, index, scan.Source.Utf8) is not { } records)
         {
             return 0;
         }
@@ -98,11 +98,11 @@ internal static class FailureQueries
         answer.IsIndexed = true;
         answer.Total = (uint)records.Count;
         var count = 0;
-        for (var position = scan.From; position < answer.Total && count < found.Length; position++)
+        var offsets = new ulong[Math.Min(found.Length, records.Count)];
+        foreach (var offset in offsets.AsSpan(0, records.CopyOffsets((int)Math.Min(scan.From, answer.Total), offsets)))
         {
-            var offset = records.OffsetAt((int)position);
             var slot = queue.Index.Find(offset);
-            bytesMax -= state.Messages.Read(slot).Payload.Length + DeadLetterSnapshot.Measure(queue, offset);
+            bytesMax -= state.Messages.Read(slot).Payload.Length + DeadLetterSnapshot.Measure(state.Letters, queue, offset);
             if (count > 0 && bytesMax < 0)
             {
                 break;
@@ -122,19 +122,21 @@ internal static class FailureQueries
         );
 
     /// <returns>Null if the index is unknown or lacks a dead message, such as one that died at cluster level 1, which had no records.</returns>
-    private static RecordSet? Choose(LiveQueue queue, ScanIndex index, ReadOnlySpan<byte> source) =>
+    private static RecordSet? Choose(QueueState state, LiveQueue queue, ScanIndex index, ReadOnlySpan<byte> source) =>
         index switch
         {
             ScanIndex.Retries => queue.Retries,
-            ScanIndex.Received => LettersFrom(queue, source),
-            ScanIndex.Dead when LettersFrom(queue, queue.Name) is var own && (uint)own.Count == queue.Dead => queue.Options.AttemptsMax == 0
+            ScanIndex.Received => LettersFrom(state, queue, source),
+            ScanIndex.Dead when LettersFrom(state, queue, queue.Name) is var own && (uint)own.Count == queue.Dead => queue
+                .Options
+                .AttemptsMax == 0
                 ? queue.Letters
                 : own,
             _ => null,
         };
 
-    private static RecordSet LettersFrom(LiveQueue holder, ReadOnlySpan<byte> source) =>
-        holder.LetterGroups.GetValueOrDefault(Encoding.UTF8.GetString(source))?.Records ?? RecordSet.Empty;
+    private static RecordSet LettersFrom(QueueState state, LiveQueue holder, ReadOnlySpan<byte> source) =>
+        holder.LetterGroups.GetValueOrDefault(Encoding.UTF8.GetString(source))?.Records ?? new(state.Letters.Pager);
 
     private static void FillHolders(Wire.Answer.Builder answer, IReadOnlyList<LetterGroup> groups)
     {

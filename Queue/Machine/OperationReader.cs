@@ -89,6 +89,8 @@ internal readonly struct OperationReader(Wire.Operation.Reader raw)
 
     public bool Cancels => raw.Cancels;
 
+    public bool IsUnrecordedAt(int level) => raw.IsUnrecorded && level >= Protocol.FeatureLevel.UnrecordedFailures;
+
     /// <summary>The error text of a nack (a negative acknowledgement, which gives a leased message back).</summary>
     public ReadOnlySpan<byte> Error => raw.Nack.Error.Utf8;
 

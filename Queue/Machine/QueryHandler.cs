@@ -1,3 +1,4 @@
+using System.Buffers;
 using Wetware.Capnp;
 using Wetware.Protocol.Queues;
 using Wetware.Queue.Frontier;
@@ -16,15 +17,15 @@ internal sealed class QueryHandler : IDisposable
     /// <summary>The maximum number of messages that a scan examines, returned or not, so that it takes about a millisecond.</summary>
     private const int ScannedMax = 64 << 10;
 
-    private readonly MessageOutput _output = new(AnswerBytesFirst);
+    private readonly MessageBuilder _output = new(AnswerBytesFirst / sizeof(ulong));
 
     private int[] Found => field ??= new int[QueueLimits.ScanCountMax];
 
     public void Dispose() => _output.Dispose();
 
-    /// <summary>Executes a query. The answer is valid until the next query.</summary>
+    /// <summary>Executes a query, and writes its answer. If it throws, it has written nothing.</summary>
     /// <exception cref="DecodeException">The query is malformed.</exception>
-    public ReadOnlySpan<byte> Answer(QueueState state, Wire.Query.Reader query)
+    public void Answer(QueueState state, Wire.Query.Reader query, IBufferWriter<byte> output)
     {
         switch (query.Which)
         {
@@ -45,33 +46,43 @@ internal sealed class QueryHandler : IDisposable
                 break;
             case Wire.Query.Which.Get:
                 new KeyQueries(state, Begin(state)).Get(query.Get.Span);
-                _output.Finish();
                 break;
             case Wire.Query.Which.List:
                 new KeyQueries(state, Begin(state)).List(query.List);
-                _output.Finish();
                 break;
             case Wire.Query.Which.Changes:
                 new KeyQueries(state, Begin(state)).Changes(query.Changes);
-                _output.Finish();
                 break;
             case Wire.Query.Which.Transfer:
                 QueueExport.Answer(state, query.Transfer, Begin(state));
-                _output.Finish();
                 break;
             default:
-                return Refuse(state, QueueStatus.Malformed);
+                Refuse(state, QueueStatus.Malformed);
+                break;
         }
 
-        return _output.Bytes;
+        Finish(output);
     }
 
-    public ReadOnlySpan<byte> Refuse(QueueState state, QueueStatus status)
+    public void Refuse(QueueState state, QueueStatus status, IBufferWriter<byte> output)
+    {
+        Refuse(state, status);
+        Finish(output);
+    }
+
+    private void Refuse(QueueState state, QueueStatus status)
     {
         var answer = Begin(state);
         answer.Status = (Wire.Status)status;
-        _output.Finish();
-        return _output.Bytes;
+    }
+
+    /// <summary>Writes the answer, and keeps nothing of it: each Raft group would otherwise hold its largest answer for ever.</summary>
+    private void Finish(IBufferWriter<byte> output)
+    {
+        // With room for all segments, the output does not grow in steps.
+        _ = output.GetSpan((int)_output.FrameBytes);
+        _output.WriteTo(output);
+        _output.Reset();
     }
 
     private static void Fill(Wire.Answer.QueueInfo.Builder wire, QueueState state, LiveQueue queue)
@@ -146,7 +157,8 @@ internal sealed class QueryHandler : IDisposable
 
     private Wire.Answer.Builder Begin(QueueState state)
     {
-        var answer = _output.Begin<Wire.Answer.Builder>();
+        _output.Reset();
+        var answer = _output.InitRoot<Wire.Answer.Builder>();
         answer.Clock = state.Clock;
         return answer;
     }
@@ -161,7 +173,6 @@ internal sealed class QueryHandler : IDisposable
         }
 
         Fill(Begin(state).InitQueue(), state, queue);
-        _output.Finish();
     }
 
     private void Stats(QueueState state, QueueId id)
@@ -175,7 +186,6 @@ internal sealed class QueryHandler : IDisposable
         var answer = Begin(state);
         answer.IsHeldBack = queue.Allowance(state.Clock) == 0;
         Fill(answer.InitStats(), state, queue.Stats);
-        _output.Finish();
     }
 
     private void Lanes(QueueState state, Wire.Query.Lanes.Reader query)
@@ -191,7 +201,6 @@ internal sealed class QueryHandler : IDisposable
         wire.IsKnown = !query.Key.Span.IsEmpty && queue.Knows(KeySet.Fingerprint(query.Key.Span));
         Fill(wire.InitStats(), state, queue.Stats);
         LaneQueries.Fill(wire, lanes, query.Count);
-        _output.Finish();
     }
 
     private void Queues(QueueState state, Wire.Query.Reader query)
@@ -208,8 +217,6 @@ internal sealed class QueryHandler : IDisposable
         {
             Fill(list[i], state, state.Queues.All[i]);
         }
-
-        _output.Finish();
     }
 
     private void Scan(QueueState state, Wire.Query.Scan.Reader scan)
@@ -287,11 +294,9 @@ internal sealed class QueryHandler : IDisposable
                 entry.SetHeaders(content.Headers);
             }
         }
-
-        _output.Finish();
     }
 
-    private void ScanPacked(Wire.Answer.Builder answer, Backlog backlog, ulong first, Wire.Query.Scan.Reader scan)
+    private static void ScanPacked(Wire.Answer.Builder answer, Backlog backlog, ulong first, Wire.Query.Scan.Reader scan)
     {
         var ((countMax, bytesMax), from) = (LimitsOf(scan), Math.Max(scan.From, scan.DeadOnly ? first + backlog.Count : first));
         var found = backlog.Scan(from - first, countMax, bytesMax);
@@ -304,8 +309,6 @@ internal sealed class QueryHandler : IDisposable
             (entry.Offset, entry.State) = (from + (uint)i, (ushort)MessageState.Waiting);
             entry.SetPayload(found[i]);
         }
-
-        _output.Finish();
     }
 
     private int Collect(QueueState state, LiveQueue queue, Wire.Query.Scan.Reader scan, out ulong next)
@@ -326,11 +329,11 @@ internal sealed class QueryHandler : IDisposable
         for (var seen = 0; seen < ScannedMax && count < countMax && queue.Index.FindFrom(next) is not 0 and var slot; seen++)
         {
             ref readonly var message = ref state.Messages.Read(slot);
-            var record = DeadLetterLedger.Find(queue, state.Messages.OffsetOf(slot));
+            var record = state.Letters.Find(queue, state.Messages.OffsetOf(slot));
             var isDead = message.State == MessageState.Dead || (scan.Letters && record is not null);
             if (scan.DeadOnly ? isDead : !TimerProcessor.HasExpired(state, slot))
             {
-                bytes += message.Payload.Length + DeadLetterSnapshot.Measure(queue, state.Messages.OffsetOf(slot));
+                bytes += message.Payload.Length + DeadLetterSnapshot.Measure(state.Letters, queue, state.Messages.OffsetOf(slot));
                 if (count > 0 && bytes > bytesMax)
                 {
                     break;

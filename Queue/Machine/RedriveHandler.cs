@@ -78,7 +78,7 @@ internal sealed class RedriveHandler(QueueState state, ReplyWriter reply)
 
     /// <returns>The slot of the dead letter at this offset; 0 if it is missing, is leased, or came from another source queue.</returns>
     private int FindLetter(LiveQueue queue, ulong offset, LiveQueue source) =>
-        DeadLetterLedger.Find(queue, offset)?.IsFrom(source) == true
+        state.Letters.Find(queue, offset)?.IsFrom(source) == true
         && offset >= Retention.FirstVisible(state, queue)
         && queue.Index.Find(offset) is var slot
         && state.Messages.Read(slot).State != MessageState.Leased

@@ -185,6 +185,8 @@ internal sealed class SubscriptionHandler(QueueState state, ReplyWriter reply)
             state.Lifecycle.Copy(source, slot, inlet, terms);
         }
 
+        state.Payloads.CountCopy(message.Payload.Length);
+
         // The message counts as acked, like one that has gone to the subscribers at once.
         state.Lifecycle.Discard(source, slot);
         source.Dropped--;

@@ -243,6 +243,7 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
         new(state.IsBounded ? operation.Error : default, state.Level >= FeatureLevel.FailureRecords ? operation.Stack : default)
         {
             IsLogged = operation.ReportsFate,
+            IsUnrecorded = operation.IsUnrecordedAt(state.Level),
             IsFinal = operation.IsFinal && state.Level >= FeatureLevel.Verdicts,
         };
 

@@ -224,7 +224,7 @@ internal sealed class Transaction(QueueState state)
         var isPending = (slot == 0 ? MessageState.None : state.Messages.Read(slot).State) switch
         {
             MessageState.Delayed => state.Messages.TriesOf(slot).Lease > 0,
-            MessageState.Ready => queue.Retries.Find(offset) is not null,
+            MessageState.Ready => queue.Retries.TryFind(offset, out _),
             _ => false,
         };
         return isPending ? Claim(queue, slot, leaves: false) : QueueStatus.NotDead;

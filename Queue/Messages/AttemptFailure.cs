@@ -12,4 +12,7 @@ internal readonly ref struct AttemptFailure(ReadOnlySpan<byte> error, ReadOnlySp
 
     /// <summary>Whether another attempt would fail too, so that the message dies now.</summary>
     public bool IsFinal { get; init; }
+
+    /// <summary>Whether a disk has no room for its record. A message that dies then stays in its queue.</summary>
+    public bool IsUnrecorded { get; init; }
 }

@@ -37,7 +37,7 @@ internal ref struct Content
         Wetware.Core.Invariant.Check(length > payload.Length);
         if (scratch.Length < length)
         {
-            scratch = new byte[System.Numerics.BitOperations.RoundUpToPowerOf2((uint)length)];
+            scratch = Core.LargeArrays.AllocateRounded(length);
         }
 
         System.Buffers.Binary.BinaryPrimitives.WriteInt32LittleEndian(scratch, headers.Length);

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using System.Text.Unicode;
 using Wetware.Protocol.Queues;
 
@@ -14,6 +16,9 @@ namespace Wetware.Queue.Messages;
 /// <param name="Time">When it died, by the members' system clocks, in Unix milliseconds.</param>
 internal sealed record DeadLetterRecord(byte[] Source, ulong Offset, uint Attempts, byte[] Error, ulong Time)
 {
+    /// <summary>The most bytes that <see cref="Encode"/> writes.</summary>
+    public const int EncodedBytesMax = 64 + QueueLimits.QueueNameBytesMax + QueueLimits.ErrorBytesMax;
+
     /// <summary>The bytes that this record counts towards <see cref="Limits.DeadLetterBytesMax"/>.</summary>
     public int Bytes => Limits.DeadLetterBytes + Error.Length;
 
@@ -37,4 +42,38 @@ internal sealed record DeadLetterRecord(byte[] Source, ulong Offset, uint Attemp
     }
 
     public bool IsFrom(LiveQueue queue) => Source.AsSpan().SequenceEqual(queue.Name);
+
+    /// <summary>Reads what <see cref="Encode"/> has written. <c>stacks</c> has the stack traces by their hashes.</summary>
+    public static DeadLetterRecord Decode(ReadOnlySpan<byte> bytes, IReadOnlyDictionary<ulong, StackTraces.Entry> stacks)
+    {
+        var head = MemoryMarshal.Read<Head>(bytes);
+        var texts = bytes[Unsafe.SizeOf<Head>()..];
+        return new(texts[..head.SourceBytes].ToArray(), head.Offset, head.Attempts, texts[head.SourceBytes..].ToArray(), head.Time)
+        {
+            PayloadBytes = head.PayloadBytes,
+            Stack = head.HasStack ? stacks[head.Stack] : null,
+        };
+    }
+
+    /// <summary>Writes the record to the start of a buffer, and returns that part. Only this process reads the encoding.</summary>
+    public Span<byte> Encode(Span<byte> buffer)
+    {
+        var head = new Head(Offset, Time, Stack?.Hash ?? 0, Attempts, PayloadBytes, checked((byte)Source.Length), Stack is not null);
+        MemoryMarshal.Write(buffer, head);
+        var texts = buffer[Unsafe.SizeOf<Head>()..];
+        Source.CopyTo(texts);
+        Error.CopyTo(texts[Source.Length..]);
+        return buffer[..(Unsafe.SizeOf<Head>() + Source.Length + Error.Length)];
+    }
+
+    [StructLayout(LayoutKind.Sequential, Pack = 1)]
+    private readonly record struct Head(
+        ulong Offset,
+        ulong Time,
+        ulong Stack,
+        uint Attempts,
+        int PayloadBytes,
+        byte SourceBytes,
+        bool HasStack
+    );
 }

@@ -102,6 +102,15 @@ internal sealed class MessageStore(MessagePager cache, IndexParts parts)
         cache.Offer(number, Own(number));
     }
 
+    /// <summary>Called when a message's lease or delay ends. If that has kept its page in memory, the page can leave again.</summary>
+    public void Unpin(int slot)
+    {
+        if (PageOf(slot) is { LruHandle: 0 } page)
+        {
+            cache.Offer(slot >> MessagePage.LengthLog, page);
+        }
+    }
+
     /// <summary>A page, for reading; null if it is on disk, or its number is free.</summary>
     public MessagePage? FindInMemory(int number) => _pages[number];
 

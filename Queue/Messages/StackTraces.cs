@@ -17,6 +17,9 @@ internal sealed class StackTraces
     /// <summary>About how many bytes of memory the entries take. Replicated, because it decides whether another may be added.</summary>
     public long Bytes { get; private set; }
 
+    /// <summary>The entries by their hashes.</summary>
+    public IReadOnlyDictionary<ulong, Entry> All => _entries;
+
     /// <summary>Returns the entry for a text; null for an empty text, a collision of hashes, or a new text beyond <c>bytesMax</c>.</summary>
     public Entry? Intern(ReadOnlySpan<byte> sent, long bytesMax)
     {

@@ -1,9 +1,7 @@
-using Wetware.Queue.Storage;
-
 namespace Wetware.Queue.Sessions;
 
 /// <summary>A copy of the command sessions that any thread can read until it is released.</summary>
-internal sealed class FrozenSessions(SessionTable sessions, Arena replies)
+internal sealed class FrozenSessions(SessionTable sessions, ReplyStore.Frozen replies)
 {
     public readonly ulong NextId = sessions.NextId;
 

@@ -10,12 +10,13 @@ namespace Wetware.Queue.Sessions;
 /// the one that was idle longest ends. If there are too many bytes of replies, the account with the most reply bytes loses its longest-idle
 /// sessions. Commands of an ended session are rejected. Invariant: <c>_byUse</c> is ordered by last use.
 /// </summary>
-internal sealed class SessionTable
+/// <param name="replies">Where the replies are stored; null for memory.</param>
+internal sealed class SessionTable(ReplyStore? replies = null)
 {
     private const ulong CounterMask = (1UL << 24) - 1;
 
     private readonly Dictionary<ulong, CommandSession> _byId = [];
-    private readonly Arena _replies = new();
+    private readonly ReplyStore _replies = replies ?? new();
     private readonly PageOwner _owner = new();
     private readonly LinkedList<CommandSession> _byUse = [];
     private ulong _hashSum;
@@ -124,10 +125,10 @@ internal sealed class SessionTable
     }
 
     /// <summary>Returns a copy that any thread can read until <see cref="Release"/>. There can be one copy at a time.</summary>
-    public FrozenSessions Freeze()
+    public FrozenSessions Freeze(ColdStore.Frozen cold)
     {
         _owner.Freeze();
-        return new(this, _replies.Freeze());
+        return new(this, _replies.Freeze(cold));
     }
 
     /// <summary>Ends the use of the frozen copy.</summary>

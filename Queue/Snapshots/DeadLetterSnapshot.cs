@@ -1,10 +1,7 @@
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 using Wetware.Queue.Messages;
-using Records = System.Collections.Generic.IReadOnlyCollection<System.Collections.Generic.KeyValuePair<
-    ulong,
-    Wetware.Queue.Messages.DeadLetterRecord
->>;
+using Records = (int Count, System.Collections.Generic.IEnumerable<(ulong Offset, Wetware.Queue.Messages.DeadLetterRecord Record)> Items);
 
 namespace Wetware.Queue.Snapshots;
 
@@ -21,7 +18,8 @@ internal static class DeadLetterSnapshot
     private const int RecordBytesMin = 36;
 
     /// <summary>About how many bytes the records of a message take at most.</summary>
-    public static int Measure(LiveQueue queue, ulong offset) => Measure(queue.Letters.Find(offset)) + Measure(queue.Retries.Find(offset));
+    public static int Measure(DeadLetterLedger letters, LiveQueue queue, ulong offset) =>
+        Measure(letters.Find(queue, offset)) + Measure(letters.FindRetry(queue, offset));
 
     public static void Save(ref SnapshotWriter writer, int level, Records letters, Records retries)
     {
@@ -50,7 +48,7 @@ internal static class DeadLetterSnapshot
     {
         Dictionary<StackTraces.Entry, uint>? numbers = null;
         writer.UInt32((uint)records.Count);
-        foreach (var (offset, record) in records)
+        foreach (var (offset, record) in records.Items)
         {
             writer.UInt64(offset);
             writer.Bytes(record.Source);

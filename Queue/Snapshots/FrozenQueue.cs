@@ -14,8 +14,8 @@ internal sealed class FrozenQueue(LiveQueue queue)
 
     public readonly FrozenBacklog? Backlog = queue.Backlog is { } backlog ? new(backlog) : null;
 
-    public readonly RecordSet Letters = queue.Letters;
-    public readonly RecordSet Retries = queue.Retries;
+    public readonly RecordSet.Frozen Letters = queue.Letters.Freeze();
+    public readonly RecordSet.Frozen Retries = queue.Retries.Freeze();
 
     public readonly ulong NextOffset = queue.NextOffset;
 

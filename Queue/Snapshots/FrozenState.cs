@@ -18,7 +18,8 @@ namespace Wetware.Queue.Snapshots;
 /// <param name="HasLargeValues">Whether any key has a large value, which is stored among the payloads.</param>
 /// <param name="Leaves">The keys and their small values.</param>
 /// <param name="KeyParts">The leaves that an earlier snapshot has stored.</param>
-/// <param name="Cold">The pages of messages, leaves of keys and dedupe keys that were evicted to disk.</param>
+/// <param name="Stacks">The stack traces of failures, by their hashes.</param>
+/// <param name="Cold">The pages of messages and of failure records, leaves of keys and dedupe keys that were evicted to disk.</param>
 /// <param name="Payloads">The payloads of the messages, and the large values.</param>
 internal sealed record FrozenState(
     int Level,
@@ -34,6 +35,7 @@ internal sealed record FrozenState(
     bool HasLargeValues,
     FrozenLeaves Leaves,
     KeyParts KeyParts,
+    IReadOnlyDictionary<ulong, StackTraces.Entry> Stacks,
     ColdStore.Frozen Cold,
     FrozenPayloads Payloads
 )
@@ -63,6 +65,7 @@ internal sealed record FrozenState(
             state.Keys.Large.Count > 0,
             state.Keys.Leaves.Freeze(),
             state.KeyParts.Freeze(QueueSnapshot.Measure(state.Keys) + state.Payloads.BytesStored),
+            state.Letters.Stacks.All.ToDictionary(),
             state.Cold.Freeze(),
             state.Payloads.Freeze()
         );
@@ -94,6 +97,11 @@ internal sealed record FrozenState(
             yield return Messages[number] ?? loaded!;
         }
     }
+
+    /// <summary>Reads failure records, each with the offset of its message.</summary>
+    /// <exception cref="IOException">A page cannot be read from the disk.</exception>
+    public (int Count, IEnumerable<(ulong Offset, DeadLetterRecord Record)> Items) Read(RecordSet.Frozen records) =>
+        (records.Count, records.Read(Cold).Select(entry => (entry.Offset, DeadLetterRecord.Decode(entry.Value.Span, Stacks))));
 
     /// <summary>Ends the use of this copy.</summary>
     public void Release(QueueState state)

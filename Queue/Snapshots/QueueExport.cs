@@ -87,7 +87,7 @@ internal static class QueueExport
             slots.Add(next);
             if ((TransferStep)query.Step == TransferStep.Messages)
             {
-                letterBytes += DeadLetterSnapshot.Measure(queue, messages.OffsetOf(next));
+                letterBytes += DeadLetterSnapshot.Measure(state.Letters, queue, messages.OffsetOf(next));
             }
         }
 
@@ -102,18 +102,22 @@ internal static class QueueExport
 
         if (letterBytes > 0)
         {
-            DeadLetterSnapshot.Save(ref writer, state.Level, Among(queue.Letters), Among(queue.Retries));
+            DeadLetterSnapshot.Save(ref writer, state.Level, Among(state.Letters.Find), Among(state.Letters.FindRetry));
         }
 
         return next == 0 ? 0 : messages.OffsetOf(next);
 
-        KeyValuePair<ulong, DeadLetterRecord>[] Among(RecordSet all) =>
+        (int, IEnumerable<(ulong, DeadLetterRecord)>) Among(Func<LiveQueue, ulong, DeadLetterRecord?> find)
+        {
+            (ulong, DeadLetterRecord)[] records =
             [
                 .. from offset in slots.Select(messages.OffsetOf)
-                let record = all.Find(offset)
+                let record = find(queue, offset)
                 where record is not null
-                select KeyValuePair.Create(offset, record),
+                select (offset, record),
             ];
+            return (records.Length, records);
+        }
     }
 
     /// <summary>

@@ -187,7 +187,7 @@ internal static class QueueSnapshot
         index.Write(ref writer, queue.Number, queue.Live);
         if (state.Level >= FeatureLevel.DeadLetterRecords)
         {
-            DeadLetterSnapshot.Save(ref writer, state.Level, queue.Letters.Items, queue.Retries.Items);
+            DeadLetterSnapshot.Save(ref writer, state.Level, state.Read(queue.Letters), state.Read(queue.Retries));
         }
 
         if (queue.Backlog is { } backlog)

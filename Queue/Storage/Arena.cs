@@ -189,7 +189,7 @@ internal sealed class Arena
             _chunks.Add([]);
         }
 
-        _chunks[slab.Number] = GC.AllocateUninitializedArray<byte>(bytes);
+        _chunks[slab.Number] = LargeArrays.Allocate(bytes);
         slab.Free = NoBlock;
         BytesHeld += bytes;
         return slab;

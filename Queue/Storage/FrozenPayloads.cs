@@ -143,7 +143,7 @@ internal sealed class FrozenPayloads
         Invariant.Check(source is not null && start + bytes <= used);
         if (_window.Length < bytes)
         {
-            _window = new byte[System.Numerics.BitOperations.RoundUpToPowerOf2((uint)bytes)];
+            _window = LargeArrays.AllocateRounded(bytes);
         }
 
         try

@@ -89,7 +89,7 @@ internal sealed class PageCache<T>(int bufferBytes = 0)
     /// Returns a buffer with at least <c>bytes</c> bytes, and no smaller than the reused buffers. Its content is undefined.
     /// </summary>
     public byte[] Rent(int bytes) =>
-        bytes <= bufferBytes && TakeSpare() is { } spare ? spare : GC.AllocateUninitializedArray<byte>(Math.Max(bufferBytes, bytes));
+        bytes <= bufferBytes && TakeSpare() is { } spare ? spare : LargeArrays.Allocate(Math.Max(bufferBytes, bytes));
 
     /// <summary>Takes back a buffer that no frozen copy and no write uses. It keeps its content until the next <see cref="Rent"/>.</summary>
     /// <param name="buffer">The buffer.</param>

@@ -380,13 +380,13 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
         return sparsest;
     }
 
-    /// <summary>Called before compaction empties a chunk.</summary>
-    public void CountCopy(Chunk chunk)
+    /// <summary>Called when compaction or a move of a message copies bytes, whose originals the last snapshot may hold.</summary>
+    public void CountCopy(int bytes)
     {
         if (IsLarge)
         {
-            CopiedBytes += chunk.Live;
-            CopyBytesLeft -= chunk.Live;
+            CopiedBytes += bytes;
+            CopyBytesLeft -= bytes;
         }
     }
 
@@ -501,7 +501,10 @@ internal sealed class PayloadStore(PayloadOptions options) : IDisposable
     /// </summary>
     private byte[] TakeAlone(int length)
     {
-        (var record, _alone) = (_alone.Length < PayloadRecord.Bytes(length) ? new byte[PayloadRecord.Bytes(length)] : _alone, []);
+        (var record, _alone) = (
+            _alone.Length < PayloadRecord.Bytes(length) ? LargeArrays.AllocateZeroed(PayloadRecord.Bytes(length)) : _alone,
+            []
+        );
         return record;
     }
 

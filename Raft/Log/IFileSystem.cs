@@ -12,6 +12,9 @@ public interface IFileSystem
     /// <summary>The free bytes of the disk; <c>long.MaxValue</c> if they are not known.</summary>
     long FreeBytes => long.MaxValue;
 
+    /// <summary>The free inodes of the disk; <c>long.MaxValue</c> if they are not known, or not limited.</summary>
+    internal long FreeFiles => long.MaxValue;
+
     /// <summary>The names of all files, in any order.</summary>
     IReadOnlyList<string> List();
 
@@ -31,6 +34,9 @@ public interface IFileSystem
 
     /// <summary>Creates an empty file and reserves <paramref name="bytes"/> bytes. Replaces an existing file of that name.</summary>
     IFile Create(string name, long bytes);
+
+    /// <summary>Gives a file of another folder a second name in this one, without a copy. Returns false if that is not possible.</summary>
+    internal bool TryLink(string path, string name) => false;
 
     /// <summary>Renames a file atomically. Replaces an existing file of the new name.</summary>
     void Rename(string from, string to);

@@ -528,7 +528,14 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
             var isLast = i == 0;
             var number = link.Segment.Number;
             var buffer = isLast ? _newest : _loader.Take();
-            StartLoading(i - 1);
+
+            // Reading ahead holds a third segment, for which a small heap has no room.
+            var readsAhead = !HeapRoom.Process.IsTight;
+            if (readsAhead)
+            {
+                StartLoading(i - 1);
+            }
+
             var segment = buffer.AsSpan(0, BytesOf(link));
             replay.Segment = link.Segment;
             last = new SegmentScanner(segment, number, link.Segment.Salt, _options.SectorBytes, link.FirstSequence, isLast, replay)
@@ -549,6 +556,11 @@ internal sealed class LogOpener(IFileSystem files, LogOptions options)
             if (!isLast)
             {
                 _loader.Return(buffer);
+            }
+
+            if (!readsAhead)
+            {
+                StartLoading(i - 1);
             }
         }
 

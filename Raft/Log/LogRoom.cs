@@ -377,6 +377,7 @@ public sealed class LogRoom
             Demand = Demand,
             LogBytes = (long)ReserveBytes + (_maker.IsBusy ? _maker.Bytes : 0),
             HasMaps = !_parts.Segments.IsEmpty,
+            LacksFiles = _files.LacksFiles,
             WasShort = Space != LogSpace.Enough,
         };
         if (_sizes.KeepsReserve)
@@ -417,7 +418,7 @@ public sealed class LogRoom
             }
             else
             {
-                _files.Approach(_ballastBytes);
+                _files.Approach(_ballastBytes, _sizes.KeepsReserve ? _plan.ReserveFiles : 0);
             }
         }
         catch (IOException failure)

@@ -28,7 +28,7 @@ internal sealed class SegmentLoader(IFileSystem files)
     public byte[] Load(IFile file, ulong number, int bytes, out int zeroBytes)
     {
         zeroBytes = bytes;
-        var segment = new byte[bytes];
+        var segment = LargeArrays.AllocateZeroed(bytes);
         var piece = new byte[Math.Min(PieceBytes, bytes)];
         for (var at = 0; at < bytes; at += piece.Length)
         {
@@ -48,7 +48,7 @@ internal sealed class SegmentLoader(IFileSystem files)
     public void Start(IFile file, ulong number, int bytes, int segmentBytes)
     {
         Invariant.Check(_work is null);
-        var buffer = _idle.TryDequeue(out var idle) && idle.Length >= bytes ? idle : GC.AllocateUninitializedArray<byte>(segmentBytes);
+        var buffer = _idle.TryDequeue(out var idle) && idle.Length >= bytes ? idle : LargeArrays.Allocate(segmentBytes);
         _loading = buffer;
         _work = files.Start(() => Require(file.ReadAt(buffer.AsSpan(0, bytes), 0), bytes, number));
     }

@@ -96,7 +96,7 @@ internal static class SegmentRecords
     )
     {
         entry = default;
-        buffer ??= new byte[RecordHeader.Bytes + position.Length];
+        buffer ??= LargeArrays.Allocate(RecordHeader.Bytes + position.Length);
         var bytes = buffer.AsSpan(0, RecordHeader.Bytes + position.Length);
         try
         {

@@ -195,7 +195,7 @@ public sealed class SnapshotReader : IDisposable
         ObjectDisposedException.ThrowIf(_store is null, this);
         if (_partNumber != part.Number)
         {
-            _part = _part.Length < part.Bytes ? new byte[System.Numerics.BitOperations.RoundUpToPowerOf2((uint)part.Bytes)] : _part;
+            _part = _part.Length < part.Bytes ? LargeArrays.AllocateRounded(part.Bytes) : _part;
             _partNumber = 0;
             _store.Read(part, 0, _part.AsSpan(0, part.Bytes));
             _partNumber = part.Number;

@@ -121,7 +121,8 @@ public sealed class SnapshotWriter : IDisposable
     public bool TryRefer(IStoredBytes part)
     {
         Begin();
-        if (_store.Find(part) is not { } found)
+        using var adopted = _store.TryAdopt(part);
+        if (_store.Find(adopted ?? part) is not { } found)
         {
             return false;
         }

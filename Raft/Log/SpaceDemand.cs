@@ -30,6 +30,9 @@ internal readonly record struct SpaceDemand
     /// <summary>The space that the live data of all groups takes. Data outside parts is in a snapshot, the next one, and a log as long.</summary>
     public long DataBytes { get; private init; }
 
+    /// <summary>The size of one group's state.</summary>
+    public long StateBytes => SnapshotBytes + SharedBytes;
+
     public int Groups { get; init; }
 
     public SpaceDemand Plus(in SpaceDemand group) =>

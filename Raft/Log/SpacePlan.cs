@@ -31,6 +31,15 @@ internal readonly record struct SpacePlan(int SegmentBytes, long FreeBytes)
     /// <summary>Above a surplus of this many segments, no ballast is kept: another program will hardly take it between two looks.</summary>
     private const int BallastSegments = 64;
 
+    /// <summary>The inodes for segments, the file of a snapshot, and a few parts of its index.</summary>
+    private const int FilesMin = 8;
+
+    /// <summary>The most inodes that are kept. With them, a snapshot can write all that the default payload cache holds.</summary>
+    private const int FilesMax = 320;
+
+    /// <summary>The usual size of a part, each of which is a file.</summary>
+    private const int PartBytes = 1 << 20;
+
     public SpaceDemand Demand { get; init; }
 
     /// <summary>The unwritten bytes of the current segment and the next.</summary>
@@ -44,6 +53,9 @@ internal readonly record struct SpacePlan(int SegmentBytes, long FreeBytes)
 
     /// <summary>Whether unused files are being deleted, so that <see cref="FreeBytes"/> is about to rise.</summary>
     public bool IsDeleting { get; init; }
+
+    /// <summary>Whether the disk lacks some of the <see cref="ReserveFiles"/>.</summary>
+    public bool LacksFiles { get; init; }
 
     /// <summary>Whether the disk alarm was on before this plan.</summary>
     public bool WasShort { get; init; }
@@ -83,6 +95,12 @@ internal readonly record struct SpacePlan(int SegmentBytes, long FreeBytes)
         + DetachBytes
         - ReturningBytes;
 
+    /// <summary>The inodes that the same work needs.</summary>
+    public int ReserveFiles => (int)Math.Min(FilesMax, FilesMin + ((SnapshotBytes + StepBytes) / PartBytes));
+
+    /// <summary>112 MiB: the free space with which a new log takes data. That is its first segment and the next, beside the reserve.</summary>
+    public long NewLogBytes => SegmentBytes + (2L * CommandBytes) + (2 * SlackBytes);
+
     /// <summary>The room for new data; negative if a part of the reserve is missing.</summary>
     public long SurplusBytes => Math.Min(FreeBytes, long.MaxValue / 2) - ReserveBytes;
 
@@ -94,7 +112,7 @@ internal readonly record struct SpacePlan(int SegmentBytes, long FreeBytes)
     public long LackingBytes => Math.Max(0, SlackBytes - SurplusBytes);
 
     /// <summary>Whether the disk alarm is on. It ends at a higher mark than it begins.</summary>
-    public bool IsShort => WasShort ? LackingBytes > 0 : SurplusBytes < (IsDeleting ? -StepBytes : 0);
+    public bool IsShort => LacksFiles || (WasShort ? LackingBytes > 0 : SurplusBytes < (IsDeleting ? -StepBytes : 0));
 
     /// <summary>Whether any more data would endanger the next snapshot, or leave less than half a step of compaction.</summary>
     public bool IsCritical =>

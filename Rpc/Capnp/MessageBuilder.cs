@@ -188,7 +188,7 @@ public sealed class MessageBuilder : MessageArena
     /// <summary>The message in the stream format, in a new array.</summary>
     public byte[] ToArray()
     {
-        var frame = GC.AllocateUninitializedArray<byte>(checked((int)FrameBytes));
+        var frame = Core.LargeArrays.Allocate(checked((int)FrameBytes));
         WriteTable(frame);
         var offset = TableBytes;
         for (var i = 0; i < SegmentCount; i++)

@@ -74,9 +74,10 @@ public class StaticStateTests
             where CodeGraph.Instance.UsesOf(method).Any(ChangesProcess)
             select CodeGraph.Outermost(method.DeclaringType!).FullName;
 
-        // The worker of the cluster simulator has a process of its own.
+        // The worker of the cluster simulator has a process of its own. LargeArrays collects only after an allocation has failed.
         Assert.Equal(
             [
+                "Wetware.Core.LargeArrays",
                 "Wetware.Host.Platform.Loops.Heap",
                 "Wetware.Testing.Deterministic.Runs.Isolation",
                 "Wetware.Testing.Deterministic.Runs.Worker",

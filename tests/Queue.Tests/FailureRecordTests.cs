@@ -1,4 +1,5 @@
 using System.Text;
+using Wetware.Fuzz.Raft;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
@@ -116,6 +117,50 @@ public class FailureRecordTests
     private static QueueOperation Enqueue(QueueId queue) => QueueOperation.Enqueue(queue, new byte[1]);
 
     private QueueOperation Mark() => QueueOperation.MarkDead(_failed, new("jobs", 7, 3, "gave up", default));
+
+    [Theory]
+    [InlineData(1u)]
+    [InlineData(2u)]
+    public void The_records_of_failures_leave_memory(uint attempts)
+    {
+        const int Failures = 10_000;
+        var error = new string('e', QueueLimits.ErrorBytesMax);
+        _replica = new(new(new PayloadOptions(0, static () => new MemoryPayloadFiles()) { ChunkBytes = 64 << 10 }));
+        Open(attempts);
+        for (var failed = 0; failed < Failures; failed += 500)
+        {
+            Publish(500);
+            var nacks = _replica.Lease(_jobs, 500).Select(one => QueueOperation.Nack(_jobs, one.Token, 9_000) with { Error = error });
+            _replica.Do(QueueCommand.Transact([.. nacks]));
+        }
+
+        Assert.Equal((ulong)Failures, Info("jobs").DeadLetterCount + Info("jobs").RetryCount);
+        Assert.InRange(_replica.Machine.BytesHeld, 0, Failures * error.Length / 2);
+        var retries = _replica.Ask(QueueQuery.ScanOf(ScanIndex.Retries, _jobs, 0, 1));
+        Assert.Equal(error, attempts == 1 ? Page(0).Entries[0].DeadLetter!.Error : retries.Entries[0].Retry!.Error);
+    }
+
+    [Theory]
+    [InlineData(FeatureLevel.UnrecordedFailures - 1, 0UL, 1UL)]
+    [InlineData(FeatureLevel.UnrecordedFailures, 1UL, 0UL)]
+    public void A_failure_without_a_record_stays_in_its_queue_from_its_level_on(int level, ulong stayed, ulong moved)
+    {
+        Open(attempts: 1, level);
+        Publish(1);
+        var nack = QueueOperation.Nack(_jobs, _replica.Lease(_jobs)[0].Token) with { Error = "declined" };
+        using var reader = new Capnp.MessageReader();
+        reader.Open(Replica.Encode(QueueCommand.Transact(nack)));
+        using var builder = new Capnp.MessageBuilder();
+        var command = builder.InitRoot<Protocol.Queues.Generated.Command.Builder>();
+        command.Raw.CopyFrom(reader.GetRoot<Protocol.Queues.Generated.Command.Reader>().Raw);
+        var operation = command.Transact[0];
+        operation.IsUnrecorded = true;
+
+        Assert.Equal(QueueStatus.Ok, _replica.Apply(builder.ToArray()).Status);
+
+        _replica.Reincarnate();
+        Assert.Equal((stayed, moved), (_replica.Stats(_jobs).Dead, Info("failed").Received));
+    }
 
     private void Open(uint attempts, int level = FeatureLevel.FailureRecords)
     {

@@ -306,7 +306,14 @@ public sealed class MessageQueue : IMessageQueue
     /// waiting.
     /// </summary>
     internal IAsyncEnumerable<ScannedMessage> FollowUntilOutageAsync(QueuePosition start, CancellationToken cancellationToken) =>
-        FollowInAsync(binding: null, start, onSkipped: null, failsInOutages: true, cancellationToken);
+        FollowUntilOutageAsync(start, onPage: null, cancellationToken);
+
+    /// <summary>The same, for a caller that accounts for memory: <c>onPage</c> sees each page before its messages are returned.</summary>
+    internal IAsyncEnumerable<ScannedMessage> FollowUntilOutageAsync(
+        QueuePosition start,
+        Action<QueueAnswer>? onPage,
+        CancellationToken cancellationToken
+    ) => FollowInAsync(binding: null, start, onSkipped: null, onPage, failsInOutages: true, cancellationToken);
 
     /// <summary>
     /// Follows the queue until the cluster is restored or recovered, which invalidates the binding. A null binding means the current one.
@@ -316,7 +323,7 @@ public sealed class MessageQueue : IMessageQueue
         QueuePosition start,
         Action<SkippedMessages>? onSkipped,
         CancellationToken cancellationToken
-    ) => FollowInAsync(binding, start, onSkipped, failsInOutages: false, cancellationToken);
+    ) => FollowInAsync(binding, start, onSkipped, onPage: null, failsInOutages: false, cancellationToken);
 
     internal OutageWait NewOutageWait() => new($"the reader of queue '{Name}'", Binding.Commands.Session.Owner);
 
@@ -324,6 +331,7 @@ public sealed class MessageQueue : IMessageQueue
         QueueBinding? binding,
         QueuePosition start,
         Action<SkippedMessages>? onSkipped,
+        Action<QueueAnswer>? onPage,
         bool failsInOutages,
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
@@ -349,6 +357,7 @@ public sealed class MessageQueue : IMessageQueue
             }
 
             recoveries = RequireResumable(answer.Recovery, from, recoveries);
+            onPage?.Invoke(answer);
             foreach (var message in answer.Entries)
             {
                 SkipTo(message.Offset);

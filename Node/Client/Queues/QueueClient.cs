@@ -107,7 +107,7 @@ public sealed class QueueClient : IQueueClient
     /// <param name="name">Its name.</param>
     /// <param name="partitions">1 to <see cref="PartitionedQueue.PartitionsMax"/>. A single partition is an ordinary queue.</param>
     /// <param name="options">The options of each partition.</param>
-    /// <param name="cancellationToken">Cancels the call. Repeat the call to create the partitions that are still missing.</param>
+    /// <param name="cancellationToken">Cancels the call. Repeat the call to create the partitions that are still missing. A refused call deletes the unused partitions instead.</param>
     /// <inheritdoc cref="OpenAsync(string, QueueOptions, CancellationToken)" path="/exception"/>
     public async Task<PartitionedQueue> OpenPartitionedAsync(
         string name,
@@ -131,8 +131,7 @@ public sealed class QueueClient : IQueueClient
             return whole;
         }
 
-        var queues = await OpenAllButLastAsync(name, names, options, cancellationToken).ConfigureAwait(false);
-        queues.Add(await FindOrCreateAsync(names[^1], options, known: null, cancellationToken).ConfigureAwait(false));
+        var queues = await OpenPartitionsAsync(name, names, names.Length, options, cancellationToken).ConfigureAwait(false);
         return new PartitionedQueue(new KeyClient(Commands), name, queues);
     }
 
@@ -317,31 +316,45 @@ public sealed class QueueClient : IQueueClient
 
     IQueueTransaction IQueueClient.Transaction() => Transaction();
 
-    /// <summary>Opens all partitions of a queue except the last one, whose creation completes the queue.</summary>
-    internal async Task<List<MessageQueue>> OpenAllButLastAsync(
+    /// <summary>Opens the first partitions of a queue. Only the creation of the last one completes the queue.</summary>
+    internal async Task<List<MessageQueue>> OpenPartitionsAsync(
         string name,
         string[] partitions,
+        int wanted,
         QueueOptions options,
         CancellationToken stop
     )
     {
         var queues = new List<MessageQueue>();
-        while (true)
+        try
         {
-            // Checked again after the first partition, in case another client creates the queue at the same time. If the numbers of
-            // partitions differ, the older queue wins.
-            var count = queues.Count < 2 ? await CountPartitionsAsync(name, stop).ConfigureAwait(false) : 0;
+            await RequireCountAsync().ConfigureAwait(false);
+            while (queues.Count < wanted)
+            {
+                queues.Add(await FindOrCreateAsync(partitions[queues.Count], options, known: null, stop).ConfigureAwait(false));
+
+                // Another client may create the queue at the same time. If the numbers of partitions differ, the older queue wins.
+                if (queues.Count == 1 && partitions.Length > 1)
+                {
+                    await RequireCountAsync().ConfigureAwait(false);
+                }
+            }
+
+            return queues;
+        }
+        catch (WetwareException failure) when (PartitionRollback.IsRefusal(failure))
+        {
+            await PartitionRollback.RunAsync(Commands.Current, queues, partitions[^1], stop).ConfigureAwait(false);
+            throw;
+        }
+
+        async Task RequireCountAsync()
+        {
+            var count = await CountPartitionsAsync(name, stop).ConfigureAwait(false);
             if (count > 0 && count != partitions.Length)
             {
                 throw new WetwareException(FailureReason.Conflict, $"queue '{name}' exists with another number of partitions: {count}");
             }
-
-            if (queues.Count == partitions.Length - 1)
-            {
-                return queues;
-            }
-
-            queues.Add(await FindOrCreateAsync(partitions[queues.Count], options, known: null, stop).ConfigureAwait(false));
         }
     }
 

@@ -80,6 +80,7 @@ public static class Restorer
         {
             using var all = SnapshotFile.Open(source.CanSeek ? backup : Spool(source, folder.FullPath));
             all.Verify();
+            OfflineRoom.Require(folder, all.Groups.Sum(static group => group.Reference.Bytes), "the restore");
             var blobs = new RestoredBlobs(folder.FullPath, options.BlobBytesMax);
             if (all.Attachment is { } archive)
             {

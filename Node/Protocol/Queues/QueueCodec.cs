@@ -516,7 +516,7 @@ public static class QueueCodec
         for (var i = 0; i < messages.Length; i++)
         {
             var message = Borrow(list[i]);
-            messages[i] = message with { Payload = message.Payload.ToArray(), Headers = message.Headers.ToArray() };
+            messages[i] = message with { Payload = LargeArrays.Copy(message.Payload.Span), Headers = message.Headers.ToArray() };
         }
 
         return messages;
@@ -542,7 +542,7 @@ public static class QueueCodec
                 wire.Offset,
                 (MessageState)wire.State,
                 wire.Attempts,
-                wire.Payload.ToArray(),
+                LargeArrays.Copy(wire.Payload.Span),
                 wire.Headers.ToArray(),
                 wire.Priority
             )
@@ -562,7 +562,7 @@ public static class QueueCodec
         for (var i = 0; i < keys.Length; i++)
         {
             var wire = list[i];
-            keys[i] = new KeyValue(wire.Key.ToArray(), wire.Value.ToArray(), wire.Revision, wire.Expires, wire.IsDeleted)
+            keys[i] = new KeyValue(wire.Key.ToArray(), LargeArrays.Copy(wire.Value.Span), wire.Revision, wire.Expires, wire.IsDeleted)
             {
                 IsOverdue = wire.IsOverdue,
                 PostponedSeconds = wire.PostponedSeconds,

@@ -179,7 +179,7 @@ public static class QueueLimits
     public const int RedriveCountMax = 1024;
 
     /// <summary>
-    /// The maximum length of a dead letter's error text in UTF-8 bytes, because the text is kept in memory. Longer texts are truncated.
+    /// The maximum length of a dead letter's error text in UTF-8 bytes, because each snapshot writes it again. Longer texts are truncated.
     /// </summary>
     public const int ErrorBytesMax = 512;
 

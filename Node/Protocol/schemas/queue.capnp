@@ -536,6 +536,10 @@ struct Operation {
 
   cancels @50 :Bool;
   # Of a `drop`, from cluster level 10 on: the offset is that of a message that was never leased. If it was, the status is `notDead`.
+
+  isUnrecorded @51 :Bool;
+  # Of a `nack` or a `markDead`, from cluster level 10 on: the failure gets no record, and a message that dies stays in its queue. The
+  # client's node sets it when a disk is full.
 }
 
 enum Status {

@@ -78,7 +78,7 @@ internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, ILogg
                 context,
                 context.GetEndpoint()?.Metadata.OfType<RouteKind>().FirstOrDefault() ?? RouteKind.Data
             );
-            using var call = await LogInAsync(context, served.Node, token);
+            using var call = await LogInAsync(context, served.Node, token, gate.MemoryOf(run));
             using var stop = CancellationTokenSource.CreateLinkedTokenSource(
                 context.RequestAborted,
                 call.RightsChanged,
@@ -128,15 +128,15 @@ internal sealed class HttpApi(IEndpointRouteBuilder routes, HttpGate gate, ILogg
         return context.Response.WriteAsJsonAsync(new { error }, JsonSerializerOptions.Web, context.RequestAborted);
     }
 
-    private static async Task<HttpCall> LogInAsync(HttpContext context, WetwareRuntime node, LoginToken? token)
+    private static async Task<HttpCall> LogInAsync(HttpContext context, WetwareRuntime node, LoginToken? token, HttpMemory memory)
     {
         if (token is null)
         {
-            return new HttpCall(context, node, null, null, TimeSpan.MaxValue);
+            return new HttpCall(context, node, null, null, TimeSpan.MaxValue) { Memory = memory };
         }
 
         var (held, rights) = await HttpGate.LogInAsync(node.LogInAsync(token.Account, token.Certificate));
-        return new HttpCall(context, node, held, rights, token.End - DateTimeOffset.UtcNow);
+        return new HttpCall(context, node, held, rights, token.End - DateTimeOffset.UtcNow) { Memory = memory };
     }
 
     private static async Task<T> WithinAsync<T>(TimeSpan timeout, Func<CancellationToken, Task<T>> ask, CancellationToken stop)

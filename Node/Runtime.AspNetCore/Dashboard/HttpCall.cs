@@ -37,6 +37,12 @@ internal sealed class HttpCall(HttpContext context, WetwareRuntime node, HeldSes
     /// <summary>Canceled when the caller's rights change.</summary>
     public CancellationToken RightsChanged => rights?.Changed ?? CancellationToken.None;
 
+    public required Requests.HttpMemory Memory { private get; init; }
+
+    /// <summary>Waits until this request may read pages of messages or values.</summary>
+    public ValueTask<Requests.HttpMemory.Turn> TakeTurnAsync(CancellationToken stop) =>
+        Memory.TakeTurnAsync(Account, Protocol.Queues.QueueLimits.PayloadBytesMax, stop);
+
     /// <summary>
     /// Whether the dashboard should offer an action to the caller. The session checks the right again when the action is called.
     /// </summary>

@@ -30,6 +30,7 @@ internal sealed record MessageRows(IReadOnlyList<object> Items, long Skip, long 
     {
         var skip = call.Value("skip", Core.Text.NumberText.Whole<uint>, "0");
         var size = Math.Clamp(call.Value("limit", Core.Text.NumberText.Whole<int>, $"{RowsMax}"), 1, RowsMax);
+        using var turn = await call.TakeTurnAsync(stop);
         try
         {
             switch (call.Text("state", ""))
@@ -84,6 +85,7 @@ internal sealed record MessageRows(IReadOnlyList<object> Items, long Skip, long 
             headers = headers
                 ?.Take(HeadersMax)
                 .Select(static one => ExceptionText.Shorten($"{one.Key}: {one.Value}", HttpLimits.PreviewBytesMax))
+                .ToArray()
                 ?? [],
         };
     }

@@ -31,6 +31,7 @@ internal static class QueueActions
     {
         var offset = call.Value("offset", Core.Text.NumberText.Whole<ulong>);
         var queue = await call.Session.Queues.FindAsync(call.Text("name"), stop);
+        using var turn = await call.TakeTurnAsync(stop);
         await PendingRetries.EndAsync(queue, [offset], givesUp, stop);
         return $"the retry of message {offset} of '{queue.Name}' {done}";
     }
@@ -38,6 +39,7 @@ internal static class QueueActions
     private static async Task<string> RetryAsync(HttpCall call, CancellationToken stop)
     {
         var queue = await call.Session.Queues.FindAsync(call.Text("name"), stop);
+        using var turn = await call.TakeTurnAsync(stop);
         var chosen = await FindChosenAsync(call, queue, stop);
         var redrive = new Redrive(queue.Binding);
         foreach (var letter in chosen ?? [])
@@ -54,6 +56,7 @@ internal static class QueueActions
     private static async Task<string> DropAsync(HttpCall call, CancellationToken stop)
     {
         var queue = await call.Session.Queues.FindAsync(call.Text("name"), stop);
+        using var turn = await call.TakeTurnAsync(stop);
         var chosen = await FindChosenAsync(call, queue, stop);
         if ((chosen is null) != call.Value("all", Core.Text.BooleanText.Parse, "false"))
         {
@@ -84,9 +87,7 @@ internal static class QueueActions
             }
 
             var letters = await FailurePages.FindAsync(queue, await call.Session.Queues.DescribeAsync(holder, stop), offset, stop);
-            (found ??= []).AddRange(
-                letters.Select(static one => one with { Message = one.Message with { Payload = default, Headers = default } })
-            );
+            (found ??= []).AddRange(letters.Select(static one => one.WithoutContent()));
         }
 
         return found;

@@ -49,6 +49,7 @@ internal static class QueueRoutes
         });
         api.View("/api/keys", async (call, stop) =>
         {
+            using var turn = await call.TakeTurnAsync(stop);
             var keys = call.Session.Keys.ListAsync(call.Text("prefix", ""), stop);
             return await FirstAsync(keys, Describe, static entry => entry.Value.Length);
         });

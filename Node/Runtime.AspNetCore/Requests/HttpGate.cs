@@ -26,6 +26,7 @@ internal sealed class HttpGate(WetwareEndpointOptions options, Func<ServedNode?>
     // cluster and its rights are still checked on each request.
     private readonly LruCache<string, LoginToken> _verified = new(HttpLimits.TokenCharsMax);
     private readonly Lock _lock = new();
+    private HttpMemory? _memory;
 
     public static bool IsCrawl(HttpRequest request) =>
         request.Headers.ContainsKey(CrawlMark.Header)
@@ -55,6 +56,17 @@ internal sealed class HttpGate(WetwareEndpointOptions options, Func<ServedNode?>
         {
             body.MaxRequestBodySize = bodyBytesMax;
         }
+    }
+
+    /// <summary>The memory of all requests. The first one creates it, because the node need not run yet when the routes are mapped.</summary>
+    public HttpMemory MemoryOf(NodeRun run)
+    {
+        if (Volatile.Read(ref _memory) is null)
+        {
+            Interlocked.CompareExchange(ref _memory, new(run.Options.Budget), null);
+        }
+
+        return _memory!;
     }
 
     /// <summary>Authenticates a request. Returns the node that serves it, and its token, which is null for an anonymous request.</summary>

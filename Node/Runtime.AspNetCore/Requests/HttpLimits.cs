@@ -55,8 +55,14 @@ internal static class HttpLimits
     /// </summary>
     public const int JsonTokensMax = 256 << 10;
 
-    /// <summary>The maximum total bytes of all bodies that the API is receiving or sending. Further requests get status 429.</summary>
+    /// <summary>
+    /// The maximum total bytes of all bodies that the API is receiving or sending, at a usual memory budget. The limit follows
+    /// the budget. Further requests get status 429.
+    /// </summary>
     public const int BodiesBytesMax = 64 << 20;
+
+    /// <summary>A body or a page of up to this many bytes costs about as much as its connection, so it waits for no other.</summary>
+    public const int SmallBytesMax = 16 << 10;
 
     /// <summary>
     /// The maximum total length in characters of the cached tokens whose signatures were already verified. Beyond it, the least recently

@@ -28,6 +28,9 @@ internal static class ConsensusStore
     /// <summary>The suffix of a recovered log's folder until it replaces the old one.</summary>
     public const string Recovered = ".recovered";
 
+    /// <inheritdoc cref="SpacePlan.NewLogBytes"/>
+    public static long NewLogBytes => new SpacePlan(LogLimits.SegmentBytesDefault, FreeBytes: 0).NewLogBytes;
+
     /// <summary>
     /// Renames a recovered log to <paramref name="folder"/> if the old log is gone. A crash may have interrupted the recovery between these
     /// two steps.
@@ -55,12 +58,20 @@ internal static class ConsensusStore
     public static WriteAheadLog Open(string folder, in PeerId peer, string ns, ILogger logger, bool allowsMissingTail = false)
     {
         var told = Stopwatch.GetTimestamp();
+        var lack = "";
         try
         {
             FinishRecovery(folder);
+            var files = new DiskFileSystem(folder);
+            if (files.FreeBytes is var free && free < NewLogBytes && !File.Exists(Path.Combine(folder, FileNames.Identity)))
+            {
+                lack = $"; a new node needs {NewLogBytes >> 20} MiB of free space before its data, and the disk has {free >> 20} MiB";
+                Log.VolumeTooSmall(logger, NewLogBytes >> 20, free >> 20);
+            }
+
             var incarnation = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
             return WriteAheadLog.Open(
-                new DiskFileSystem(folder),
+                files,
                 new LogOptions
                 {
                     Identity = new LogIdentity(ClusterOf(ns), MemberInfo.NodeOf(peer, 0), incarnation),
@@ -88,12 +99,35 @@ internal static class ConsensusStore
         }
         catch (LogException failure)
         {
-            throw new StorageException($"log {folder}: {failure.Message}", failure);
+            throw new StorageException($"log {folder}: {failure.Message}{lack}", failure);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             throw new StorageException($"log {folder}: {StorageFault.Explain(failure)}", failure);
         }
+    }
+
+    /// <summary>
+    /// Says what a new log would have to copy of a log's parts, if it is the successor: all of them on a disk without hard links, and
+    /// otherwise those in the log's own segments.
+    /// </summary>
+    public static long UnsharableBytes(WriteAheadLog log, long sharedBytes) =>
+        log.Snapshots.Parts.CanShare()
+            ? Math.Min(sharedBytes, log.Snapshots.Parts.Files.Segments.PartsOf(areRetained: false).Sum(static part => (long)part.Bytes))
+            : sharedBytes;
+
+    /// <summary>Opens a new log whose snapshots take the files of an old one on the same disk. The old log keeps its content.</summary>
+    public static WriteAheadLog OpenSuccessor(WriteAheadLog old, string folder, in PeerId peer, string ns, ILogger logger)
+    {
+        // This comes first, because it needs the room that the new log's segment then takes.
+        if (old.Snapshots.Parts.CanShare())
+        {
+            old.Snapshots.Parts.DetachRetained();
+        }
+
+        var log = Open(folder, peer, ns, logger);
+        log.Snapshots.Parts.Predecessor = old.Snapshots.Parts;
+        return log;
     }
 
     /// <summary>Like <see cref="Open"/>, but also corrects each entry in which a single bit has flipped.</summary>

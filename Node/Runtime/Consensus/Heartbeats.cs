@@ -44,6 +44,9 @@ internal sealed class Heartbeats(
     /// <summary>Whether the group has a memory alarm, or had a disk alarm at the last tick. Safe for concurrent use.</summary>
     public bool HasAlarm => _isShortOfRoom || Alarms != MemoryAlarms.None;
 
+    /// <summary>Whether the leader refused all commands that add data at the last tick. Safe for concurrent use.</summary>
+    public bool LacksRoom => _isShortOfRoom;
+
     /// <summary>
     /// The group's replicated time, in Unix milliseconds, at the moment when the Raft loop's clock was zero; null while this member does
     /// not know it.

@@ -99,6 +99,12 @@ internal static class Limits
     public const long LogBulkBytes = 128L << 10;
 
     /// <summary>
+    /// Once a state has grown by this many bytes, the disk's space is planned at the next tick. Copies for subscribers can fill a disk far
+    /// faster than the log grows.
+    /// </summary>
+    public const long UnplannedBytesMax = 4 << 20;
+
+    /// <summary>
     /// The size of the log in bytes at which a snapshot is due if the state is small. This is one segment, which a restart reads quickly.
     /// </summary>
     public const long LogBytesBeforeSnapshot = 64L << 20;

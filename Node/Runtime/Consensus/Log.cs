@@ -56,9 +56,16 @@ internal static partial class Log
     [LoggerMessage(
         74,
         LogLevel.Error,
-        "the disk is full: this node refuses commands and transfers its leadership until there is room again"
+        "the disk is full: this node refuses commands and transfers its leadership until there is room again; 'ww status' says how much it needs"
     )]
     public static partial void NoSpace(ILogger logger);
+
+    [LoggerMessage(
+        3140,
+        LogLevel.Error,
+        "the disk is too small: a new node needs {Needed} MiB of free space before its data, and it has {Free} MiB; it will refuse writes"
+    )]
+    public static partial void VolumeTooSmall(ILogger logger, long needed, long free);
 
     [LoggerMessage(75, LogLevel.Information, "the disk has room again: this node accepts commands")]
     public static partial void SpaceAgain(ILogger logger);

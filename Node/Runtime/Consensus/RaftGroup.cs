@@ -51,6 +51,7 @@ internal sealed class RaftGroup : IAppendOwner
     private readonly StatusBoard _board;
     private readonly Heartbeats _heartbeats;
     private readonly DiskReserve _reserve;
+    private readonly CopyLimiter _copies;
     private readonly DateKeeper? _dates;
     private readonly EntryMemory _memory;
     private readonly CommitNotices _notices;
@@ -96,7 +97,8 @@ internal sealed class RaftGroup : IAppendOwner
         _reads = new PendingReads(node, settings.ReadRetryMilliseconds, settings.ReadsFrom);
         _members = new Members(id, node, directory, settings.Members, logger) { IsPlaced = settings.IsPlaced };
         _reserve = new DiskReserve(node.Id, state, log, _members);
-        _arrived = new ProposalBatch(node, _pending, _reserve, _memory);
+        _copies = new CopyLimiter(node, state, log);
+        _arrived = new ProposalBatch(node, _pending, _reserve, _copies, _memory);
         _notices = new CommitNotices(id, links, _memory);
         _prefetch = new ApplyPrefetch(id, state, log);
         _transfer = new LeadershipTransfer(node, log, _members);
@@ -192,6 +194,9 @@ internal sealed class RaftGroup : IAppendOwner
     /// <inheritdoc cref="Heartbeats.HasAlarm"/>
     public bool HasAlarm => _heartbeats.HasAlarm;
 
+    /// <inheritdoc cref="Heartbeats.LacksRoom"/>
+    public bool LacksRoom => _heartbeats.LacksRoom;
+
     /// <inheritdoc cref="Heartbeats.TimeAtZero"/>
     public ulong? TimeAtZero => _heartbeats.TimeAtZero;
 
@@ -272,6 +277,7 @@ internal sealed class RaftGroup : IAppendOwner
         _node.ForgetSilentLeader();
         _election.Tick();
         _pending.Expire(now);
+        _copies.Tick();
         _appendsAllowed = Math.Clamp(AppendsInFlight + 1, Limits.AppendsInFlightUsual, Limits.AppendsInFlightMax);
         if (_log.Trouble == DiskFault.Stalled && _node.SoftState.Role == Role.Leader)
         {
@@ -316,12 +322,7 @@ internal sealed class RaftGroup : IAppendOwner
     public void Pump(ref long effort, long now, bool holdsApply)
     {
         _node.HoldsApply = holdsApply || _state.IsBacklogged || _prefetch.IsHolding;
-        if (!_arrived.IsEmpty && !IsPaused(now) && !(_notices.IsBusy && _arrived.CanWaitForCommit))
-        {
-            KeepDate(now);
-            _arrived.Propose(_heartbeats.Time(now), Refusal);
-        }
-
+        ProposeArrived(now);
         for (var isFirst = true; HasWork && (isFirst || effort > 0); isFirst = false)
         {
             var job = _idleJobs.TryPop(out var idle) ? idle : new AppendJob { Group = this };
@@ -344,6 +345,11 @@ internal sealed class RaftGroup : IAppendOwner
             {
                 Recycle(job);
             }
+        }
+
+        if (_arrived.IsHeld)
+        {
+            ProposeArrived(now);
         }
 
         _reads.Applied(_applied);
@@ -454,6 +460,15 @@ internal sealed class RaftGroup : IAppendOwner
     }
 
     private bool IsPaused(long now) => now < _pausedUntil;
+
+    private void ProposeArrived(long now)
+    {
+        if (!_arrived.IsEmpty && !IsPaused(now) && !(_notices.IsBusy && _arrived.CanWaitForCommit))
+        {
+            KeepDate(now);
+            _arrived.Propose(_heartbeats.Time(now), Refusal);
+        }
+    }
 
     /// <summary>On the leader: proposes a command that records the calendar date, if one is needed before the waiting commands.</summary>
     private void KeepDate(long now)

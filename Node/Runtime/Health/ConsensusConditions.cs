@@ -15,7 +15,8 @@ internal sealed class ConsensusConditions(
     RaftGroup first,
     RaftLinks links,
     LinkMonitor probes,
-    StateMemory memory
+    StateMemory memory,
+    Func<string?> findOldLog
 )
 {
     private volatile HealthCondition? _joining;
@@ -78,12 +79,23 @@ internal sealed class ConsensusConditions(
 
         var kind = fault == DiskFault.Full ? ConditionKind.DiskFull : ConditionKind.DiskStalled;
         var condition = Own(loop.IsBusy ? ConditionKind.ConsensusBlocked : kind, $"this node stores no commands: {loop.Describe(fault)}");
-        return fault == DiskFault.Full && loop.Disk.LackingBytes is > 0 and var bytes
-            ? condition with
-            {
-                Remedy = $"{condition.Remedy} (it needs {(bytes >> 20) + 1} MiB more)",
-            }
-            : condition;
+        return fault == DiskFault.Full ? condition with { Remedy = condition.Remedy + DescribeLack() } : condition;
+    }
+
+    private string DescribeLack()
+    {
+        var lack = loop.Disk.LackingBytes is > 0 and var bytes ? $" (it needs {(bytes >> 20) + 1} MiB more)" : "";
+        if (loop.Disk.LacksFiles)
+        {
+            lack += " (it has no free inodes; see 'df -i')";
+        }
+
+        if (findOldLog() is { } old)
+        {
+            lack += $"; the old log {old} takes room too, and the node does not need it";
+        }
+
+        return lack;
     }
 
     /// <summary>

@@ -71,6 +71,8 @@ internal sealed class GroupRouter : IGroupRouter
 
     public bool HasAlarm(GroupId group) => FindLocal(group)?.Group.HasAlarm == true;
 
+    public bool LacksRoom(GroupId group) => FindLocal(group)?.Group.LacksRoom == true;
+
     public PeerId LeaderOf(GroupId group) =>
         FindLocal(group)?.Group is { Topology: { IsLeader: false } status } replica && replica.Directory.Find(status.Leader) is { } leader
             ? leader.Peer

@@ -37,6 +37,9 @@ internal interface IGroupRouter
     /// <summary>Whether this node's replica of a group knows of a disk or memory alarm; false if it has no replica.</summary>
     bool HasAlarm(GroupId group) => false;
 
+    /// <summary>Whether the alarm is for a disk, or for memory that is full even for the cluster's own writes.</summary>
+    bool LacksRoom(GroupId group) => false;
+
     /// <summary>The node to which this one forwards the commands of a group; none if it leads the group, or does not know who does.</summary>
     PeerId LeaderOf(GroupId group) => PeerId.None;
 

@@ -29,8 +29,14 @@ internal sealed class AccountLimiter(AccountLimiter.Shared? shared = null)
     /// </summary>
     private const int BlocksMax = 24;
 
-    /// <summary>The node has enough permits for this many accounts to use all of theirs at once. Further calls wait.</summary>
+    /// <summary>A large node has enough permits for this many accounts to use all of theirs at once. Further calls wait.</summary>
     private const int BusyAccountsMax = 8;
+
+    /// <summary>A small node has one permit for lists for each so many bytes of its budget: a page and its copies take up to half.</summary>
+    private const int BudgetBytesPerList = 64 << 20;
+
+    /// <summary>The same for single answers.</summary>
+    private const int BudgetBytesPerItem = 4 << 20;
 
     /// <summary>The memory in bytes that is budgeted for one waiting call, including its cancellation when its connection closes.</summary>
     private const int WaitBytes = 4 << 10;
@@ -102,9 +108,11 @@ internal sealed class AccountLimiter(AccountLimiter.Shared? shared = null)
 
         public long WaitingMax { get; } = Math.Min(WaitingBytesMax, budget.WaitingQueries) / WaitBytes;
 
-        public FairSemaphore<AccountLimiter> Lists { get; } = new(BusyAccountsMax * ListsMax, ListsMax);
+        public FairSemaphore<AccountLimiter> Lists { get; } =
+            new(Math.Clamp(budget.Total / BudgetBytesPerList, ListsMax + 1, BusyAccountsMax * ListsMax), ListsMax);
 
-        public FairSemaphore<AccountLimiter> Items { get; } = new(BusyAccountsMax * ItemsMax, ItemsMax);
+        public FairSemaphore<AccountLimiter> Items { get; } =
+            new(Math.Clamp(budget.Total / BudgetBytesPerItem, 1, BusyAccountsMax * ItemsMax), ItemsMax);
 
         public FairSemaphore<AccountLimiter> Orders { get; } = new(long.MaxValue, ItemsMax);
 

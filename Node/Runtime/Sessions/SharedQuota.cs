@@ -17,6 +17,8 @@ internal sealed class SharedQuota(ExceededLimit limit, string units)
     /// <summary>What all accounts have taken.</summary>
     public long Total => Volatile.Read(ref _total);
 
+    public long Limit => limit.Value;
+
     /// <summary>Charges an account, unless that exceeds a limit.</summary>
     /// <param name="account">The account; none to be limited by the total only.</param>
     /// <param name="amount">In the units of the limit.</param>

@@ -81,9 +81,17 @@ internal static partial class Log
         244,
         LogLevel.Warning,
         "the other voters have all data, so this node replaces itself as a new member; its damaged log is now {Folder}: delete it when "
-            + "the node is ready, and 'ww group ls' says ok"
+            + "the node is ready, and 'ww group ls' says ok, or as soon as the disk is full"
     )]
     public static partial void LogSetAside(ILogger logger, string folder);
+
+    [LoggerMessage(
+        3141,
+        LogLevel.Warning,
+        "the other voters have all data, so this node replaces itself as a new member; that needs {Needed} MiB, and the disk has {Free} MiB, "
+            + "so the files of its damaged log are deleted; delete the empty folder {Folder} when the node is ready"
+    )]
+    public static partial void LogDiscarded(ILogger logger, long needed, long free, string folder);
 
     [LoggerMessage(3101, LogLevel.Warning, "the node restarts: {Reason}")]
     public static partial void Restarting(ILogger logger, string reason);

@@ -43,6 +43,9 @@ internal sealed class LogReplacement(
     private const int KeptMax = 3;
     private const int AskedMax = 16;
 
+    /// <summary>What a log with much data keeps free, in bytes: a segment for its parts, a step of compaction, and its commands.</summary>
+    private const long ReserveBytes = 9L * Raft.Log.LogLimits.SegmentBytesDefault / 4;
+
     /// <summary>
     /// The timeout for asking another node for the list of groups. It is long, because that node waits for members that do not answer,
     /// including this node.
@@ -106,10 +109,31 @@ internal sealed class LogReplacement(
             }
         }
 
-        Log.LogSetAside(logger, folder.SetLogAside(pool.Time.GetUtcNow()));
+        SetLogAside();
         var consensus = await start().ConfigureAwait(false);
         Invariant.Check(consensus.IsFresh);
         return consensus;
+    }
+
+    /// <summary>
+    /// Keeps the damaged log only if its replacement fits beside it. Otherwise the node could never catch up. The empty folder stays,
+    /// because it says that this node was a member, and counts towards <see cref="KeptMax"/>.
+    /// </summary>
+    private void SetLogAside()
+    {
+        var kept = new DirectoryInfo(folder.SetLogAside(pool.Time.GetUtcNow()));
+        Array.ForEach(kept.GetFiles(Raft.Log.Files.Ballast.Prefix + "*"), static file => file.Delete());
+        var files = kept.GetFiles();
+        var needed = files.Sum(static file => file.Length) + ReserveBytes;
+        if (folder.MeasureSpace() is var (free, _) && free < needed)
+        {
+            Log.LogDiscarded(logger, needed >> 20, free >> 20, kept.FullName);
+            Array.ForEach(files, static file => file.Delete());
+        }
+        else
+        {
+            Log.LogSetAside(logger, kept.FullName);
+        }
     }
 
     private async Task<bool> DoOthersWorkAsync(string damage, CancellationToken cancellationToken)

@@ -12,10 +12,14 @@ internal sealed class Ballast(IFileSystem files, int pieceBytes) : IFileSystem
     private const int ChangesMax = 16;
 
     private readonly Lock _gate = new();
+    private readonly SpareFiles _spares = new(files);
     private int _pieces;
 
     /// <summary>Whether the last placeholder is kept for a segment, without which the log could neither go on nor be opened.</summary>
     public bool KeepsLast { get; set; }
+
+    /// <inheritdoc cref="SpareFiles.IsShort"/>
+    public bool LacksFiles => _spares.IsShort;
 
     public string Name => files.Name;
 
@@ -32,11 +36,12 @@ internal sealed class Ballast(IFileSystem files, int pieceBytes) : IFileSystem
 
     private long Bytes => (long)_pieces * pieceBytes;
 
-    /// <summary>Creates or deletes some placeholders, to come within one of a total size.</summary>
-    public void Approach(long bytes)
+    /// <summary>Creates or deletes some placeholders, to come within one of a total size, and to keep a number of inodes.</summary>
+    public void Approach(long bytes, int inodes = 0)
     {
         lock (_gate)
         {
+            _spares.Approach(inodes, ChangesMax);
             var changes = 0;
             while (changes < ChangesMax && (Bytes >= bytes + pieceBytes ? TryRelease(kept: 0) : Bytes + pieceBytes <= bytes && TryAdd()))
             {
@@ -80,7 +85,7 @@ internal sealed class Ballast(IFileSystem files, int pieceBytes) : IFileSystem
             {
                 return new GrowingFile(this, files.Create(name, bytes));
             }
-            catch (DiskFullException) when (TryYield())
+            catch (DiskFullException) when (TryYieldInode() || TryYield())
             {
                 continue;
             }
@@ -100,6 +105,8 @@ internal sealed class Ballast(IFileSystem files, int pieceBytes) : IFileSystem
 
     public bool IsLinked(string name, IFile? file) => files.IsLinked(name, file);
 
+    bool IFileSystem.TryLink(string path, string name) => files.TryLink(path, name);
+
     public void Rename(string from, string to) => files.Rename(from, to);
 
     public void Delete(string name) => files.Delete(name);
@@ -112,13 +119,21 @@ internal sealed class Ballast(IFileSystem files, int pieceBytes) : IFileSystem
 
     private static string NameOf(int piece) => $"{Prefix}state-{piece}{FileNames.Temporary}";
 
+    private bool TryYieldInode()
+    {
+        lock (_gate)
+        {
+            return files.FreeFiles == 0 && _spares.TryRelease();
+        }
+    }
+
     private bool TryYield() => TryRelease(kept: KeepsLast ? 1 : 0);
 
     private bool TryAdd()
     {
         // The room of one placeholder stays free, or this would take back what a writer has just released.
         var free = files.FreeBytes;
-        if (free < 2L * pieceBytes)
+        if (free < 2L * pieceBytes || _spares.IsShort)
         {
             return false;
         }

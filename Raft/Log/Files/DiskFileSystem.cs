@@ -43,6 +43,8 @@ public sealed class DiskFileSystem : IFileSystem
         }
     }
 
+    long IFileSystem.FreeFiles => NativeDisk.CountFreeFiles(_folder) ?? long.MaxValue;
+
     /// <summary>Opens a file in any folder for reading.</summary>
     public static IFile OpenToRead(string path) =>
         new DiskFile(File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete), path);
@@ -94,6 +96,8 @@ public sealed class DiskFileSystem : IFileSystem
             throw DiskFile.Denied(PathOf(name), failure);
         }
     }
+
+    bool IFileSystem.TryLink(string path, string name) => NativeDisk.TryLink(path, PathOf(name));
 
     /// <inheritdoc/>
     public void Rename(string from, string to) => Change(from, path => DiskSync.Replace(path, PathOf(to)));

@@ -101,6 +101,31 @@ internal static partial class NativeDisk
         return false;
     }
 
+    /// <summary>The inodes that this process can still use on a folder's disk; null if the system does not count them.</summary>
+    public static long? CountFreeFiles(string folder)
+    {
+        // The words of struct statvfs on 64-bit Linux, and the places of f_files and f_favail.
+        const int Words = 16;
+        const int Total = 5;
+        const int Available = 7;
+        Span<long> status = stackalloc long[Words];
+        var isKnown = OperatingSystem.IsLinux() && Environment.Is64BitProcess && StatVfs(folder, status) == 0;
+        return isKnown && status[Total] > 0 && status[Available] >= 0 ? status[Available] : null;
+    }
+
+    /// <summary>Creates a hard link. Returns false if the file system has none, or the two paths are on different disks.</summary>
+    public static bool TryLink(string existing, string name) =>
+        OperatingSystem.IsWindows() ? CreateHardLink(name, existing, 0) != 0 : Link(existing, name) == 0;
+
+    [LibraryImport("libc", EntryPoint = "statvfs", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int StatVfs(string path, Span<long> status);
+
+    [LibraryImport("libc", EntryPoint = "link", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Link(string existing, string name);
+
+    [LibraryImport("kernel32", EntryPoint = "CreateHardLinkW", StringMarshalling = StringMarshalling.Utf16)]
+    private static partial int CreateHardLink(string name, string existing, nint attributes);
+
     [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
     private static partial int Control(int descriptor, int command, nint argument);
 

@@ -101,6 +101,10 @@ internal sealed class PartFiles(IFileSystem files)
         }
     }
 
+    /// <summary>Makes a part's own file that of a new part in another folder too. Returns false if that is not possible.</summary>
+    public bool TryShare(ulong part, IFileSystem other, ulong number) =>
+        Segments.Find(part).Segment == 0 && other.TryLink(Path.Combine(files.Name, FileNames.Part(part)), FileNames.Part(number));
+
     /// <summary>
     /// Copies a part whose bytes lie in a log segment to a file of its own. The caller must have a reference to the part, so that it is not
     /// deleted meanwhile.

@@ -61,6 +61,11 @@ public sealed class PartStore
 
     internal PartFiles Files { get; }
 
+    /// <summary>
+    /// The store of a log that this one replaces. A snapshot can refer to its parts, whose files then get a second name instead of a copy.
+    /// </summary>
+    internal PartStore? Predecessor { get; set; }
+
     /// <summary>Whether <see cref="Compact"/> still works in the background.</summary>
     internal bool IsCompacting => Volatile.Read(ref _isCompacting);
 
@@ -234,6 +239,50 @@ public sealed class PartStore
 
     /// <summary>Returns the reference for <c>bytes</c> if that object is a part of this store; otherwise null.</summary>
     internal PartReference? Find(IStoredBytes bytes) => bytes is Part part && part.Store == this ? part.Reference : null;
+
+    /// <summary>Makes an undamaged part of the <see cref="Predecessor"/> one of this store; null if it needs a copy.</summary>
+    internal IStoredBytes? TryAdopt(IStoredBytes bytes)
+    {
+        if (Predecessor?.Find(bytes) is not { } old || bytes.IsDamaged)
+        {
+            return null;
+        }
+
+        var reference = old with { Number = Interlocked.Increment(ref _last) };
+        if (!Predecessor.Files.TryShare(old.Number, _files, reference.Number))
+        {
+            return null;
+        }
+
+        lock (_gate)
+        {
+            _users.Add(reference.Number, 1);
+            _known.Add(reference.Number, reference);
+        }
+
+        return new Part(this, reference);
+    }
+
+    /// <summary>Whether the disk can give a file two names, which a successor needs in order to take parts without a copy.</summary>
+    internal bool CanShare()
+    {
+        const string Probe = "link" + FileNames.Temporary;
+        var isLinked = _files.TryLink(Path.Combine(_files.Name, FileNames.Identity), Probe);
+        _files.Delete(Probe);
+        return isLinked;
+    }
+
+    /// <summary>
+    /// Gives each undamaged part of a retained segment a file of its own, which a successor can take. Each segment is deleted before the
+    /// next is copied, so this needs the room of one.
+    /// </summary>
+    internal void DetachRetained()
+    {
+        foreach (var part in Files.Segments.PartsOf(areRetained: true))
+        {
+            _ = TryDetach(part);
+        }
+    }
 
     /// <summary>Opens another handle to a part. The caller must already have a reference to it.</summary>
     internal IStoredBytes Open(PartReference part)

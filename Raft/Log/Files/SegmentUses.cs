@@ -148,6 +148,15 @@ internal sealed class SegmentUses
         }
     }
 
+    /// <summary>The parts in retained segments or in those of the log, one segment after another.</summary>
+    public PartReference[] PartsOf(bool areRetained)
+    {
+        lock (_gate)
+        {
+            return [.. _uses.Values.Where(use => use.IsRetained == areRetained).SelectMany(static use => use.Parts)];
+        }
+    }
+
     /// <summary>Returns the parts of the retained segment with the most unused bytes, if a plan needs them and has room for the copy.</summary>
     public PartReference[] TakeWasteful(in SpacePlan plan)
     {

@@ -16,7 +16,7 @@ internal readonly struct AlignedBytes
 
     public AlignedBytes(int length)
     {
-        _bytes = GC.AllocateArray<byte>(length + Alignment, pinned: true);
+        _bytes = Core.LargeArrays.AllocateZeroed(length + Alignment, isPinned: true);
         _origin = (int)(-Marshal.UnsafeAddrOfPinnedArrayElement(_bytes, 0) & (Alignment - 1));
     }
 

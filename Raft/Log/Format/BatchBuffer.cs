@@ -7,12 +7,14 @@ namespace Wetware.Raft.Log.Format;
 /// <summary>
 /// Encodes batches (the records of one write and sync) in memory, exactly as the log's segment files will contain them. Usually there is
 /// one batch. There are several if records did not fit in the rest of a segment. The buffer grows to the largest flush and is reused, so
-/// that steady use does not allocate.
+/// that steady use does not allocate. In a small heap, a large buffer is not kept.
 /// </summary>
 internal sealed class BatchBuffer(int sectorBytes)
 {
+    private const int FirstSectors = 16;
+
     private readonly List<Batch> _batches = new(4);
-    private AlignedBytes _bytes = new(16 * sectorBytes);
+    private AlignedBytes _bytes = new(FirstSectors * sectorBytes);
 
     // Invariant: _start <= _end <= _bytes.Length. The records of the open batch are in [_start, _end).
     private int _start;
@@ -123,6 +125,10 @@ internal sealed class BatchBuffer(int sectorBytes)
         Invariant.Check(!IsOpen);
         _batches.Clear();
         _start = _end = _count = 0;
+        if (_bytes.Length > ByteArrays.TightBytesMax && HeapRoom.Process.IsTight)
+        {
+            _bytes = new(FirstSectors * sectorBytes);
+        }
     }
 
     private static void CopyHeaders(ReadOnlySpan<byte> records, Span<byte> copies)

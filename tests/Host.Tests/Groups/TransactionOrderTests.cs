@@ -66,6 +66,7 @@ public sealed class TransactionOrderTests
             new Outboxes(group, NullLogger.Instance),
             probes: null!,
             warnings: null!,
+            new FailureDetail(group),
             new QueueGate(names, names, rights, budget),
             idempotent: null!,
             budget.NewLimiter(),

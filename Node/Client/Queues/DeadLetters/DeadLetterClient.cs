@@ -197,7 +197,7 @@ public sealed class DeadLetterClient
         var search = await DeadLetterSearch.BeginAsync(_queue, stop).ConfigureAwait(false);
         await foreach (var page in search.PagesAsync(stop).ConfigureAwait(false))
         {
-            pages.Add([.. page.Where(letter => missing.Remove(letter.Message.Offset))]);
+            pages.Add([.. page.Where(letter => missing.Remove(letter.Message.Offset)).Select(static letter => letter.WithoutContent())]);
             if (missing.Count == 0)
             {
                 break;

@@ -11,6 +11,9 @@ namespace Wetware.Client;
 /// <param name="Source">The queue to which a retry moves it back; null if it has stayed in its original queue.</param>
 internal readonly record struct FoundLetter(ScannedMessage Message, QueueInfo Queue, ulong Offset, string? Source)
 {
+    /// <summary>The letter without its payload and headers, which would keep their whole page in memory.</summary>
+    public FoundLetter WithoutContent() => this with { Message = Message with { Payload = default, Headers = default } };
+
     /// <summary>Picks the dead letters of the queue <c>searched</c> from some messages of <c>holder</c>.</summary>
     public static List<FoundLetter> Among(IEnumerable<ScannedMessage> messages, QueueInfo holder, string searched)
     {

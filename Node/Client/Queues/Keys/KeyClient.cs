@@ -45,12 +45,23 @@ public sealed class KeyClient : IKeyClient
 
     private bool FailsInOutages { get; init; }
 
+    private Action<QueueAnswer>? OnPage { get; init; }
+
     private KeyCalls Calls => new(_commands, _group, _isStale);
 
     /// <summary>
     /// Returns a client for the keys of a placement group (a shard). Each group has its own keys and revisions. The default is group 1.
     /// </summary>
     public KeyClient In(GroupId group) => new(_commands, group, _isStale);
+
+    /// <summary>The same keys, for a caller that accounts for memory: a watch shows it each page before the page's changes.</summary>
+    internal KeyClient Observing(Action<QueueAnswer> onPage) =>
+        new(_commands, _group, _isStale)
+        {
+            Window = Window,
+            FailsInOutages = FailsInOutages,
+            OnPage = onPage,
+        };
 
     /// <summary>Returns a key with its value; null if it does not exist.</summary>
     /// <param name="key">1 to 1,024 bytes of UTF-8.</param>
@@ -260,6 +271,7 @@ public sealed class KeyClient : IKeyClient
                 {
                     // Watch from the revision after the first page, so that keys that change during the listing are reported as changes.
                     from = from == 0 ? page.Revision + 1 : from;
+                    OnPage?.Invoke(page);
                     foreach (var key in page.Keys)
                     {
                         yield return Change(key);
@@ -271,6 +283,7 @@ public sealed class KeyClient : IKeyClient
             }
 
             QueueFailures.ThrowUnlessOk(answer.Status, prefix);
+            OnPage?.Invoke(answer);
             foreach (var key in answer.Keys)
             {
                 yield return Change(key);

@@ -3744,6 +3744,12 @@ internal static class Operation
         /// <summary>Of a `drop`, from cluster level 10 on: the offset is that of a message that was never leased. If it was, the status is `notDead`.</summary>
         public bool Cancels => _raw.GetBool(258);
 
+        /// <summary>
+        /// Of a `nack` or a `markDead`, from cluster level 10 on: the failure gets no record, and a message that dies stays in its queue. The
+        /// client's node sets it when a disk is full.
+        /// </summary>
+        public bool IsUnrecorded => _raw.GetBool(259);
+
         /// <summary>The content, for logs and debuggers.</summary>
         public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
 
@@ -3769,6 +3775,7 @@ internal static class Operation
             print("checksum", this.Checksum);
             print("pendingRetry", this.PendingRetry);
             print("cancels", this.Cancels);
+            print("isUnrecorded", this.IsUnrecorded);
         }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
@@ -4084,6 +4091,16 @@ internal static class Operation
         {
             get => _raw.GetBool(258);
             set => _raw.SetBool(258, value);
+        }
+
+        /// <summary>
+        /// Of a `nack` or a `markDead`, from cluster level 10 on: the failure gets no record, and a message that dies stays in its queue. The
+        /// client's node sets it when a disk is full.
+        /// </summary>
+        public bool IsUnrecorded
+        {
+            get => _raw.GetBool(259);
+            set => _raw.SetBool(259, value);
         }
 
         /// <summary>A reader of the current content.</summary>

@@ -13,11 +13,21 @@ internal sealed record StoredMessage(
     IReadOnlyDictionary<string, string> Headers
 ) : Content
 {
+    /// <summary>Headers are held as they are stored, and as strings in UTF-16.</summary>
+    public const int HeaderCopies = 3;
+
     [Description("Where and why it has used all its attempts.")]
     public DeadLetterOrigin? DeadLetter { get; init; }
 
     [Description("Its last failed attempt, if it gets another one.")]
     public PendingRetry? Retry { get; init; }
+
+    /// <summary>About how much memory a message takes, with its headers as strings, and the texts of its failures.</summary>
+    public static int BytesOf(ScannedMessage message) =>
+        message.Payload.Length
+        + (HeaderCopies * message.Headers.Length)
+        + (message.DeadLetter is { } letter ? letter.Error.Length + letter.StackTrace.Length : 0)
+        + (message.Retry is { } retry ? retry.Error.Length + retry.StackTrace.Length : 0);
 
     public static StoredMessage Of(ScannedMessage message) =>
         new(message.Offset, message.State, message.Attempts, message.Priority, QueueFailures.Headers(message.Headers))

@@ -33,6 +33,9 @@ internal sealed class ApiCall(HttpContext context, Operation operation, ApiAccou
 
     public required ReadOnlyMemory<byte> Body { get; init; }
 
+    /// <summary>What the request holds for its response.</summary>
+    public required HeldMemory Held { get; init; }
+
     /// <summary>
     /// Canceled at the request's deadline. A client's disconnect does not cancel it, so that a write can still be recorded and a lease
     /// released.
@@ -61,6 +64,11 @@ internal sealed class ApiCall(HttpContext context, Operation operation, ApiAccou
         RequestHeaders.RequireUtf8(context.Request, Body.Span);
         return ApiJson.Read<T>(Body.Span);
     }
+
+    /// <summary>Returns a response with messages or values, which have about <c>contentBytes</c>.</summary>
+    /// <exception cref="WetwareException">There is no room for it.</exception>
+    public Reply Page<T>(T page, long contentBytes) =>
+        new(StatusCodes.Status200OK, Reply.JsonType, LargeJson.Serialize(page, contentBytes, Held));
 
     /// <summary>
     /// Returns a hash that identifies the request. It ignores what can differ between retries: the prefix under which the API is mapped,

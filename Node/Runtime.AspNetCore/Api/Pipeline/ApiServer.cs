@@ -7,6 +7,7 @@ using Wetware.Core;
 using Wetware.Host.Platform.Net;
 using Wetware.Host.Sessions;
 using Wetware.Host.Startup;
+using Wetware.Protocol.Queues;
 
 namespace Wetware.AspNetCore.Api.Pipeline;
 
@@ -21,7 +22,6 @@ internal sealed class ApiServer(HttpGate gate)
     // The cached accounts. Each is keyed by the Life object of its rights, so its entry goes away after the rights change. The anonymous
     // account is keyed by the current run of the node, which is replaced when the node restarts.
     private readonly ConditionalWeakTable<object, Lazy<ApiAccount>> _accounts = [];
-    private readonly SharedQuota _memory = new(ExceededLimit.Of(HttpLimits.BodiesBytesMax), "bytes of HTTP bodies in memory");
 
     // The quotas of concurrent requests, in the order of OperationTime.
     private readonly SharedQuota[] _places =
@@ -43,17 +43,23 @@ internal sealed class ApiServer(HttpGate gate)
             {
                 HttpGate.Begin(context, bodyBytesMax: null);
                 using var deadline = CancellationTokenSource.CreateLinkedTokenSource(account.Ended);
-                using var body = new RequestBody(_memory, payer);
+                var memory = gate.MemoryOf(run);
+                using var body = new RequestBody(memory.Bodies, payer);
+
+                // Streams can last for long. Under an account, they leave a quarter of the quota to other anonymous requests.
+                var holder = operation.Time == OperationTime.Streaming && token is null ? IdempotencyKeys.Anonymous : payer;
+                using var held = new HeldMemory(memory.Bodies, holder);
                 deadline.CancelAfter(HttpLimits.TransferTimeout);
                 await body.ReadAsync(context.Request, operation.BodyLimit, deadline.Token);
                 var call = new ApiCall(context, operation, account)
                 {
                     Body = body.Bytes,
+                    Held = held,
                     Stop = deadline.Token,
                     Draining = served.Ended,
                 };
-                var reply = await AnswerAsync(call, token, deadline);
-                await SendAsync(call, payer, reply);
+                var reply = await AnswerAsync(call, token, memory, deadline);
+                await SendAsync(call, reply);
             }
             finally
             {
@@ -103,7 +109,7 @@ internal sealed class ApiServer(HttpGate gate)
         return _accounts.GetValue(token is null ? run : rights.Life, _ => new(() => new ApiAccount(run, rights))).Value;
     }
 
-    private static async ValueTask<Reply> AnswerAsync(ApiCall call, LoginToken? token, CancellationTokenSource deadline)
+    private static async ValueTask<Reply> AnswerAsync(ApiCall call, LoginToken? token, HttpMemory memory, CancellationTokenSource deadline)
     {
         PathNames.CheckQuery(call.Context.Request);
         RefuseUnknown(call);
@@ -114,6 +120,8 @@ internal sealed class ApiServer(HttpGate gate)
                 )
                 : HttpLimits.ActionTimeout + (call.Get(Parameter.Wait) ?? default);
         deadline.CancelAfter(timeout);
+        var bytes = call.Operation.ReadsMessages ? QueueLimits.PayloadBytesMax : call.Body.Length;
+        using var turn = await memory.TakeTurnAsync(token?.Account ?? PeerId.None, bytes, call.Stop);
         try
         {
             return await call.RunAsync();
@@ -160,7 +168,7 @@ internal sealed class ApiServer(HttpGate gate)
         }
     }
 
-    private async ValueTask SendAsync(ApiCall call, PeerId payer, Reply reply)
+    private static async ValueTask SendAsync(ApiCall call, Reply reply)
     {
         var context = call.Context;
         if (context.Response.HasStarted)
@@ -169,13 +177,22 @@ internal sealed class ApiServer(HttpGate gate)
         }
 
         // Only a read, or a reply that can be undone, may be discarded for lack of memory. Any other reply is for a write that has taken
-        // effect or is stored for a repeat, and it is small.
+        // effect or is stored for a repeat. It is small, or was charged while it was built.
         var canDiscard = call.Operation.IsRead || reply.Undo is not null;
-        var charge = canDiscard ? reply.Body.Length : 0;
-        if (canDiscard && (context.RequestAborted.IsCancellationRequested || !_memory.TryTake(payer, charge)))
+        if (canDiscard && context.RequestAborted.IsCancellationRequested)
         {
             await reply.DiscardAsync();
-            throw _memory.Refusal(payer, charge);
+            throw new WetwareException(FailureReason.Unavailable, "the client has left");
+        }
+
+        try
+        {
+            call.Held.Resize(canDiscard ? reply.Body.Length : Math.Min(reply.Body.Length, call.Held.Bytes));
+        }
+        catch (WetwareException)
+        {
+            await reply.DiscardAsync();
+            throw;
         }
 
         try
@@ -186,10 +203,6 @@ internal sealed class ApiServer(HttpGate gate)
         catch (OperationCanceledException)
         {
             context.Abort();
-        }
-        finally
-        {
-            _memory.Return(payer, charge);
         }
     }
 }

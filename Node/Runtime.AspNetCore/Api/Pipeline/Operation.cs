@@ -44,5 +44,8 @@ internal sealed record Operation(string Id, string Method, string Pattern, strin
 
     public OperationTime Time { get; init; }
 
+    /// <summary>Whether it reads pages of stored messages, each of which can be as large as the largest message.</summary>
+    public bool ReadsMessages { get; init; }
+
     public bool IsRead { get; init; } = Method == HttpMethods.Get;
 }

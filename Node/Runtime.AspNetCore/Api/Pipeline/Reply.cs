@@ -54,10 +54,15 @@ internal sealed record Reply(int Status, string MediaType = "", ReadOnlyMemory<b
             (response.ContentType, response.ContentLength) = (MediaType, Body.Length);
         }
 
-        // Write in parts, because the web server copies each write into its buffer. One write would duplicate a large body in memory.
-        for (var at = 0; at < Body.Length; at += PartBytes)
+        await WriteInPartsAsync(response, Body, stop);
+    }
+
+    /// <summary>The web server copies each write into its buffer, so one write would duplicate a large body in memory.</summary>
+    public static async ValueTask WriteInPartsAsync(HttpResponse response, ReadOnlyMemory<byte> body, CancellationToken stop)
+    {
+        for (var at = 0; at < body.Length; at += PartBytes)
         {
-            await response.Body.WriteAsync(Body.Slice(at, Math.Min(PartBytes, Body.Length - at)), stop);
+            await response.Body.WriteAsync(body.Slice(at, Math.Min(PartBytes, body.Length - at)), stop);
         }
     }
 }

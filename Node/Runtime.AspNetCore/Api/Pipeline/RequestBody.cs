@@ -14,6 +14,7 @@ internal sealed class RequestBody(SharedQuota memory, PeerId account) : IDisposa
 {
     private byte[] _buffer = [];
     private int _length;
+    private int _charged;
 
     /// <summary>The body. Its buffer is not pooled, because a command can still read it after the request has stopped waiting.</summary>
     public ReadOnlyMemory<byte> Bytes => _buffer.AsMemory(0, _length);
@@ -51,7 +52,7 @@ internal sealed class RequestBody(SharedQuota memory, PeerId account) : IDisposa
         }
     }
 
-    public void Dispose() => memory.Return(account, _buffer.Length);
+    public void Dispose() => memory.Return(account, _charged);
 
     private void Append(in ReadOnlySequence<byte> part, long expected)
     {
@@ -59,8 +60,11 @@ internal sealed class RequestBody(SharedQuota memory, PeerId account) : IDisposa
         if (length > _buffer.Length)
         {
             var room = (int)Math.Max(length, Math.Min(4L * _buffer.Length, expected));
-            memory.Take(account, room - _buffer.Length);
-            Array.Resize(ref _buffer, room);
+            memory.Take(account, room - _charged);
+            _charged = room;
+            var grown = LargeArrays.Allocate(room);
+            Bytes.CopyTo(grown);
+            _buffer = grown;
         }
 
         part.CopyTo(_buffer.AsSpan(_length));

@@ -31,7 +31,7 @@ internal sealed class CreateQueueRequest(ApiCall call) : AdminRequest(call)
 
         Call.Account.Rights.Require(ServiceNames.Queues, GrantText.Manage, names[^1]);
         var queues = Call.Session.Queues.Placed(QueuePlacement.Spread);
-        var opened = await queues.OpenAllButLastAsync(Call.Name(), names, options, Call.Stop);
+        var opened = await queues.OpenPartitionsAsync(Call.Name(), names, names.Length - 1, options, Call.Stop);
         var parts = await Task.WhenAll(opened.Select(part => queues.DescribeAsync(part.Name, Call.Stop)));
         if (await ChooseGroupAsync(names, options) is not { } group)
         {
@@ -41,7 +41,15 @@ internal sealed class CreateQueueRequest(ApiCall call) : AdminRequest(call)
         var warning = await DeadLetterCheck.WarnAsync(names[0], options, FindAsync);
         var summary = QueueSummary.Of(Call.Name(), [.. parts, new(new() { Group = group }, names[^1], options, default)]);
         var note = new RequestNote(Reply.Json(summary with { Warnings = warning is null ? [] : [warning] }));
-        return await once.ExecuteAsync(QueueCommand.CreateQueue(names[^1], options).In(group), note.Encode(), Call.Stop);
+        try
+        {
+            return await once.ExecuteAsync(QueueCommand.CreateQueue(names[^1], options).In(group), note.Encode(), Call.Stop);
+        }
+        catch (WetwareException failure) when (PartitionRollback.IsRefusal(failure))
+        {
+            await PartitionRollback.RunAsync(Call.Commands, opened, names[^1], Call.Stop);
+            throw;
+        }
     }
 
     protected override async Task<Reply> ApplyAsync(ulong[] intent, IdempotentRequest? once)

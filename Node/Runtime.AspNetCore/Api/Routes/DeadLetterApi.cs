@@ -28,6 +28,7 @@ internal static class DeadLetterApi
             {
                 Parameters = [s_skip, ReadApi.Limit, PartitionChoice.Parameter],
                 Returns = typeof(DeadLetterPage),
+                ReadsMessages = true,
             },
             new("retryDeadLetters", HttpMethods.Post, "/v1/queues/{name}/dead/retry", "Deliver dead letters again.", static call =>
                 new RetryRequest(call).RunAsync()
@@ -35,6 +36,7 @@ internal static class DeadLetterApi
             {
                 Parameters = [RetryRequest.Offset, RetryRequest.Offsets, PartitionChoice.Parameter],
                 Returns = typeof(RetrySummary),
+                ReadsMessages = true,
             },
             new("dropDeadLetters", HttpMethods.Post, "/v1/queues/{name}/dead/drop", "Remove some dead letters, or all.", static call =>
                 new DropManyRequest(call).RunAsync()
@@ -42,6 +44,7 @@ internal static class DeadLetterApi
             {
                 Parameters = [RetryRequest.Offsets, s_all, PartitionChoice.Parameter],
                 Returns = typeof(Removal),
+                ReadsMessages = true,
             },
             new(
                 "listPendingRetries",
@@ -53,6 +56,7 @@ internal static class DeadLetterApi
             {
                 Parameters = [s_skip, ReadApi.Limit, PartitionChoice.Parameter],
                 Returns = typeof(DeadLetterPage),
+                ReadsMessages = true,
             },
             OnPending("runPendingRetries", "run", "End the delay of some pending retries now.", givesUp: false),
             OnPending("giveUpPendingRetries", "give-up", "Make some pending retries dead letters.", givesUp: true),
@@ -62,6 +66,7 @@ internal static class DeadLetterApi
             {
                 Parameters = [PartitionChoice.Parameter],
                 Statuses = [StatusCodes.Status204NoContent],
+                ReadsMessages = true,
             },
         ];
 
@@ -70,6 +75,7 @@ internal static class DeadLetterApi
         {
             Parameters = [PendingRetryRequest.Offsets, PartitionChoice.Parameter],
             Statuses = [StatusCodes.Status204NoContent],
+            ReadsMessages = true,
         };
 
     private static async Task<Reply> ListAsync(
@@ -78,8 +84,8 @@ internal static class DeadLetterApi
     )
     {
         var skip = call.Get(s_skip) ?? 0;
-        var (page, isFull) = await ReadApi.PageAsync(call, ReadFromAsync(skip));
-        return Reply.Json(new DeadLetterPage(page) { Next = isFull ? skip + page.Count : null });
+        var (page, bytes, isFull) = await ReadApi.PageAsync(call, ReadFromAsync(skip));
+        return call.Page(new DeadLetterPage(page) { Next = isFull ? skip + page.Count : null }, bytes);
 
         async IAsyncEnumerable<ScannedMessage> ReadFromAsync(long position)
         {

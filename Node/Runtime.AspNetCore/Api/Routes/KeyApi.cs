@@ -73,8 +73,9 @@ internal static class KeyApi
                 .Select(static key => new KeyItem(key.Key, key.Revision) { Bytes = key.Value, Expires = key.Expires }),
         ];
         var isLast = keys.Length == 0 || (page.IsLast && keys.Length == page.Keys.Count);
-        return Reply.Json(
-            new KeyPage(keys, page.Revision) { Next = isLast ? null : Base64Url.EncodeToString(page.Keys[keys.Length - 1].Key.Span) }
+        return call.Page(
+            new KeyPage(keys, page.Revision) { Next = isLast ? null : Base64Url.EncodeToString(page.Keys[keys.Length - 1].Key.Span) },
+            page.Keys.Take(keys.Length).Sum(static key => key.Key.Length + key.Value.Length)
         );
 
         static byte[] Base64UrlOf(string text) =>

@@ -46,6 +46,7 @@ internal static class ReadApi
             {
                 Parameters = [s_from, s_since, Limit, PartitionChoice.Parameter],
                 Returns = typeof(MessagePage),
+                ReadsMessages = true,
             },
             new(
                 "watchQueue",
@@ -62,28 +63,31 @@ internal static class ReadApi
         ];
 
     /// <summary>The first messages, up to the request's <c>limit</c> parameter and <see cref="HttpLimits.ValuesBytesMax"/>.</summary>
-    public static async Task<(List<StoredMessage> Messages, bool IsFull)> PageAsync(ApiCall call, IAsyncEnumerable<ScannedMessage> all)
+    public static async Task<(List<StoredMessage> Messages, long Bytes, bool IsFull)> PageAsync(
+        ApiCall call,
+        IAsyncEnumerable<ScannedMessage> all
+    )
     {
         var (page, bytes, limit) = (new List<StoredMessage>(), 0L, call.Get(Limit) ?? PageMessages);
         await foreach (var message in all)
         {
             page.Add(StoredMessage.Of(message));
-            bytes += message.Payload.Length + message.Headers.Length;
+            bytes += StoredMessage.BytesOf(message);
             if (page.Count == limit || bytes >= HttpLimits.ValuesBytesMax)
             {
-                return (page, true);
+                return (page, bytes, true);
             }
         }
 
-        return (page, false);
+        return (page, bytes, false);
     }
 
     private static async Task<Reply> PeekAsync(ApiCall call)
     {
         var queue = await PartitionChoice.OneAsync(call);
         var from = await queue.OffsetOfAsync(StartOf(call), call.Stop);
-        var (page, _) = await PageAsync(call, queue.ScanAsync(from, deadOnly: false, call.Stop));
-        return Reply.Json(new MessagePage(page, page is [.., var last] ? last.Offset + 1 : from));
+        var (page, bytes, _) = await PageAsync(call, queue.ScanAsync(from, deadOnly: false, call.Stop));
+        return call.Page(new MessagePage(page, page is [.., var last] ? last.Offset + 1 : from), bytes);
     }
 
     private static async Task<Reply> WatchAsync(ApiCall call)
@@ -116,7 +120,8 @@ internal static class ReadApi
 
         // The start event has an id, so that a reader that starts at the end misses nothing that arrives while it reconnects.
         yield return new("start", new { offset = next }, $"{source}{next}");
-        await foreach (var message in queue.FollowUntilOutageAsync(QueuePosition.At(next) with { Recoveries = recovery.Count }, stop))
+        var start = QueuePosition.At(next) with { Recoveries = recovery.Count };
+        await foreach (var message in queue.FollowUntilOutageAsync(start, page => EventStream.Hold(call, page), stop))
         {
             if (message.Offset > next)
             {
@@ -124,7 +129,7 @@ internal static class ReadApi
             }
 
             next = message.Offset + 1;
-            yield return new("message", StoredMessage.Of(message), $"{source}{next}");
+            yield return new("message", StoredMessage.Of(message), $"{source}{next}") { ContentBytes = StoredMessage.BytesOf(message) };
         }
     }
 

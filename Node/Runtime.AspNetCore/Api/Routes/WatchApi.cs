@@ -50,7 +50,8 @@ internal static class WatchApi
         var start = call.Get(s_last) ?? new(incarnation, call.Get(s_from), 0);
         start = start.Incarnation == incarnation ? start : default;
         var at = new Position(incarnation, start.Revision, 0);
-        await foreach (var change in call.Session.Keys.In(call.Group).FailingInOutages.ListAndWatchAsync(prefix, start.Revision, stop))
+        var keys = call.Session.Keys.In(call.Group).FailingInOutages.Observing(page => EventStream.Hold(call, page));
+        await foreach (var change in keys.ListAndWatchAsync(prefix, start.Revision, stop))
         {
             (start, at) = change.Kind switch
             {
@@ -64,7 +65,7 @@ internal static class WatchApi
                 var item = new KeyItem(change.Key, change.Revision);
                 yield return change.Kind switch
                 {
-                    KeyChangeKind.Put => new("put", item with { Bytes = change.Value }, at.Format()),
+                    KeyChangeKind.Put => new("put", item with { Bytes = change.Value }, at.Format()) { ContentBytes = change.Value.Length },
                     KeyChangeKind.Deleted => new("delete", item, at.Format()),
                     KeyChangeKind.Reset => new("reset", item, at.Format()),
                     _ => new("listed", item, at.Format()),

@@ -4,6 +4,7 @@ using Wetware.AspNetCore.Api.Contracts;
 using Wetware.AspNetCore.Api.Earlier;
 using Wetware.AspNetCore.Api.Pipeline;
 using Wetware.Client;
+using Wetware.Core;
 using Wetware.Host.Services.Queues;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
@@ -80,7 +81,16 @@ internal sealed class ReceiveRequest(ApiCall call, PartitionedQueue source, int 
         if (request is null)
         {
             var leased = await call.Commands.ExecuteAsync(command, call.Stop);
-            return Respond(partition.Id, leased);
+            try
+            {
+                return Respond(partition.Id, leased);
+            }
+            catch (WetwareException) when (leased.Messages.Count > 0)
+            {
+                // There is no room for the response. If the messages cannot be given back either, their leases expire.
+                await ReleaseAsync(ReleaseOf(partition.Id, leased.Messages)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                throw;
+            }
         }
 
         var note = QueueIdCodec.Encode(partition.Id);
@@ -154,6 +164,8 @@ internal sealed class ReceiveRequest(ApiCall call, PartitionedQueue source, int 
 
     private Reply Deliver(QueueId queue, IReadOnlyList<LeasedMessage> messages)
     {
+        var bytes = messages.Sum(static message => (long)message.Payload.Length + (StoredMessage.HeaderCopies * message.Headers.Length));
+        call.Held.Resize(bytes);
         var deliveries = messages.Select(message => new Delivery(
             new Receipt(queue, message.Token).Format(call.Account.Incarnation),
             message.Token.Offset,
@@ -166,7 +178,12 @@ internal sealed class ReceiveRequest(ApiCall call, PartitionedQueue source, int 
         {
             Bytes = message.Payload,
         });
-        var back = QueueCommand.Transact([.. messages.Select(message => QueueOperation.Nack(queue, message.Token, givesBack: true))]);
-        return Reply.Json(new Deliveries([.. deliveries])) with { Undo = async () => await call.Commands.ExecuteAsync(back, call.Stop) };
+        var release = ReleaseOf(queue, messages);
+        return call.Page(new Deliveries([.. deliveries]), bytes) with { Undo = () => ReleaseAsync(release) };
     }
+
+    private static QueueCommand ReleaseOf(QueueId queue, IReadOnlyList<LeasedMessage> messages) =>
+        QueueCommand.Transact([.. messages.Select(message => QueueOperation.Nack(queue, message.Token, givesBack: true))]);
+
+    private async Task ReleaseAsync(QueueCommand release) => await call.Commands.ExecuteAsync(release, call.Stop);
 }

@@ -18,8 +18,14 @@ internal interface IDiskState
     /// <summary>Whether the disk is so nearly full that its space is planned at each tick.</summary>
     bool IsTight => false;
 
+    /// <inheritdoc cref="SpacePlan.SurplusBytes"/>
+    long SurplusBytes => long.MaxValue;
+
     /// <summary>The free space that would end the disk alarm. Safe for concurrent use.</summary>
     long LackingBytes => 0;
+
+    /// <summary>Whether the disk has too few free inodes. Safe for concurrent use.</summary>
+    bool LacksFiles => false;
 
     /// <summary>How much of the room for data is used. Another thread may see the figures of two consecutive looks.</summary>
     LimitUse Use => default;

@@ -11,6 +11,6 @@ internal enum MemoryAlarms : byte
     /// <summary>The node has no memory left for clients to add keys or messages.</summary>
     Data = 0x40,
 
-    /// <summary>The node has no memory left for the replies to lease commands, which it keeps in order to answer retries.</summary>
+    /// <summary>The node has no memory left for leases: for their messages, or for the replies that it keeps in order to answer retries.</summary>
     Replies = 0x80,
 }

@@ -5,4 +5,8 @@ namespace Wetware.Host.Consensus.Alarms;
 /// <param name="Packed">The queues that hold the known and waiting URLs of crawls (their frontiers).</param>
 /// <param name="Held">Its total memory, including caches and free blocks.</param>
 /// <param name="Replies">The replies that it keeps to answer the retries of clients.</param>
-internal readonly record struct MemoryUse(long Needed, long Packed, long Held, long Replies);
+internal readonly record struct MemoryUse(long Needed, long Packed, long Held, long Replies)
+{
+    /// <summary>The number of messages that are leased or delayed, whose index entries cannot move to disk.</summary>
+    public long Timed { get; init; }
+}

@@ -27,6 +27,9 @@ internal sealed class StateMemory(MemoryBudget budget)
     /// </summary>
     private const int ClientsEighthsMax = 7;
 
+    /// <summary>Leases are never refused while no more messages than this are leased or delayed. So consumers can drain a full node.</summary>
+    private const int TimedMessagesMin = 4_096;
+
     private static readonly TimeSpan s_repeat = TimeSpan.FromMinutes(1);
 
     private readonly long _clientsBytesMax = budget.ClientIndex;
@@ -43,11 +46,12 @@ internal sealed class StateMemory(MemoryBudget budget)
     private long _packedBytes;
     private long _heldBytes;
     private long _replyBytes;
+    private long _timed;
 
     /// <summary>The kinds of data that clients cannot add, because their memory is used up.</summary>
     public MemoryAlarms Alarms =>
         (Volatile.Read(ref _bytes) > _clientsBytesMax || HoldsTooMuch ? MemoryAlarms.Data : 0)
-        | (Volatile.Read(ref _replyBytes) > _replyBytesMax ? MemoryAlarms.Replies : 0);
+        | (Volatile.Read(ref _replyBytes) > _replyBytesMax || HasTooManyLeases ? MemoryAlarms.Replies : 0);
 
     /// <summary>Whether there is an alarm.</summary>
     public bool IsShort => Alarms != MemoryAlarms.None;
@@ -62,15 +66,29 @@ internal sealed class StateMemory(MemoryBudget budget)
         && Volatile.Read(ref _heldBytes) <= _heldBytesMax + margin;
 
     /// <summary>Why data is refused, and what to do.</summary>
-    public string Refusal =>
-        Alarms == MemoryAlarms.Replies
-            ? $"the node takes no more leases: their replies need more than {_replyBytesMax >> 20} MiB; "
-                + "stop some consumers, or give all nodes more memory"
-        : HoldsTooMuch
-            ? $"the node takes no more data: its groups, caches and crawls hold {Volatile.Read(ref _heldBytes) >> 20} MiB; "
-                + "delete some data, or give all nodes more memory"
-        : $"the node takes no more data: keys and the index of messages need a quarter of its memory ({_clientsBytesMax >> 20} MiB); "
-            + "delete some, or give all nodes more memory";
+    public string Refusal
+    {
+        get
+        {
+            if (HasTooManyLeases)
+            {
+                return $"the node takes no more data or leases: {Volatile.Read(ref _timed)} messages are leased or delayed, and the index "
+                    + $"needs {Volatile.Read(ref _bytes) >> 20} MiB; wait until they are due, delete some, or give all nodes more memory";
+            }
+
+            if (Alarms == MemoryAlarms.Replies)
+            {
+                return $"the node takes no more leases: their replies need more than {_replyBytesMax >> 20} MiB; "
+                    + "stop some consumers, or give all nodes more memory";
+            }
+
+            return HoldsTooMuch
+                ? $"the node takes no more data: its groups, caches and crawls hold {Volatile.Read(ref _heldBytes) >> 20} MiB; "
+                    + "delete some data, or give all nodes more memory"
+                : $"the node takes no more data: keys and the index of messages need a quarter of its memory ({_clientsBytesMax >> 20} MiB); "
+                    + "delete some, or give all nodes more memory";
+        }
+    }
 
     /// <summary>The health condition for an alarm, or the warning that precedes it; null if there is neither.</summary>
     public HealthCondition? Condition => IsShort ? new(ConditionKind.MemoryFull, default, Refusal) : Warning;
@@ -97,6 +115,13 @@ internal sealed class StateMemory(MemoryBudget budget)
                 : null;
         }
     }
+
+    /// <summary>
+    /// A backlog can be far larger than memory. A consumer that leases it all, or retries it all after a delay, would bring its index into
+    /// memory. Leases stop after consumers' writes, and before the cluster's own.
+    /// </summary>
+    private bool HasTooManyLeases =>
+        Volatile.Read(ref _bytes) > _bytesMax - ((_bytesMax - _clientsBytesMax) / 4) && Volatile.Read(ref _timed) > TimedMessagesMin;
 
     private long BytesWithCrawls => Volatile.Read(ref _bytes) + Volatile.Read(ref _packedBytes);
 
@@ -125,6 +150,7 @@ internal sealed class StateMemory(MemoryBudget budget)
         Invariant.Check(Interlocked.Add(ref _packedBytes, now.Packed - before.Packed) >= 0);
         Invariant.Check(Interlocked.Add(ref _heldBytes, now.Held - before.Held) >= 0);
         Invariant.Check(Interlocked.Add(ref _replyBytes, now.Replies - before.Replies) >= 0);
+        Invariant.Check(Interlocked.Add(ref _timed, now.Timed - before.Timed) >= 0);
         if (IsShort)
         {
             _short.Raise();

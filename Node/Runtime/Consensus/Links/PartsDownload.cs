@@ -224,7 +224,7 @@ internal sealed class PartsDownload(Parts.Client source, long size, WriteAheadLo
 
     private Memory<byte> BufferOf(int bytes)
     {
-        _buffer = _buffer.Length < bytes ? new byte[bytes] : _buffer;
+        _buffer = _buffer.Length < bytes ? LargeArrays.Allocate(bytes) : _buffer;
         return _buffer.AsMemory(0, bytes);
     }
 }

@@ -48,7 +48,8 @@ internal sealed class DiskReserve(NodeId self, IReplicatedState state, IDiskStat
     {
         Invariant.Check(bytes >= command.Length);
         var effect = state.EffectOf(command);
-        var isAllowed = effect != SpaceEffect.Fills && (effect != SpaceEffect.Consumes || log.Space != LogSpace.Full);
+        var isAllowed =
+            effect != SpaceEffect.Fills && (effect is not (SpaceEffect.Consumes or SpaceEffect.Moves) || log.Space != LogSpace.Full);
         var fits = isAllowed && log.ReserveBytes - bytes > (effect == SpaceEffect.Clears ? VoteBytes : ClearBytes);
         if (log.Trouble != DiskFault.None && !(log.Trouble == DiskFault.Full && fits))
         {

@@ -1,11 +1,12 @@
+using System.Runtime.InteropServices;
 using Wetware.Protocol;
 using Wetware.Protocol.Health;
 using Wetware.Raft;
 
 namespace Wetware.Host.Consensus.Proposals;
 
-/// <summary>The proposals that have arrived since the last append. They are appended to the log together, or not at all.</summary>
-internal sealed class ProposalBatch(RawNode node, PendingProposals pending, DiskReserve reserve, EntryMemory memory)
+/// <summary>The proposals that have arrived since the last append. They are appended to the log together, up to the first that must wait for earlier copies.</summary>
+internal sealed class ProposalBatch(RawNode node, PendingProposals pending, DiskReserve reserve, CopyLimiter copies, EntryMemory memory)
 {
     /// <summary>
     /// Once the waiting commands total this many bytes, they are proposed without waiting for more, because writing them takes longer than
@@ -18,6 +19,9 @@ internal sealed class ProposalBatch(RawNode node, PendingProposals pending, Disk
     private long _bytes;
 
     public bool IsEmpty => _arrived.Count == 0;
+
+    /// <summary>Whether the last call of <see cref="Propose"/> has left proposals that wait for the <see cref="CopyLimiter"/>.</summary>
+    public bool IsHeld { get; private set; }
 
     /// <summary>
     /// Whether the batch should wait until the earlier entries are committed, because it is too small to be worth its own packets and
@@ -33,7 +37,11 @@ internal sealed class ProposalBatch(RawNode node, PendingProposals pending, Disk
     }
 
     /// <summary>Adds a command that must precede the others.</summary>
-    public void Prepend(Proposal proposal) => _arrived.Insert(0, proposal);
+    public void Prepend(Proposal proposal)
+    {
+        _bytes = (IsEmpty ? 0 : _bytes) + proposal.Command.Length;
+        _arrived.Insert(0, proposal);
+    }
 
     /// <summary>
     /// Appends the waiting proposals to the log. Those that the Raft core does not accept end as dropped, and are never applied.
@@ -55,18 +63,21 @@ internal sealed class ProposalBatch(RawNode node, PendingProposals pending, Disk
             DropBeyond(reserve.BurstBytesMax);
         }
 
-        if (IsEmpty)
+        var count = CountAdmitted();
+        IsHeld = count < _arrived.Count;
+        if (count == 0)
         {
             return;
         }
 
         // An idle group sends no heartbeats, so it may have lost its leader unnoticed. Wake the group, so that it detects a missing leader.
         node.Wake();
-        var batch = node.SoftState.Role == Role.Leader ? Fill(time) : default;
+        var batch = node.SoftState.Role == Role.Leader ? Fill(time, count) : default;
         var isTaken = !batch.IsEmpty && node.Propose(batch) == StepResult.Ok;
-        var index = new Core.LogIndex(node.LastIndex.Value - (ulong)_arrived.Count);
-        foreach (var proposal in _arrived)
+        var index = new Core.LogIndex(node.LastIndex.Value - (ulong)count);
+        foreach (var proposal in CollectionsMarshal.AsSpan(_arrived)[..count])
         {
+            _bytes -= proposal.Command.Length;
             if (isTaken)
             {
                 index = index.Next;
@@ -80,7 +91,7 @@ internal sealed class ProposalBatch(RawNode node, PendingProposals pending, Disk
             }
         }
 
-        _arrived.Clear();
+        _arrived.RemoveRange(0, count);
         batch.Span.Clear();
     }
 
@@ -94,6 +105,34 @@ internal sealed class ProposalBatch(RawNode node, PendingProposals pending, Disk
         }
 
         _arrived.Clear();
+    }
+
+    /// <summary>Refuses the proposals whose copies do not fit, and returns how many of the others can go now.</summary>
+    private int CountAdmitted()
+    {
+        if (node.SoftState.Role != Role.Leader)
+        {
+            return _arrived.Count;
+        }
+
+        var count = 0;
+        while (count < _arrived.Count && copies.TryAdmit(_arrived[count].Command, node.LastIndex.Next + (ulong)count, out var refusal))
+        {
+            if (refusal is { } outcome)
+            {
+                var refused = _arrived[count];
+                _arrived.RemoveAt(count);
+                _bytes -= refused.Command.Length;
+                refused.Complete(outcome);
+                refused.Release();
+            }
+            else
+            {
+                count++;
+            }
+        }
+
+        return count;
     }
 
     private void DropBeyond(long bytesMax)
@@ -119,6 +158,7 @@ internal sealed class ProposalBatch(RawNode node, PendingProposals pending, Disk
                 return false;
             }
 
+            _bytes -= proposal.Command.Length;
             proposal.Complete(
                 reserve.WillHaveRoom(proposal.Command) ? Outcome.Dropped(why) : Outcome.Refused(why) with { IsFull = reserve.IsFull }
             );
@@ -127,14 +167,14 @@ internal sealed class ProposalBatch(RawNode node, PendingProposals pending, Disk
         });
     }
 
-    private Memory<Entry> Fill(ulong time)
+    private Memory<Entry> Fill(ulong time, int count)
     {
-        if (_batch.Length < _arrived.Count)
+        if (_batch.Length < count)
         {
-            _batch = new Entry[Math.Max(16, (int)System.Numerics.BitOperations.RoundUpToPowerOf2((uint)_arrived.Count))];
+            _batch = new Entry[Math.Max(16, (int)System.Numerics.BitOperations.RoundUpToPowerOf2((uint)count))];
         }
 
-        for (var i = 0; i < _arrived.Count; i++)
+        for (var i = 0; i < count; i++)
         {
             var proposal = _arrived[i];
             var payload = memory.Take(node.LastIndex.Next + (ulong)i, EntryHeader.Bytes + proposal.Command.Length);
@@ -144,7 +184,7 @@ internal sealed class ProposalBatch(RawNode node, PendingProposals pending, Disk
             _batch[i] = new Entry(payload);
         }
 
-        return _batch.AsMemory(0, _arrived.Count);
+        return _batch.AsMemory(0, count);
     }
 
     private string Refusal() =>

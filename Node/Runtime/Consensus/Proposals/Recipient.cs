@@ -8,5 +8,5 @@ namespace Wetware.Host.Consensus.Proposals;
 internal readonly record struct Recipient(PooledBuffer? Reply, Resumption Resumption)
 {
     /// <summary>Copies a reply to the recipient's memory.</summary>
-    public ReadOnlyMemory<byte> Keep(ReadOnlySpan<byte> reply) => Reply is null ? reply.ToArray() : Reply.Set(reply);
+    public ReadOnlyMemory<byte> Keep(ReadOnlySpan<byte> reply) => Reply is null ? Core.LargeArrays.Copy(reply) : Reply.Set(reply);
 }

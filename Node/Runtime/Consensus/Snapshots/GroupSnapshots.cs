@@ -160,7 +160,7 @@ internal sealed class GroupSnapshots
         _retry.Tick();
         _policy.Tick(applied);
         var isMeasured = ++_ticks % MeasureTicks == 0;
-        if (isMeasured || _log.IsTight)
+        if (isMeasured || _log.IsTight || _sizes.HasOutgrownPlan)
         {
             _sizes.Plan(hasEntries: applied > _latest, _writing);
         }

@@ -18,6 +18,7 @@ internal sealed class SnapshotSizes(GroupId id, IReplicatedState state, ILogWrit
 
     // The state's files when the stored snapshot was captured.
     private DiskUse _storedUse;
+    private long _plannedBytes;
 
     /// <summary>The group's share of the disk at the last <see cref="Plan"/>.</summary>
     public SpaceGrant Grant { get; private set; } = SpaceGrant.Unlimited;
@@ -40,6 +41,9 @@ internal sealed class SnapshotSizes(GroupId id, IReplicatedState state, ILogWrit
     /// <inheritdoc cref="CapturedState.OwnBytes"/>
     public long OwnBytes => state.Bytes - state.SharedBytes;
 
+    /// <summary>Whether the state has grown so much since the last <see cref="Plan"/> that the next one cannot wait.</summary>
+    public bool HasOutgrownPlan => state.Bytes - _plannedBytes >= Limits.UnplannedBytesMax;
+
     public void Measure()
     {
         StateBytes = state.Bytes;
@@ -52,6 +56,7 @@ internal sealed class SnapshotSizes(GroupId id, IReplicatedState state, ILogWrit
     public void Plan(bool hasEntries, CapturedState? writing)
     {
         Measure();
+        _plannedBytes = StateBytes;
         var use = state.DiskUse;
         var own = Math.Max(StateBytes - policy.SharedBytes, writing?.OwnBytes ?? 0);
 

@@ -84,6 +84,9 @@ internal interface IReplicatedState
     /// <summary>Whether a command adds or removes data. That decides whether a full disk still accepts it.</summary>
     SpaceEffect EffectOf(ReadOnlyMemory<byte> command) => SpaceEffect.Fills;
 
+    /// <summary>About how many bytes a command would store that it does not carry, because it copies or moves data.</summary>
+    long CopiedBytesOf(ReadOnlyMemory<byte> command) => 0;
+
     /// <summary>Answers a query on the current state, without changing it.</summary>
     void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer);
 

@@ -55,6 +55,9 @@ internal sealed class LogWriter : ILogWriter
     private int _ticksUntilReclaim;
     private bool _isFileCheckDue;
 
+    // Whether a group has reported far more data since the last look.
+    private bool _hasGrown;
+
     // The appended bytes that were flushed in the current interval of LookTicks, and in the previous one.
     private (long Current, long Last) _recentBytes;
 
@@ -97,12 +100,17 @@ internal sealed class LogWriter : ILogWriter
 
     public long LackingBytes { get; private set; }
 
+    public bool LacksFiles { get; private set; }
+
+    public long SurplusBytes => _log.Room.Plan.SurplusBytes;
+
     public LimitUse Use { get; private set; }
 
     public bool IsMakingRoom => _saver.Count > 0 || _ticks - _compactedAt < 2 * LookTicks;
 
     public SpaceGrant Plan(GroupId group, in SpaceDemand demand)
     {
+        _hasGrown |= demand.StateBytes - _demands.GetValueOrDefault(group).StateBytes >= Limits.UnplannedBytesMax;
         _demands[group] = demand;
         return _log.Room.Plan.GrantTo(demand, Snapshots.Parts.IsCompacting);
     }
@@ -211,7 +219,7 @@ internal sealed class LogWriter : ILogWriter
         _saver.Tick();
         _disk.Tick(isWriting: _running != DiskTask.None);
         var isDue = ++_ticks % LookTicks == 0;
-        if (isDue || IsTight)
+        if (isDue || IsTight || _hasGrown)
         {
             Look();
             Snapshots.Parts.Reclaim(_log.Room.Plan);
@@ -384,10 +392,12 @@ internal sealed class LogWriter : ILogWriter
             all = all.Plus(demand);
         }
 
+        _hasGrown = false;
         room.Demand = all;
         room.Look();
         IsTight = room.Plan.IsTight || room.Space != LogSpace.Enough;
         LackingBytes = room.Plan.LackingBytes;
+        LacksFiles = room.Plan.LacksFiles;
         Use = new("MiB of disk space for data", all.DataBytes >> 20, room.Plan.DataBytesMax >> 20);
         _disk.Look(room.Space, isMarginal: room.Plan.SurplusBytes < room.Plan.SegmentBytes);
     }

@@ -95,7 +95,7 @@ internal static class MessageCodec
         {
             var read = entries[i];
             var entry = new Entry(new Term(read.Term), new LogIndex(read.Index), (EntryType)read.Type, read.Data.Memory);
-            envelope.Entries[i] = EntryMemory.IsReused(entry) ? entry : entry with { Data = entry.Data.ToArray() };
+            envelope.Entries[i] = EntryMemory.IsReused(entry) ? entry : entry with { Data = LargeArrays.Copy(entry.Data.Span) };
         }
 
         return envelope;

@@ -260,8 +260,5 @@ internal sealed class Scrubber(
     }
 
     private Span<byte> Buffer(int bytes) =>
-        (_buffer = _buffer.Length < bytes ? new byte[System.Numerics.BitOperations.RoundUpToPowerOf2((uint)bytes)] : _buffer).AsSpan(
-            0,
-            bytes
-        );
+        (_buffer = _buffer.Length < bytes ? LargeArrays.AllocateRounded(bytes) : _buffer).AsSpan(0, bytes);
 }

@@ -111,6 +111,9 @@ internal sealed class GroupState(PayloadOptions payloads, StateMemory? memory = 
         };
     }
 
+    public long CopiedBytesOf(ReadOnlyMemory<byte> command) =>
+        RequestTargets.Of(command.Span) == RequestTarget.Application ? 0 : Queues.CopiedBytesOf(command);
+
     /// <summary>
     /// Answers a query for queues and keys. Queries for the application's machine do not come here: they run on its own thread.
     /// </summary>

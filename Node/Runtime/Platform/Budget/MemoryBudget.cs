@@ -2,7 +2,7 @@ namespace Wetware.Host.Platform.Budget;
 
 /// <summary>
 /// The bytes of managed memory that one node can take, in named parts. Invariant: <see cref="Parts"/> add up to at most
-/// <see cref="Total"/>. Each property that is not listed there is a share of the part that its comment names. Many consumers also have a
+/// <see cref="Total"/>. Each property that is not listed there says in its comment where it counts. Many consumers also have a
 /// fixed limit; then the lower of that limit and their budget applies.
 /// </summary>
 /// <param name="Total">The bytes of all parts.</param>
@@ -69,6 +69,12 @@ internal readonly record struct MemoryBudget(long Total)
     /// still be revoked.
     /// </summary>
     public long ClientIndex => Total / 4;
+
+    /// <summary>In addition to all parts: the bodies of HTTP requests and responses. It is 64 MiB for budgets of 256 to 512 MiB.</summary>
+    public long HttpBodies => Math.Max(Total / 8, Math.Clamp(Total / 4, BytesMin / 4, 64L << 20));
+
+    /// <summary>In addition to all parts: the size of the HTTP requests that are parsed, or whose responses are built, at one time.</summary>
+    public long HttpWork => Total / 32;
 
     /// <summary>Returns the budget for a configured size, capped at the process's heap limit. Zero means the heap limit.</summary>
     public static MemoryBudget Of(long bytesMax) => bytesMax > 0 && bytesMax < Process.Total ? new(bytesMax) : Process;

@@ -6,7 +6,7 @@ namespace Wetware.Host.Platform.Loops;
 /// <summary>
 /// Forces garbage collections to bound the heap, in a process that has opted in. Peers can cause much garbage, and the garbage collector
 /// alone lets it grow to several times the live data. The collector also keeps free memory after a burst, and rarely runs in an idle
-/// process. This is the only class that forces collections. Safe for concurrent use.
+/// process. Only this class and <see cref="LargeArrays"/> force collections. Safe for concurrent use.
 /// </summary>
 /// <param name="isTrimmed">If false, no method has an effect.</param>
 /// <param name="guard">Runs the compaction.</param>

@@ -326,6 +326,19 @@ internal sealed class DataFolder : IDisposable
         return kept;
     }
 
+    /// <summary>A log that a repair or a recovery has set aside, and that still has files; null if none is found.</summary>
+    public string? FindOldLog()
+    {
+        try
+        {
+            return Array.Find(Directory.GetDirectories(FullPath, "log.*-*"), static old => Directory.EnumerateFiles(old).Any());
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Saves the peers for the next start.</summary>
     public void SavePeers(byte[] peers) => Change(() => PrivateFile.Write(PeersFile, peers));
 

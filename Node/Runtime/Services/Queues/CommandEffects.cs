@@ -8,14 +8,25 @@ using Wire = Wetware.Protocol.Queues.Generated;
 
 namespace Wetware.Host.Services.Queues;
 
-/// <summary>Classifies a command by its effect on disk space: whether it adds data or removes some.</summary>
+// A kind that the schema gains must not compile here until it is classified. Only the values without a name need no arm.
+#pragma warning disable CS8524
+
+/// <summary>
+/// Classifies a command by its effect on memory and disk space: whether it adds data or removes some. <see cref="CommandCopies"/> measures
+/// what it stores beyond its own bytes.
+/// </summary>
 internal static class CommandEffects
 {
     /// <summary>What a message or a key takes besides its bytes: about its record header and its entry in the index.</summary>
-    private const int ItemBytes = 48;
+    public const int ItemBytes = 48;
+
+    /// <summary>What a retried dead letter frees at least: its record.</summary>
+    private const long RecordBytes = ItemBytes + Queue.Limits.DeadLetterBytes;
 
     /// <param name="command">The command.</param>
-    /// <param name="state">Knows what an ack frees. Without it, each transaction with an ack counts as consuming.</param>
+    /// <param name="state">
+    /// Knows what an ack frees, and who subscribes. Without it, each transaction with an ack counts as consuming.
+    /// </param>
     public static SpaceEffect Of(ReadOnlyMemory<byte> command, QueueMachine? state = null)
     {
         try
@@ -23,30 +34,62 @@ internal static class CommandEffects
             using var message = new MessageReader();
             message.Open(command);
             var wire = IdempotencyCodec.Inner(message.GetRoot<Wire.Command.Reader>());
-            return wire.Which switch
-            {
-                Wire.Command.Which.Purge or Wire.Command.Which.Discard or Wire.Command.Which.DeleteQueue => SpaceEffect.Clears,
-                Wire.Command.Which.OpenSession or Wire.Command.Which.CloseSession or Wire.Command.Which.Pause => SpaceEffect.Clears,
-                Wire.Command.Which.SetDate or Wire.Command.Which.RaiseLevel or Wire.Command.Which.UpdateQueue => SpaceEffect.Clears,
-                Wire.Command.Which.Subscribe => SpaceEffect.Clears,
-                // CreateQueue counts as draining, because a consumer opens an existing queue with it.
-                Wire.Command.Which.Lease or Wire.Command.Which.Tick or Wire.Command.Which.CreateQueue => SpaceEffect.Drains,
-                Wire.Command.Which.Transact when OfTransaction(wire.Transact) is not SpaceEffect.Fills and var effect => effect,
-                Wire.Command.Which.Transact when wire.IsConsuming || Frees(wire.Transact, .., state) => SpaceEffect.Consumes,
-                Wire.Command.Which.Across when Frees(wire.Across.Operations, .., state) => SpaceEffect.Consumes,
-                Wire.Command.Which.Batch when OfTransaction(wire.Batch.Operations) != SpaceEffect.Fills => SpaceEffect.Drains,
-                Wire.Command.Which.Batch when wire.IsConsuming || EachFrees(new(wire.Batch), state) => SpaceEffect.Consumes,
-                Wire.Command.Which.Transfer
-                    when (TransferStep)wire.Transfer.Step is TransferStep.Close or TransferStep.Release or TransferStep.Discard =>
-                    SpaceEffect.Clears,
-                _ => SpaceEffect.Fills,
-            };
+            return Enum.IsDefined(wire.Which) ? Of(wire, state) : SpaceEffect.Fills;
         }
         catch (DecodeException)
         {
             return SpaceEffect.Fills;
         }
     }
+
+    /// <summary>The bytes of the messages that an operation publishes, before any copies for subscribers.</summary>
+    public static long PublishedBy(Wire.Operation.Reader operation) =>
+        operation.Which switch
+        {
+            Wire.Operation.Which.Enqueue => ItemBytes + operation.Enqueue.Payload.Length + operation.Enqueue.Headers.Length,
+            Wire.Operation.Which.Run => (ItemBytes * operation.Run.Count) + operation.Run.Bytes.Length,
+            _ => 0,
+        };
+
+    private static SpaceEffect Of(Wire.Command.Reader wire, QueueMachine? state) =>
+        wire.Which switch
+        {
+            Wire.Command.Which.Purge or Wire.Command.Which.Discard or Wire.Command.Which.DeleteQueue => SpaceEffect.Clears,
+            // A removal may need these. Each changes a few fields, or adds one of a limited number of small items.
+            Wire.Command.Which.OpenSession or Wire.Command.Which.CloseSession or Wire.Command.Which.Pause => SpaceEffect.Clears,
+            Wire.Command.Which.SetDate or Wire.Command.Which.RaiseLevel or Wire.Command.Which.UpdateQueue => SpaceEffect.Clears,
+            Wire.Command.Which.Subscribe => SpaceEffect.Clears,
+            // CreateQueue counts as draining, because a consumer opens an existing queue with it. Leases have an alarm of their own.
+            Wire.Command.Which.Lease or Wire.Command.Which.Tick or Wire.Command.Which.CreateQueue => SpaceEffect.Drains,
+            Wire.Command.Which.Redrive
+                when state is not null && CommandCopies.BytesOf(wire.Redrive, state) <= wire.Redrive.Offsets.Count * RecordBytes =>
+                SpaceEffect.Drains,
+            Wire.Command.Which.Redrive => SpaceEffect.Moves,
+            Wire.Command.Which.PassOn when state?.CopiesOf(new(wire.PassOn)) > 1 => SpaceEffect.Fills,
+            Wire.Command.Which.PassOn => SpaceEffect.Moves,
+            Wire.Command.Which.Transact when OfTransaction(wire.Transact) is not SpaceEffect.Fills and var effect => effect,
+            Wire.Command.Which.Transact when wire.IsConsuming || Frees(wire.Transact, .., state) => SpaceEffect.Consumes,
+            Wire.Command.Which.Across when Frees(wire.Across.Operations, .., state) => SpaceEffect.Consumes,
+            Wire.Command.Which.Batch when OfTransaction(wire.Batch.Operations) != SpaceEffect.Fills => SpaceEffect.Drains,
+            Wire.Command.Which.Batch when wire.IsConsuming || EachFrees(new(wire.Batch), state) => SpaceEffect.Consumes,
+            Wire.Command.Which.Transact or Wire.Command.Which.Across or Wire.Command.Which.Batch => SpaceEffect.Fills,
+            Wire.Command.Which.Transfer
+                when (TransferStep)wire.Transfer.Step is TransferStep.Close or TransferStep.Release or TransferStep.Discard =>
+                SpaceEffect.Clears,
+            Wire.Command.Which.Transfer or Wire.Command.Which.Idempotent => SpaceEffect.Fills,
+        };
+
+    /// <summary>Whether an operation stores a new message or value.</summary>
+    private static bool Adds(Wire.Operation.Which kind) =>
+        kind switch
+        {
+            Wire.Operation.Which.Enqueue or Wire.Operation.Which.Run or Wire.Operation.Which.Put => true,
+            Wire.Operation.Which.Ack or Wire.Operation.Which.AckRange or Wire.Operation.Which.Drop or Wire.Operation.Which.Delete => false,
+            Wire.Operation.Which.Expect or Wire.Operation.Which.ExpectOffset or Wire.Operation.Which.Extend or Wire.Operation.Which.Pace =>
+                false,
+            // These can add the record of a failure. It moves to disk, and under an alarm it loses its detail.
+            Wire.Operation.Which.Nack or Wire.Operation.Which.Revive or Wire.Operation.Which.MarkDead => false,
+        };
 
     /// <summary>Whether a batch has only transactions that free room. One command's ack must not pay for another one's publish.</summary>
     private static bool EachFrees(BatchReader batch, QueueMachine? state)
@@ -90,13 +133,9 @@ internal static class CommandEffects
     }
 
     private static long AddedBy(Wire.Operation.Reader operation, long copies) =>
-        operation.Which switch
-        {
-            Wire.Operation.Which.Enqueue => copies * (ItemBytes + operation.Enqueue.Payload.Length + operation.Enqueue.Headers.Length),
-            Wire.Operation.Which.Run => copies * ((ItemBytes * operation.Run.Count) + operation.Run.Bytes.Length),
-            Wire.Operation.Which.Put => ItemBytes + operation.Put.Key.Length + operation.Put.Value.Length,
-            _ => 0,
-        };
+        operation.Which == Wire.Operation.Which.Put
+            ? ItemBytes + operation.Put.Key.Length + operation.Put.Value.Length
+            : copies * PublishedBy(operation);
 
     /// <summary>
     /// Classifies a transaction. Changing a crawl's small status adds no data. Ending a crawl and removing its keys count as
@@ -119,7 +158,7 @@ internal static class CommandEffects
                     // Such small writes do not count as filling, or they would block the ack or purge in the same transaction.
                     endsCrawl = false;
                     break;
-                case Wire.Operation.Which.Enqueue or Wire.Operation.Which.Run or Wire.Operation.Which.Put:
+                case var kind when Enum.IsDefined(kind) && Adds(kind):
                     return SpaceEffect.Fills;
                 case Wire.Operation.Which.Expect:
                     endsCrawl &= operation.Expect.Key.Span.StartsWith("ww/crawl"u8);

@@ -29,6 +29,7 @@ namespace Wetware.Host.Services.Queues;
 /// <param name="outboxes">Buffer the messages that transactions publish to other groups.</param>
 /// <param name="probes">Know which groups answer.</param>
 /// <param name="warnings">Log dead-letter settings that cannot work.</param>
+/// <param name="failures">Shortens the records of failures under an alarm.</param>
 /// <param name="gate">Decides which queues can be used.</param>
 /// <param name="idempotent">Answers repeated commands that have an idempotency key.</param>
 /// <param name="limiter">Limits the commands in flight.</param>
@@ -40,6 +41,7 @@ internal sealed class QueueServer(
     Outboxes outboxes,
     GroupProbes probes,
     DeadLetterWarnings warnings,
+    FailureDetail failures,
     QueueGate gate,
     IdempotentProposals idempotent,
     CommandLimiter limiter,
@@ -312,6 +314,7 @@ internal sealed class QueueServer(
             return await ProposeOnceAsync(group, sent, recipient, stop).ConfigureAwait(false);
         }
 
+        sent = failures.Fit(group, sent);
         var copy = PooledBuffer.Rent();
         var command = await gate.CheckAsync(group, sent, copy).ConfigureAwait(false) with { Idempotency = key };
         Outcome outcome;

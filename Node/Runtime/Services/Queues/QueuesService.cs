@@ -30,6 +30,7 @@ internal sealed class QueuesService(
     private readonly Outboxes _outboxes = new(queues, logger);
     private readonly GroupProbes _probes = new(queues);
     private readonly DeadLetterWarnings _warnings = new(queues, logger);
+    private readonly FailureDetail _failures = new(queues);
     private readonly ConditionalWeakTable<RightsLife, TenantUsage> _usages = [];
 
     /// <summary>
@@ -66,6 +67,7 @@ internal sealed class QueuesService(
             _outboxes,
             _probes,
             _warnings,
+            _failures,
             gate,
             new IdempotentProposals(queues, recordOwner, session.Rights.Life.Limiter),
             commandBudget.NewLimiter(),

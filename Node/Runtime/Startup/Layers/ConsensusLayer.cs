@@ -81,7 +81,7 @@ internal sealed class ConsensusLayer : IFoundingMember, IRaftOutputs, IDisposabl
 
         Backups = new(Loop, log.Snapshots, options.ProposalTimeout, options.SnapshotBytesPerSecond, env.Time);
         LinkMonitor = new(Group, access.Pool, Locate, env.Logger, env.Stopping);
-        Conditions = new(Self, Loop, Group, Links, LinkMonitor, States.Memory);
+        Conditions = new(Self, Loop, Group, Links, LinkMonitor, States.Memory, env.Folder.FindOldLog);
         Health = new(Loop, Conditions, options.LeaveOnStop);
         Census = new(access.Admission, access.Certificate, peer => _members.Members.Any(member => member.Peer == peer), env.Time);
         Certificates = new(Census, Group);

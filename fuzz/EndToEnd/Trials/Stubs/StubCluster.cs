@@ -31,7 +31,9 @@ internal sealed class StubCluster
         Peers = new(
             new(
                 Net.Loop,
-                new(consensus.Self, Net.Loop, First.Group, consensus.Links, consensus.LinkMonitor, consensus.States.Memory),
+                new(consensus.Self, Net.Loop, First.Group, consensus.Links, consensus.LinkMonitor, consensus.States.Memory, static () =>
+                    null
+                ),
                 leaves
             ),
             First.Group,

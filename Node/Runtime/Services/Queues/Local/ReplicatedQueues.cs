@@ -27,6 +27,9 @@ internal sealed class ReplicatedQueues(PayloadOptions payloads, StateMemory? mem
     private MemoryUse _charged;
     private int _idleCalls;
     private long _held;
+
+    // Counted once a tick, because that visits each queue.
+    private long _timed;
     private bool _isShed;
 
     /// <summary>Called on the Raft loop after each command and each replacement of the state.</summary>
@@ -65,7 +68,7 @@ internal sealed class ReplicatedQueues(PayloadOptions payloads, StateMemory? mem
 
     public string? MemoryRefusal => memory is { IsFull: true } ? memory.Refusal : null;
 
-    private MemoryUse Use => new(_machine.BytesNeeded, _machine.PackedBytes, _machine.BytesHeld, _machine.ReplyBytes);
+    private MemoryUse Use => new(_machine.BytesNeeded, _machine.PackedBytes, _machine.BytesHeld, _machine.ReplyBytes) { Timed = _timed };
 
     public void Apply(LogIndex index, ulong time, ReadOnlySpan<byte> command, IBufferWriter<byte> reply)
     {
@@ -82,6 +85,8 @@ internal sealed class ReplicatedQueues(PayloadOptions payloads, StateMemory? mem
     public ColdRead[] Prefetch(in CommittedCommand command) => _machine.Prefetch(command);
 
     public SpaceEffect EffectOf(ReadOnlyMemory<byte> command) => CommandEffects.Of(command, _machine);
+
+    public long CopiedBytesOf(ReadOnlyMemory<byte> command) => CommandCopies.BytesOf(command, _machine);
 
     public void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) => _machine.Query(query, answer);
 
@@ -108,6 +113,7 @@ internal sealed class ReplicatedQueues(PayloadOptions payloads, StateMemory? mem
             _machine.Trim();
         }
 
+        _timed = _machine.CountLeasedOrDelayed();
         Charge(Use);
         ReportGarbage();
         return hasMore;
