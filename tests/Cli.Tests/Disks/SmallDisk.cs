@@ -8,13 +8,13 @@ internal sealed class SmallDisk : IDisposable
 {
     private readonly bool _isMounted;
 
-    public SmallDisk(string folder, int megabytes = 200)
+    public SmallDisk(string folder, int megabytes = 200, int files = 100_000)
     {
         Path = Directory.CreateDirectory(folder).FullName;
         _isMounted =
             OperatingSystem.IsLinux()
             && Environment.IsPrivilegedProcess
-            && Run("mount", "-t", "tmpfs", "-o", $"size={megabytes}m", "tmpfs", Path) == 0;
+            && Run("mount", "-t", "tmpfs", "-o", $"size={megabytes}m,nr_inodes={files}", "tmpfs", Path) == 0;
         Assert.SkipUnless(_isMounted, "only root can mount a small disk");
     }
 
@@ -38,6 +38,22 @@ internal sealed class SmallDisk : IDisposable
                 // The node under test has used the remaining space in the meantime.
                 return;
             }
+        }
+    }
+
+    /// <summary>Creates empty files until no inode is free.</summary>
+    public void FillInodes()
+    {
+        try
+        {
+            while (true)
+            {
+                File.Create($"{Ballast}-{Guid.NewGuid()}").Dispose();
+            }
+        }
+        catch (IOException failure) when (DiskSync.IsFull(failure))
+        {
+            // This is the aim.
         }
     }
 
