@@ -1,4 +1,5 @@
 # From the root of the repository: docker build -f deploy/Dockerfile -t wetware .
+# This file has never run on a Docker engine; see "What has been tested" in docs/operate/deploy.md.
 FROM --platform=$BUILDPLATFORM mcr.microsoft.com/dotnet/sdk:10.0 AS build
 ARG TARGETARCH
 WORKDIR /src

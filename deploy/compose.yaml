@@ -1,4 +1,5 @@
 # Three nodes, a scheduler and a site to crawl, for one machine. See docs/operate/deploy.md.
+# This file has never run on a Docker engine; see "What has been tested" in docs/operate/deploy.md.
 name: wetware
 
 x-environment: &environment

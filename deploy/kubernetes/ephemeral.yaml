@@ -1,4 +1,5 @@
 # Nodes without volumes, replaced by surge. The data lasts as long as a majority of the pods.
+# This file has never run on a kubelet; see "What has been tested" in docs/operate/deploy.md.
 apiVersion: v1
 kind: Service
 metadata: { name: ww-peers }

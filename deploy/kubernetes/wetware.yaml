@@ -1,4 +1,5 @@
 # A closed cluster of three nodes. docs/operate/deploy.md shows how to create the secret ww-keys.
+# This file has never run on a kubelet; see "What has been tested" in docs/operate/deploy.md.
 apiVersion: v1
 kind: Service
 metadata: { name: ww-peers }
