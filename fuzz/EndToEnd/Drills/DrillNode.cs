@@ -195,6 +195,15 @@ internal sealed class DrillNode : ILoggerFactory, ILogger
         await using var node = host.Node;
         Id = node.Groups[0].Node;
         Peer = node.Peer;
-        await node.Completion.WaitAsync(stop);
+        try
+        {
+            await node.Completion.WaitAsync(stop);
+        }
+        catch (RestartException)
+        {
+            // In an application, the node logs this event and restarts by itself. Here the host restarts it.
+            _marks.Add("Restarting");
+            throw;
+        }
     }
 }
