@@ -52,9 +52,9 @@ public sealed class DiskReserveTests : IDiskState
     [Fact]
     public void The_leaders_own_disk_refuses_one_kind_of_command_after_another()
     {
-        Assert.Equal(("Fills Consumes Drains Clears", false, long.MaxValue), (Accepted, _reserve.IsInUse, _reserve.BurstBytesMax));
+        Assert.Equal(("Fills Consumes Moves Drains Clears", false, long.MaxValue), (Accepted, _reserve.IsInUse, _reserve.BurstBytesMax));
         (Trouble, Space, IsTight) = (DiskFault.Full, LogSpace.Short, true);
-        Assert.Equal(("Consumes Drains Clears", true, true), (Accepted, _reserve.IsInUse, _reserve.IsFull));
+        Assert.Equal(("Consumes Moves Drains Clears", true, true), (Accepted, _reserve.IsInUse, _reserve.IsFull));
         Assert.Equal(ReserveBytes / 4, _reserve.BurstBytesMax);
         Space = LogSpace.Full;
         ReserveBytes = ClearBytes + CommandBytes + 1;
@@ -93,11 +93,11 @@ public sealed class DiskReserveTests : IDiskState
     public void The_disks_of_a_majority_leave_room_for_a_purge_when_their_reserves_are_spent()
     {
         Report(DiskFault.Full, _followers[0]);
-        Assert.Equal(("Fills Consumes Drains Clears", false), (Accepted, _reserve.IsInUse));
+        Assert.Equal(("Fills Consumes Moves Drains Clears", false), (Accepted, _reserve.IsInUse));
         Report(DiskFault.Full, _followers[1]);
-        Assert.Equal(("Consumes Drains Clears", true, true), (Accepted, _reserve.IsInUse, _reserve.IsFull));
+        Assert.Equal(("Consumes Moves Drains Clears", true, true), (Accepted, _reserve.IsInUse, _reserve.IsFull));
         _members.Quorum.HearSpent(_followers[0], isSpent: true);
-        Assert.Equal("Consumes Drains Clears", Accepted);
+        Assert.Equal("Consumes Moves Drains Clears", Accepted);
         _members.Quorum.HearSpent(_followers[1], isSpent: true);
         Assert.Equal("Clears", Accepted);
         Report(DiskFault.Stalled, _followers);
@@ -108,7 +108,7 @@ public sealed class DiskReserveTests : IDiskState
     public void A_lack_of_memory_on_any_member_refuses_what_adds_data()
     {
         _reserve.IsFollowerFull = true;
-        Assert.Equal(("Drains Clears", true, true), (Accepted, _reserve.IsInUse, _reserve.IsFull));
+        Assert.Equal(("Moves Drains Clears", true, true), (Accepted, _reserve.IsInUse, _reserve.IsFull));
         _state.MemoryRefusal = "own";
         Assert.Equal("own", _reserve.WhyNot(CommandOf(SpaceEffect.Fills), CommandBytes));
     }
