@@ -27,6 +27,7 @@ internal static class OperatorFuzz
             CrawlChaos.Command(ReportAsync),
             RollingUpgrade.Command(ReportAsync),
             MixedMachines.Command(ReportAsync),
+            MixedModules.Command(ReportAsync),
             ResumedStreams.Command(),
             RestoreStory.Command(ReportAsync),
             Story(
