@@ -98,17 +98,11 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
         }
     }
 
-    /// <summary>Starts making segment <paramref name="number"/>.</summary>
+    /// <summary>Starts making segment <paramref name="number"/> ahead of its use, if the disk has room for it.</summary>
     /// <param name="number">Its number.</param>
     /// <param name="bytes">Its size.</param>
     /// <param name="isForBulk">Whether its batches will be so large that writing zeros first costs more than it saves.</param>
-    public void Start(ulong number, int bytes, bool isForBulk = false)
-    {
-        Invariant.Check(_work is null);
-        var spare = bytes == sizes.Full && _spares.Count > 0 ? _spares.Dequeue() : null;
-        (_number, _bytes) = (number, bytes);
-        _work = files.Start(() => _made = Make(number, bytes, spare, isForBulk));
-    }
+    public void Start(ulong number, int bytes, bool isForBulk = false) => Begin(number, bytes, isForBulk, isAhead: true);
 
     /// <summary>
     /// Waits for the prepared segment and returns it. A new one is made if the prepared one is smaller than <paramref name="bytes"/>.
@@ -132,7 +126,7 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
 
         if (_work is null)
         {
-            Start(number, bytes);
+            Begin(number, bytes, isForBulk: false, isAhead: false);
         }
 
         Invariant.Check(_number == number);
@@ -143,7 +137,7 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
         catch (DiskFullException)
         {
             // The disk was full when the preparation began, which may be long ago. So it is tried once more.
-            Start(number, bytes);
+            Begin(number, bytes, isForBulk: false, isAhead: false);
             return Finish();
         }
     }
@@ -169,6 +163,23 @@ internal sealed class SegmentMaker(IFileSystem files, LogIdentity identity, Segm
         _work = null;
         _made?.Dispose();
         _made = null;
+    }
+
+    private void Begin(ulong number, int bytes, bool isForBulk, bool isAhead)
+    {
+        Invariant.Check(_work is null);
+        var spare = bytes == sizes.Full && _spares.Count > 0 ? _spares.Dequeue() : null;
+        (_number, _bytes) = (number, bytes);
+        _work = files.Start(() =>
+        {
+            // An allocation that fails holds all free space for a moment, in which the node could not write its other files.
+            if (isAhead && spare is null && (ballast?.FreeBytes ?? files.FreeBytes) < bytes)
+            {
+                throw new DiskFullException($"no room for a segment of {bytes} bytes in {files.Name}");
+            }
+
+            _made = Make(number, bytes, spare, isForBulk);
+        });
     }
 
     private Segment Finish()

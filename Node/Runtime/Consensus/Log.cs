@@ -63,7 +63,7 @@ internal static partial class Log
     [LoggerMessage(
         3140,
         LogLevel.Error,
-        "the disk is too small: a new node needs {Needed} MiB of free space before its data, and it has {Free} MiB; it will refuse writes"
+        "the disk is too small: a new node needs {Needed} MiB of free space before its data, and it has {Free} MiB; it will soon refuse writes"
     )]
     public static partial void VolumeTooSmall(ILogger logger, long needed, long free);
 

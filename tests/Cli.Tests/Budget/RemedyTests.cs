@@ -163,7 +163,7 @@ public sealed class RemedyTests : IDisposable
 
     [Theory]
     [InlineData(100, true)]
-    [InlineData(200, false)]
+    [InlineData(128, false)]
     public async Task A_new_node_says_if_its_volume_is_too_small(int megabytes, bool isTooSmall)
     {
         using var disk = new SmallDisk(_folder.File("disk"), megabytes);
@@ -171,6 +171,11 @@ public sealed class RemedyTests : IDisposable
         await node.StartAsync();
         await node.Log.FirstAsync(static line => line.Contains("ready: leader", StringComparison.Ordinal), "the start");
         Assert.Equal(isTooSmall, node.Log.ToString().Contains("a new node needs", StringComparison.Ordinal));
+        Assert.DoesNotContain("are not recorded", node.Log.ToString(), StringComparison.Ordinal);
+        if (!isTooSmall)
+        {
+            await Remedies.WritableAsync(node);
+        }
     }
 
     private async Task PublishAsync(WwNode node, string name, int count)

@@ -40,6 +40,19 @@ public sealed class LogCostTests
     }
 
     [Fact]
+    public void A_segment_that_cannot_fit_is_not_attempted_until_it_is_needed()
+    {
+        var files = new BoundedDisk(_disk) { Reported = Logs.Small.SegmentBytes - 1 };
+        var maker = new SegmentMaker(files, Logs.Identity, new(Logs.Small), 512);
+        maker.Start(1, Logs.Small.SegmentBytes);
+        maker.Look();
+        Assert.Equal((true, 0L), (maker.IsShort, _disk.Steps));
+
+        using var segment = maker.Take(1, Logs.Small.SegmentBytes);
+        Assert.False(maker.IsShort);
+    }
+
+    [Fact]
     public void One_wanted_file_is_kept_for_the_next_segment()
     {
         var maker = new SegmentMaker(_disk, Logs.Identity, new(Logs.Small), 512);
