@@ -56,6 +56,22 @@ public sealed class DamageTests : IDisposable
     }
 
     [Fact]
+    public void A_salvage_removes_and_names_only_what_is_damaged()
+    {
+        _disk.Flip(Payload(Victim));
+        _disk.Flip(Payload(1000));
+        var lostKeys = new List<string>();
+        Assert.Equal([KeyValuePair.Create("jobs", 1UL)], _damaged.Machine.DropDamaged(static () => { }, lostKeys));
+        Assert.Equal(["key"], lostKeys);
+        Assert.Equal(
+            Enumerable.Range(0, Messages).Select(static offset => (ulong)offset).Except([Victim]).Select(Payload),
+            _damaged.Ask(QueueQuery.Scan(_jobs, 0, Messages)).Entries.Select(static one => one.Payload.ToArray())
+        );
+        Assert.Empty(_damaged.Ask(QueueQuery.Get("key"u8.ToArray())).Keys);
+        Assert.Equal(Payload(1001), _damaged.Ask(QueueQuery.Get("twin"u8.ToArray())).Keys.Single().Value.ToArray());
+    }
+
+    [Fact]
     public void An_error_of_the_system_marks_no_file_as_damaged()
     {
         var first = Repair.FindStored(0)!.Number;

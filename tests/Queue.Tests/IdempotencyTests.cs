@@ -68,6 +68,37 @@ public sealed class IdempotencyTests : IDisposable
         Assert.Equal(status, Apply(QueueCommand.Transact(QueueOperation.Expect("ww/groups/queues/q"u8.ToArray(), 0))));
     }
 
+    /// <summary>A retry that got another command's reply could take a refused write for a stored one.</summary>
+    [Fact]
+    public void Each_keyed_command_of_a_batch_records_its_own_reply()
+    {
+        var replica = new Replica();
+        var keys = Array.ConvertAll<byte, Idempotency>([1, 2], static n =>
+            s_key with
+            {
+                Key = Enumerable.Repeat(n, Idempotency.HashBytes).ToArray(),
+            }
+        );
+        using var message = new Capnp.MessageBuilder();
+        BatchCodec.Write(
+            message.InitRoot<Protocol.Queues.Generated.Command.Builder>().InitBatch(),
+            [s_put, QueueOperation.Expect(s_put.Key!.Value, 0), s_put],
+            [new(0, 1, keys[0]), new(1, 3, keys[1])],
+            lease: null
+        );
+        replica.Do(QueueCommand.RaiseLevel(ClusterLevel.Implemented));
+        replica.Machine.Apply(replica.Machine.Applied.Next, replica.Now, message.ToArray(), new ArrayBufferWriter<byte>());
+
+        Assert.Equal([QueueStatus.Ok, QueueStatus.KeyChanged], keys.Select(Recorded));
+
+        QueueStatus Recorded(Idempotency key)
+        {
+            var name = new byte[IdempotencyCodec.NameBytes];
+            IdempotencyCodec.WriteName(account: 0, key.Key.Span, name);
+            return IdempotencyCodec.DecodeRecord(key, replica.Ask(QueueQuery.Get(name)).Keys.Single().Value)!.Status;
+        }
+    }
+
     private QueueStatus Apply(QueueCommand command, ulong time = 1)
     {
         var (bytes, reply) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());

@@ -64,6 +64,26 @@ public sealed class SpacePlanTests
         Assert.All([copied, deleting], static plan => Assert.Equal((false, 0), (plan.IsShort, plan.GrantTo(plan.Demand, false).CopyBytes)));
     }
 
+    [Fact]
+    public void The_reserve_has_room_for_the_growth_of_a_snapshot() =>
+        Assert.Equal(PlanOf(s_backlog, 0).ReserveBytes + (5 * MiB), PlanOf(s_backlog with { GrowthBytes = 5 * MiB }, 0).ReserveBytes);
+
+    [Theory]
+    [InlineData(0, 500, true)]
+    [InlineData(1, 50, true)]
+    [InlineData(1, 51, false)]
+    [InlineData(3, 26, false)]
+    public void Further_snapshots_begin_only_if_the_surplus_holds_them_all(int running, int bytes, bool begins) =>
+        Assert.Equal(begins, PlanOf(s_backlog, surplus: 100 * MiB).HasRoomBeside(running, bytes * MiB));
+
+    [Fact]
+    public void Only_a_group_that_frees_something_is_asked_for_a_snapshot()
+    {
+        var freeing = s_backlog with { FreedBytes = 100 * MiB };
+        var plan = PlanOf(freeing.Plus(s_backlog), surplus: 0);
+        Assert.Equal((true, false), (plan.GrantTo(freeing, false).WantsSnapshot, plan.GrantTo(s_backlog, false).WantsSnapshot));
+    }
+
     private static SpacePlan PlanOf(SpaceDemand demand, long surplus)
     {
         var plan = new SpacePlan(64 * MiB, FreeBytes: 0) { Demand = demand, HasMaps = true };
