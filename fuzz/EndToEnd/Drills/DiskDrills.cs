@@ -118,7 +118,19 @@ internal static class DiskDrills
         }
 
         var ids = drill.Nodes.ConvertAll(static node => node.Id);
-        await Task.WhenAll(drill.Nodes.Select(static node => node.RestartAsync()));
+        if (drill.Coin())
+        {
+            await Task.WhenAll(drill.Nodes.Select(static node => node.RestartAsync()));
+        }
+        else
+        {
+            // The node without a snapshot finds no member. It must give up, and try again once the others are back.
+            await Task.WhenAll(drill.Nodes.Select(static node => node.Host.StopAsync()));
+            drill.Nodes[2].Host.Start();
+            await Expect.UntilAsync(20, () => drill.Marks.Has("NotRepaired"));
+            drill.Nodes[..2].ForEach(static node => node.Host.Start());
+        }
+
         await drill.SettleAsync(seconds: 90);
         Expect.Same(ids, drill.Nodes.Select(static node => node.Id));
     }

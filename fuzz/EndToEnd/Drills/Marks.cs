@@ -10,6 +10,8 @@ internal sealed class Marks
 
     public void Add(string? mark) => _reached.Add(mark ?? "");
 
+    public bool Has(string mark) => _reached.Contains(mark);
+
     public void Require(params IEnumerable<string> marks)
     {
         foreach (var mark in marks)

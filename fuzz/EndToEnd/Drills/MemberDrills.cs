@@ -162,6 +162,7 @@ internal static class MemberDrills
         await drill.StartAsync(4, groups: 3);
         var dead = drill.Pick(drill.Leader, drill.PickFollower(), drill.Learner);
         var before = await drill.Session.Groups.ListAsync();
+        var voted = dead.Votes;
         dead.Host.PowerOff();
         await Task.Delay(6_000);
         Expect.That(drill.Leader.Groups[0].HasMember(dead.Id));
@@ -172,6 +173,7 @@ internal static class MemberDrills
         );
         drill.Nodes.Remove(dead);
         await drill.SettleAsync();
+        drill.Marks.Require(voted ? "VoterReplaced" : "LearnerForgotten");
         if (drill.Coin())
         {
             // The node has no data and no join address, so the members must contact it.

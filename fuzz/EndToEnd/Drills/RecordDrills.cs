@@ -79,7 +79,8 @@ internal static class RecordDrills
         drill.HasTrouble = true;
         await StartAsync(drill, TimeSpan.FromHours(1));
         await SendAsync(drill, Batch);
-        await (drill.Coin() ? SaveAsync(drill) : Task.Delay(1_000));
+        var isSaved = drill.Coin();
+        await (isSaved ? SaveAsync(drill) : Task.Delay(1_000));
         var node = drill.PickVoter();
         var path = drill.Pick((await ListPartsAsync(node)).AsEnumerable());
         await node.Host.RunAsync(_ =>
@@ -88,7 +89,8 @@ internal static class RecordDrills
             RandomAccess.Write(file, new byte[8], fileOffset: 0);
             return Task.FromResult(true);
         });
-        if (drill.Coin())
+        var restarts = drill.Coin();
+        if (restarts)
         {
             await node.RestartAsync();
         }
@@ -98,6 +100,12 @@ internal static class RecordDrills
         await drill.SettleAsync(seconds: 90);
         await SendAsync(drill, Batch + 2);
         await RequireCountAsync(drill, Batch + 2);
+
+        // A start deletes the files that no snapshot names, and writes them again from the log. It never reads their damage.
+        if (isSaved || !restarts)
+        {
+            drill.Marks.Require("Damaged");
+        }
     }
 
     private static async Task StartAsync(Drill drill, TimeSpan lifetime)

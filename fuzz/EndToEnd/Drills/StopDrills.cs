@@ -163,7 +163,14 @@ internal static class StopDrills
         substitute.Host.DiskLatency = TimeSpan.FromSeconds(0.05);
         voters[2].Host.Kill();
         drill.Nodes.Remove(voters[2]);
-        await Expect.UntilAsync(15, () => substitute.Groups.Count > 1);
+
+        // The replacement takes half a second, which a slower poll could miss.
+        for (var polls = 0; substitute.Groups.Count < 2; polls++)
+        {
+            Expect.That(polls < 1_500);
+            await Task.Delay(10);
+        }
+
         await voters[1].Host.StopAsync();
         substitute.Host.DiskLatency = TimeSpan.FromMilliseconds(1);
         await Expect.WithinAsync(Drill.Failover, drill.Traffic.SendAsync(drill.Session));
