@@ -116,7 +116,7 @@ internal sealed class SpaceTrial(ulong seed, int sectors)
     {
         _batches += _batch.Count > 0 ? 1 : 0;
         (_position, _batch) = (_position + (_batch.Count > 0 ? SizeOf(_batch.Bytes, _batch.Count) : 0), default);
-        if (_prepared == 0 && (IsPastBeginning || _free < 4L * _full))
+        if (_prepared == 0 && _free >= NextSize && (IsPastBeginning || _free < 4L * _full))
         {
             (_prepared, _isForBulk[Active + 1]) = (NextSize, _free >= 4L * _full && _position / _batches > _bulkBytes);
         }
