@@ -147,7 +147,7 @@ public sealed class StateCopyTests
 
         protected override int Apply(Line command) => (State.Lines[command.Item] = command).Count;
 
-        protected override Stock CopyState() => new() { Lines = new(State.Lines) };
+        protected override Stock CopyState() => new() { Lines = new(State.Lines, State.Lines.Comparer) };
     }
 
     private sealed class Copying<T>(Func<T, T> copy) : JsonMachine<Box<T>, int, int, int>

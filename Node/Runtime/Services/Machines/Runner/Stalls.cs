@@ -37,7 +37,7 @@ internal sealed class Stalls(string machine, TimeProvider clock, ILogger logger)
         var remedy = (isJson, isCopy) switch
         {
             (_, true) => "make its copy cheaper with immutable objects, and its Digest with a hash that each command updates",
-            (true, _) => "override CopyState, so that a copy is saved in the background",
+            (true, _) => "override CopyState so that it returns an exact copy, which is saved in the background",
             _ => "implement Capture, so that a copy is saved in the background",
         };
         Report("snapshot", Now - started, isServing ? remedy : null);
