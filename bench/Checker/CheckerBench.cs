@@ -12,12 +12,15 @@ namespace Wetware.Bench.Checker;
 /// Measures the linearizability checkers: published register histories by search, a long queue history by the specialised checker for
 /// queues, and a longer register history by its certificate, which is the log index of each reply. Fails if a result is wrong.
 /// </summary>
-internal static class CheckerBench
+internal sealed class CheckerBench
 {
     private const int Clients = 16;
+    private const int Rounds = 5;
 
     // The numbers of the linearizable ones among the 52 published Jepsen histories of etcd, according to their publishers.
     private static readonly int[] s_linearizable = [2, 5, 7, 18, 25, 31, 38, 45, 48, 49, 51];
+
+    private readonly MedianTable _table = new();
 
     public static Command Command()
     {
@@ -45,7 +48,9 @@ internal static class CheckerBench
             {
                 var clock = Stopwatch.StartNew();
                 verdict = history.Check("map").Verdict;
-                Row($"{file.Name}, {run}: {verdict}", $"{clock.Elapsed.TotalMilliseconds:0.0} ms");
+                Console.WriteLine(
+                    FormattableString.Invariant($"| {file.Name}, {run}: {verdict} | {clock.Elapsed.TotalMilliseconds:0.0} ms |")
+                );
             }
 
             return verdict == Verdict.Linearizable ? 0 : 1;
@@ -59,9 +64,21 @@ internal static class CheckerBench
 
     private static int Run(bool isSmoke)
     {
+        var (bench, rounds, isRight) = (new CheckerBench(), isSmoke ? 1 : Rounds, true);
+        for (var round = 1; round <= rounds; round++)
+        {
+            Console.Error.WriteLine($"round {round} of {rounds}");
+            isRight &= bench.RunRound(round, isSmoke);
+        }
+
+        Console.WriteLine($"Each figure is the median of {rounds} rounds.\n");
+        bench._table.Print();
+        return isRight ? 0 : 1;
+    }
+
+    private bool RunRound(int round, bool isSmoke)
+    {
         var scale = isSmoke ? 100 : 1;
-        Console.WriteLine("| what | measured |");
-        Console.WriteLine("| --- | --- |");
         var isRight =
             Registers()
             & Timeouts(10_000 / scale)
@@ -74,22 +91,22 @@ internal static class CheckerBench
             & Simulator(300 / scale);
         foreach (var kind in ScheduleBench.Kinds)
         {
-            Row($"a schedule of Explore, {kind}", $"{ScheduleBench.Measure(kind, 300 / scale).TotalMicroseconds:0} µs");
+            _table.Add($"a schedule of Explore, {kind}", $"{ScheduleBench.Measure(kind, 300 / scale).TotalMicroseconds:0} µs");
         }
 
-        foreach (var (race, times) in RaceBench.Measure(isSmoke))
+        foreach (var (race, own, rival) in RaceBench.Measure(seed: (ulong)round, isSmoke))
         {
-            Row($"time to find a race: {race}", $"{times}");
+            _table.Add($"time to find a race: {race}", $"Explore {own}, CsCheck {rival}");
         }
 
-        return isRight ? 0 : 1;
+        return isRight;
     }
 
-    private static bool Registers()
+    private bool Registers()
     {
         if (Path.Combine(Tooling.ConformanceFolder.FullPath, "linearizability/jepsen") is var folder && !Directory.Exists(folder))
         {
-            Console.WriteLine($"| 52 compare-and-swap register histories | skipped: {folder} is absent |");
+            _table.Add("52 compare-and-swap register histories", $"skipped: {folder} is absent");
             return true;
         }
 
@@ -109,7 +126,7 @@ internal static class CheckerBench
             }
         }
 
-        Row(
+        _table.Add(
             $"{histories.Length} compare-and-swap register histories",
             $"{wrong} wrong, on average {total.TotalMilliseconds / histories.Length:0.00} ms, at most {slowest.TotalMilliseconds:0.0} ms"
         );
@@ -120,7 +137,7 @@ internal static class CheckerBench
     /// Checks a register history in which calls time out, as in a fault test. A write that times out may or may not take effect. Then it
     /// checks the same history with one stale read, which must be rejected.
     /// </summary>
-    private static bool Timeouts(int operations)
+    private bool Timeouts(int operations)
     {
         const int Callers = 10;
         var (random, value) = (new Prng(5), -1);
@@ -154,7 +171,7 @@ internal static class CheckerBench
             var result = Model.Register(-1).Check(history);
             var decided = clock.Elapsed;
             _ = result.Explanation;
-            Row(
+            _table.Add(
                 $"{operations} register calls, {Callers} clients, 10 % timeouts, {kind}",
                 $"{decided.TotalMilliseconds:0} ms, {clock.Elapsed.TotalMilliseconds:0} ms with the report"
             );
@@ -163,7 +180,7 @@ internal static class CheckerBench
     }
 
     /// <summary>Many clients append to a few keys and read them, so that most orders of concurrent operations are wrong.</summary>
-    private static bool Keys(int clients)
+    private bool Keys(int clients)
     {
         var random = new Prng(3);
         var values = new string[10];
@@ -194,12 +211,15 @@ internal static class CheckerBench
         model.Check(history);
         var clock = Stopwatch.StartNew();
         var verdict = model.Check(history).Verdict;
-        Row($"{history.Length} appends and reads of {values.Length} keys, {clients} clients", $"{clock.Elapsed.TotalMilliseconds:0.0} ms");
+        _table.Add(
+            $"{history.Length} appends and reads of {values.Length} keys, {clients} clients",
+            $"{clock.Elapsed.TotalMilliseconds:0.0} ms"
+        );
         return verdict == Verdict.Linearizable;
     }
 
     /// <summary>Reads and writes of a thousand keys.</summary>
-    private static bool Map(int operations)
+    private bool Map(int operations)
     {
         var (random, values) = (new Prng(4), new object?[1000]);
         var history = new Operation<MapCall<int, int>, object?>[operations];
@@ -214,7 +234,7 @@ internal static class CheckerBench
     }
 
     /// <summary>Checks overlapping operations of a correct queue, and the same with two exchanged results.</summary>
-    private static bool Queue(int operations)
+    private bool Queue(int operations)
     {
         var (random, contents) = (new Prng(1), new Queue<object>());
         var history = new Operation<QueueCall<long>, object?>[operations];
@@ -241,26 +261,32 @@ internal static class CheckerBench
     /// Times a whole simulated test of a user's state machine: generating the scenarios, running the cluster, the replays of its log, and
     /// the check of each history.
     /// </summary>
-    private static bool Simulator(int scenarios)
+    private bool Simulator(int scenarios)
     {
         _ = LedgerScenario.Run(new() { Seed = 1, Scenarios = scenarios / 2 });
         var clock = Stopwatch.StartNew();
         var summary = LedgerScenario.Run(new() { Seed = 2, Scenarios = scenarios });
-        Row($"simulator, {scenarios} scenarios of a ledger, one thread", $"{summary.Events / clock.Elapsed.TotalSeconds:#,0} events/s");
+        _table.Add(
+            $"simulator, {scenarios} scenarios of a ledger, one thread",
+            $"{summary.Events / clock.Elapsed.TotalSeconds:#,0} events/s"
+        );
         return summary.Calls > 0;
     }
 
-    private static bool Measure(string what, Func<CheckResult> check)
+    private bool Measure(string what, Func<CheckResult> check)
     {
         // The first run includes the JIT.
         _ = check();
         var (clock, allocated) = (Stopwatch.StartNew(), GC.GetAllocatedBytesForCurrentThread());
         var verdict = check().Verdict;
-        Row(what, $"{clock.Elapsed.TotalSeconds:0.00} s, {(GC.GetAllocatedBytesForCurrentThread() - allocated) >> 20} MiB allocated");
+        _table.Add(
+            what,
+            $"{clock.Elapsed.TotalSeconds:0.00} s, {(GC.GetAllocatedBytesForCurrentThread() - allocated) >> 20} MiB allocated"
+        );
         return verdict == Verdict.Linearizable;
     }
 
-    private static bool CertificateOf(int operations)
+    private bool CertificateOf(int operations)
     {
         var (random, value, index) = (new Prng(2), (object)0, 1UL);
         var replies = new Certified<RegisterCall<int>, object?>[operations];
@@ -275,7 +301,7 @@ internal static class CheckerBench
         Array.Sort(replies, (left, right) => left.Operation.Returned.CompareTo(right.Operation.Returned));
         var clock = Stopwatch.StartNew();
         var holds = Certificate.FindFault(Model.Register<int>(), replies) is null;
-        Row($"certificate of {operations} operations", $"{clock.Elapsed.TotalSeconds:0.00} s");
+        _table.Add($"certificate of {operations} operations", $"{clock.Elapsed.TotalSeconds:0.00} s");
         var at = Array.FindLastIndex(replies, reply => reply.Operation.Input.Verb == Verb.Read);
         replies[at] = replies[at] with { Operation = replies[at].Operation with { Output = -1 } };
         return holds && Certificate.FindFault(Model.Register<int>(), replies) is not null;
@@ -296,7 +322,4 @@ internal static class CheckerBench
         using var text = File.OpenText(file);
         return HistoryFile.Read(text);
     }
-
-    private static void Row(string what, FormattableString measured) =>
-        Console.WriteLine($"| {what} | {measured.ToString(CultureInfo.InvariantCulture)} |");
 }

@@ -12,30 +12,30 @@ internal static class RaceBench
     private static readonly TimeSpan s_searchMax = TimeSpan.FromSeconds(5);
 
     /// <summary>Returns a row for each race. Throws if a tool reports a race in a correct twin.</summary>
-    public static IEnumerable<(string Race, string Times)> Measure(bool isSmoke)
+    public static IEnumerable<(string Race, SearchTime Own, SearchTime Rival)> Measure(ulong seed, bool isSmoke)
     {
         foreach (var (name, create) in RacyObjects.All.Take(isSmoke ? 1 : int.MaxValue))
         {
             // The twin also warms both tools up.
-            Explore(() => RacyObjects.Locked(create()), new() { Programs = isSmoke ? 1 : 20 });
+            Explore(() => RacyObjects.Locked(create()), new() { Seed = seed, Programs = isSmoke ? 1 : 20 });
             Sample(() => RacyObjects.Locked(create()), TimeSpan.FromSeconds(isSmoke ? 0 : 1));
-            var own = Time(() => Explore(create, new()));
+            var own = Time(() => Explore(create, new() { Seed = seed }));
             var rival = Time(() => Sample(create, isSmoke ? TimeSpan.Zero : s_searchMax));
-            yield return (name, $"Explore {own}, CsCheck {rival}");
+            yield return (name, own, rival);
         }
     }
 
-    private static string Time(Action search)
+    private static SearchTime Time(Action search)
     {
         var clock = Stopwatch.StartNew();
         try
         {
             search();
-            return $"not in {clock.Elapsed.TotalSeconds:0} s";
+            return new(IsMissed: true, clock.Elapsed);
         }
         catch (Exception failure) when (failure is LinearizabilityException or CsCheckException)
         {
-            return $"{clock.Elapsed.TotalMilliseconds:0} ms";
+            return new(IsMissed: false, clock.Elapsed);
         }
     }
 
@@ -43,7 +43,7 @@ internal static class RaceBench
         Linearizable
             .Of(create)
             .Operation(FsCheck.Fluent.Gen.Choose(0, 3).ToArbitrary(), static (one, call) => one(call))
-            .Explore(options with { Seed = 1, ShrinkSchedules = 0, ReportFolder = null });
+            .Explore(options with { ShrinkSchedules = 0, ReportFolder = null });
 
     /// <summary>
     /// CsCheck compares final states, and no results. So the state includes the result of each call, and of a last read. Its search runs in
@@ -61,6 +61,14 @@ internal static class RaceBench
                     iter: 10
                 );
         } while (clock.Elapsed < limit);
+    }
+
+    /// <summary>A search that has missed the race sorts after all that have found it.</summary>
+    internal sealed record SearchTime(bool IsMissed, TimeSpan Elapsed) : IComparable
+    {
+        public int CompareTo(object? obj) => obj is SearchTime other ? (IsMissed, Elapsed).CompareTo((other.IsMissed, other.Elapsed)) : 1;
+
+        public override string ToString() => IsMissed ? $"not in {Elapsed.TotalSeconds:0} s" : $"{Elapsed.TotalMilliseconds:0} ms";
     }
 
     private sealed class Recorded(Func<int, int> system)

@@ -8,36 +8,38 @@ namespace Wetware.Bench.Reports;
 /// <summary><c>bench publish</c>: measures the figures that the documentation quotes, stores them, and rewrites its tables.</summary>
 internal static class PublishBench
 {
-    /// <summary>The command lines of the published benchmarks, the most important first. Together they take about three hours.</summary>
+    /// <summary>The command lines of the benchmarks that a page can quote, the most important first.</summary>
     private static readonly string[] s_lines =
     [
-        "service --rounds 2 --seconds 7",
+        "service --warm-up 60 --rounds 5 --seconds 5 --long-minutes 10",
+        "machine --warm-up 10 --rounds 5 --seconds 5",
+        """broker --load ", 1 in" --load ", 64 in" --load "8 x 128" --load batches --load "90 % reads, 4" --load end"""
+            + " --warm-up 10 --rounds 5 --seconds 3 --checkpoint artifacts/broker.json",
+        "latency --rate 1000 --rate 10000 --rate 50000 --warm-up 10 --rounds 5 --seconds 4",
+        "checker",
+        "core",
+        "grpc --warm-up 10 --rounds 5 --seconds 2",
+        "idle --rounds 5 --seconds 10",
+        "failover",
         "soak",
-        """broker --load ", 1 in" --load ", 64 in" --load "8 x 128" --load batches --load "90 % reads, 4" --load end --rounds 2"""
-            + " --checkpoint artifacts/broker.json",
         "embed client host",
         "compare leader-traced follower-traced leader follower leader-batch follower-batch",
-        "latency --rate 1000 --rate 10000 --rate 50000 --rounds 2",
         "keys ww",
-        "failover",
-        "idle",
         "cold ww",
         "rpc compare 2",
-        "machine --rounds 2",
         "records",
-        "http --rounds 2",
-        "crawl --pages 5000 --runs 3",
+        "http --rounds 5",
+        "crawl --pages 5000 --runs 5",
         "locks",
         "footprint",
-        "cluster gaps --rounds 3",
-        "checker",
+        "cluster gaps --rounds 5",
         "capnp",
         "membership table",
         "simulator",
-        "singleton --kills 4",
+        "singleton --kills 5",
         "scrape --whole",
-        "grains --rounds 2",
-        "wolverine --rounds 2",
+        "grains --rounds 5",
+        "wolverine --rounds 5",
     ];
 
     private static readonly TimeSpan s_areaTimeout = TimeSpan.FromHours(2);
@@ -46,7 +48,7 @@ internal static class PublishBench
     {
         var chosen = new Argument<string[]>("area")
         {
-            Description = "The areas, by the names of their commands. [default: all]",
+            Description = "The areas, by the names of their commands. [default: those that a page quotes]",
             HelpName = "area",
             Arity = ArgumentArity.ZeroOrMore,
         };
@@ -66,22 +68,22 @@ internal static class PublishBench
                 var lines =
                     from line in parsed.GetValue(render) ? [] : s_lines
                     let name = PublishedResults.AreaOf(line)
-                    where parsed.GetValue(chosen) is not [_, ..] names || names.Contains(name)
                     let area = areas.Single(area => area.Command.Name == name)
                     select (line, area.Command.Parse(line[name.Length..]).Action is AsynchronousCommandLineAction);
-                return RunAsync(lines, stop);
+                return RunAsync(lines, parsed.GetValue(chosen) ?? [], stop);
             }
         );
         return command;
     }
 
-    private static async Task<int> RunAsync(IEnumerable<(string Line, bool CanCancel)> lines, CancellationToken stop)
+    private static async Task<int> RunAsync(IEnumerable<(string Line, bool CanCancel)> lines, string[] named, CancellationToken stop)
     {
         try
         {
             var results = new PublishedResults(Root());
             var failed = new List<string>();
-            foreach (var (line, canCancel) in lines)
+            var chosen = named.Length > 0 ? named : results.FindQuotedAreas();
+            foreach (var (line, canCancel) in lines.Where(one => chosen.Contains(PublishedResults.AreaOf(one.Line))))
             {
                 var run = await AreaProcess.RunAsync(line, canCancel, s_areaTimeout, stop);
                 if (run.ExitCode == 0)

@@ -33,6 +33,13 @@ internal sealed partial class PublishedResults(string root)
 
     public static string AreaOf(string command) => command.Split(' ')[0];
 
+    public string[] FindQuotedAreas() =>
+        [
+            .. Pages
+                .SelectMany(static page => Quotation().Matches(File.ReadAllText(page)))
+                .Select(static match => match.Groups["area"].Value),
+        ];
+
     /// <summary>Replaces the run of the same area, and writes the file.</summary>
     public void Store(AreaRun run)
     {
