@@ -1,4 +1,3 @@
-using System.Buffers;
 using Wetware.Core;
 using Wetware.Raft.Log.Format;
 
@@ -65,14 +64,15 @@ internal sealed class EntryMoves(WriteAheadLog log, GroupLog group, EntryTable e
 
     private bool TryCopy(LogIndex index, in EntryPosition from)
     {
-        var buffer = ArrayPool<byte>.Shared.Rent(RecordHeader.Bytes + from.Length);
+        // For the largest entry, ArrayPool.Shared would keep 16 MiB on this thread, outside any budget.
+        var buffer = ByteArrays.Rent(RecordHeader.Bytes + from.Length);
         var isRead = log.TryRead(group.Id, index, from, out var entry, buffer);
         if (isRead)
         {
             AppendCopy(entry, from);
         }
 
-        ArrayPool<byte>.Shared.Return(buffer);
+        ByteArrays.Return(buffer);
         return isRead;
     }
 

@@ -63,6 +63,11 @@ public sealed class BudgetTests : IDisposable
         }
     }
 
+    /// <summary>The log moves the largest entries, while the index and the bodies of responses are at their limits.</summary>
+    [Fact]
+    public Task The_largest_parts_fit_into_the_heap_together() =>
+        SurviveAsync(Property.Seed(), "held leases", "routes that read", "routes that stream");
+
     private static void AssertAlive(WwNode node)
     {
         var log = node.Log.ToString();
