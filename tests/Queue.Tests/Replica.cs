@@ -60,7 +60,11 @@ internal sealed class Replica(QueueMachine? machine = null)
         var answer = new ArrayBufferWriter<byte>();
         QueueCodec.Encode(query, question);
         (Query ?? Machine.Query)(question.WrittenSpan, answer);
-        return QueueCodec.DecodeAnswer(answer.WrittenMemory);
+        var decoded = QueueCodec.DecodeAnswer(answer.WrittenMemory);
+
+        // The client reuses its buffer too.
+        answer.Clear();
+        return decoded;
     }
 
     public QueueId Queue(string name, QueueOptions options = default)

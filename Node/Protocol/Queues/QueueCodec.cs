@@ -312,7 +312,7 @@ public static class QueueCodec
         };
     }
 
-    /// <summary>Decodes the answer to a query.</summary>
+    /// <summary>Decodes the answer to a query. The result does not refer to the bytes, so the caller can reuse them.</summary>
     /// <exception cref="DecodeException">The bytes are malformed.</exception>
     public static QueueAnswer DecodeAnswer(ReadOnlyMemory<byte> bytes)
     {

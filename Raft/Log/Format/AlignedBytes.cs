@@ -14,9 +14,13 @@ internal readonly struct AlignedBytes
     private readonly byte[] _bytes;
     private readonly int _origin;
 
-    public AlignedBytes(int length)
+    /// <param name="length">Its bytes.</param>
+    /// <param name="isPinned">
+    /// False lets the garbage collector move the memory, after which it may not be aligned. A write then goes through the kernel's cache.
+    /// </param>
+    public AlignedBytes(int length, bool isPinned = true)
     {
-        _bytes = Core.LargeArrays.AllocateZeroed(length + Alignment, isPinned: true);
+        _bytes = Core.LargeArrays.AllocateZeroed(length + Alignment, isPinned);
         _origin = (int)(-Marshal.UnsafeAddrOfPinnedArrayElement(_bytes, 0) & (Alignment - 1));
     }
 
@@ -26,9 +30,9 @@ internal readonly struct AlignedBytes
     public Span<byte> Slice(int start, int length) => _bytes.AsSpan(_origin + start, length);
 
     /// <summary>Returns a larger buffer with the same first bytes.</summary>
-    public AlignedBytes Grow(int length, int used)
+    public AlignedBytes Grow(int length, int used, bool isPinned)
     {
-        var grown = new AlignedBytes(length);
+        var grown = new AlignedBytes(length, isPinned);
         Slice(0, used).CopyTo(grown.Slice(0, used));
         return grown;
     }

@@ -125,11 +125,13 @@ internal sealed class BatchBuffer(int sectorBytes)
         Invariant.Check(!IsOpen);
         _batches.Clear();
         _start = _end = _count = 0;
-        if (_bytes.Length > ByteArrays.TightBytesMax && HeapRoom.Process.IsTight)
+        if (!IsKept(_bytes.Length))
         {
             _bytes = new(FirstSectors * sectorBytes);
         }
     }
+
+    private static bool IsKept(int bytes) => bytes <= ByteArrays.TightBytesMax || !HeapRoom.Process.IsTight;
 
     private static void CopyHeaders(ReadOnlySpan<byte> records, Span<byte> copies)
     {
@@ -145,6 +147,8 @@ internal sealed class BatchBuffer(int sectorBytes)
     {
         var bytes = (int)Math.Min(AlignedBytes.LengthMax, ((long)_end + more) * 5 / 4);
         Invariant.Check(bytes - _end >= more);
-        _bytes = _bytes.Grow(bytes, _end);
+
+        // The pinned heap is never compacted, so a buffer for one flush would leave a gap there that other objects cannot use.
+        _bytes = _bytes.Grow(bytes, _end, isPinned: IsKept(bytes));
     }
 }

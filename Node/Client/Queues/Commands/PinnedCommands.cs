@@ -120,7 +120,7 @@ internal sealed class PinnedCommands : IQueueCommands
             var encoded = await Calls
                 .QueryAsync(queue.Group, query.IsStale, bytes.WrittenMemory, buffer, cancellationToken)
                 .ConfigureAwait(false);
-            var answer = In(queue.Group, QueueCodec.DecodeAnswer(LargeArrays.Copy(encoded.Span)));
+            var answer = In(queue.Group, QueueCodec.DecodeAnswer(encoded));
             buffer.Return();
             if (
                 answer.Status is not (QueueStatus.QueueMoving or QueueStatus.QueueUnknown)
