@@ -85,7 +85,23 @@ internal sealed class JsonMachineState<TState>
 
     /// <param name="input">A snapshot in either format.</param>
     /// <param name="digest">Its digest, if that should decide whether the types have changed since an earlier format was saved.</param>
+    /// <exception cref="JsonException">This build would lose or misread a value, or one of its setters refuses it.</exception>
     public TState Load(Stream input, ulong? digest)
+    {
+        try
+        {
+            return Read(input, digest);
+        }
+        catch (Exception failure) when (failure is not OutOfMemoryException && UnsupportedMembers.SetterOf(failure) is { } setter)
+        {
+            throw new JsonException(
+                $"{setter} refuses its stored value ({failure.Message}); let its setter accept the value, or its getter only return a field",
+                failure
+            );
+        }
+    }
+
+    private TState Read(Stream input, ulong? digest)
     {
         var first = input.ReadByte();
         if (first == StateJson.Mark)

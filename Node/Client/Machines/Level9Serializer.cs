@@ -15,7 +15,7 @@ internal sealed class Level9Serializer<T>(PayloadJson json, bool isCall) : IPayl
     {
         try
         {
-            return json.Whole!.Level9.Read<T>(_current.Enums.TranslateCall(payload))
+            return json.Whole!.Level9.Read<T>(_current.Enums.TranslateCall(payload, keepsMetadata: true))
                 ?? throw new FormatException("the payload is the JSON value null");
         }
         catch (Exception failure) when (failure is JsonException or NotSupportedException)

@@ -32,7 +32,7 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
     private readonly Dictionary<object, object> _copies = new(ReferenceEqualityComparer.Instance);
     private readonly HashSet<object> _seenCopies = new(ReferenceEqualityComparer.Instance);
 
-    /// <summary>Returns the differences, with one for each member and kind.</summary>
+    /// <summary>Returns the differences. They name each member that differs, and each that holds such a member.</summary>
     public Loss[] Compare(Shape declared, object? value, object? copy)
     {
         if (value is null || copy is null || Items.IsUnassigned(value) || Items.IsUnassigned(copy))
@@ -89,6 +89,7 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
         };
     }
 
+    /// <summary>Keeps each loss that names a further member. A tree has one loss at any number of paths, but has only a few members.</summary>
     private static Loss[] Join(Loss[] first, Loss[] second)
     {
         if (first.Length == 0 || second.Length == 0)
@@ -96,7 +97,19 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
             return first.Length == 0 ? second : first;
         }
 
-        return [.. first.Concat(second).DistinctBy(static loss => (loss.Kind, loss.Member, loss.Problem, loss.WasTolerated))];
+        HashSet<(LossKind, Member?, string, bool, Member? Holder)> named = [];
+        List<Loss> kept = [];
+        foreach (var loss in first.Concat(second))
+        {
+            var known = named.Count;
+            named.UnionWith(loss.Holders.Append(null).Select(holder => (loss.Kind, loss.Member, loss.Problem, loss.WasTolerated, holder)));
+            if (named.Count > known)
+            {
+                kept.Add(loss);
+            }
+        }
+
+        return [.. kept];
     }
 
     private static Loss[] In(string step, Loss[] losses) => losses.Length == 0 ? losses : Array.ConvertAll(losses, loss => loss.In(step));
@@ -370,7 +383,7 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
         var exemption = member.Property is null ? $". If it holds no data, mark {Declarations.MemberOf(field)} with {ignore}" : "";
         if (!isWithin)
         {
-            found = found with { Problem = "would come back with another value", Remedy = remedy + exemption, Member = null };
+            found = found with { Problem = "would come back with another value", Remedy = remedy + exemption, Member = null, Holders = [] };
         }
 
         return Within(shape, member, found with { Kind = kind });

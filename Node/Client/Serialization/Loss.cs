@@ -13,8 +13,11 @@ internal sealed record Loss(LossKind Kind, string Problem, string Remedy)
     /// <summary>The place in the value, such as <c>.Lines[].Price</c>. It has no keys, because those are the application's data.</summary>
     public string Path { get; init; } = "";
 
-    /// <summary>The innermost member. A tree has one member at many paths, and it is reported once.</summary>
+    /// <summary>The innermost member.</summary>
     public Member? Member { get; init; }
+
+    /// <summary>The members on the path that lead to the innermost one, each once.</summary>
+    public Member[] Holders { get; init; } = [];
 
     /// <summary>Whether release 0.8 has let it pass. Unless it is <see cref="LossKind.Damage"/>, it is then only a warning.</summary>
     public bool WasTolerated { get; init; }
@@ -49,7 +52,13 @@ internal sealed record Loss(LossKind Kind, string Problem, string Remedy)
 
     public Loss In(string step) => this with { Path = step + Path };
 
-    public Loss In(Member member) => this with { Path = $".{member.SourceName}{Path}", Member = Member ?? member };
+    public Loss In(Member member) =>
+        this with
+        {
+            Path = $".{member.SourceName}{Path}",
+            Member = Member ?? member,
+            Holders = Member is null || Holders.Contains(member) ? Holders : [member, .. Holders],
+        };
 
     public override string ToString() => $"{Path} {Problem}; {Remedy}";
 }

@@ -12,7 +12,8 @@ namespace Wetware.Client.Serialization;
 /// A subclass has the name that the application has given it, or else that of its class. If Orders.Created and Bills.Created would both be
 /// "Created", they are written with their full names. Release 0.8 reads them under no other name.
 /// Each is read under all its names. So a "Created" from before Bills.Created was added is the class that its snapshot lists, or else the
-/// one that has its members.
+/// one that has its members. If both have them, it is the one that needs no further member. An optional member decides nothing, because
+/// the older class may have gained it since.
 /// </remarks>
 internal sealed class Subclasses
 {
@@ -93,6 +94,11 @@ internal sealed class Subclasses
         }
 
         var fitting = same.Length > 1 ? Array.FindAll(same, one => HasMembersOf(json, _base.Of(one.DerivedType))) : same;
+        if (fitting.Length > 1)
+        {
+            fitting = Array.FindAll(fitting, one => !LacksMemberOf(json, _base.Of(one.DerivedType)));
+        }
+
         if (same.Length > 1 && fitting.Length != 1)
         {
             throw new JsonException(
@@ -110,6 +116,14 @@ internal sealed class Subclasses
 
     private static bool HasMembersOf(JsonElement json, Shape shape) =>
         json.EnumerateObject().All(one => one.Name.AsSpan().ContainsAny('$', ':') || shape.Declares(one.Name));
+
+    private static bool LacksMemberOf(JsonElement json, Shape shape) =>
+        Array.Exists(shape.Layout.Slots, slot =>
+            slot is { Needs: not JsonTokenType.None, Member.Property.IsExtensionData: false }
+            && !json.EnumerateObject().Any(one => IsSame(one.Name, slot.Member.Name) || IsSame(one.Name, slot.Member.StoredName))
+        );
+
+    private static bool IsSame(string name, string other) => name.Equals(other, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>In a polymorphic type, System.Text.Json reserves the discriminator, and the names that start with a dollar sign.</summary>
     private bool TakesDiscriminator(Shape shape) =>

@@ -41,13 +41,16 @@ internal sealed class UnsupportedMembers(
     /// <summary>The loss for any other exception.</summary>
     public static Loss Unreadable(Exception failure)
     {
-        var place = (failure.Data[SetterKey] as string ?? ThrowerOf(failure)) is { } name ? $"{name} throws: " : "";
+        var place = (SetterOf(failure) ?? ThrowerOf(failure)) is { } name ? $"{name} throws: " : "";
         return new(
             LossKind.Damage,
             $"cannot be read from its own JSON ({place}{failure.Message})",
             $"{Loss.AddConverter} for the type that fails"
         );
     }
+
+    /// <summary>The property whose setter has thrown an exception; null if it has another source.</summary>
+    public static string? SetterOf(Exception failure) => failure.Data[SetterKey] as string;
 
     /// <summary>Wraps a setter so that its exceptions have its name. A stack trace lacks a setter that was inlined.</summary>
     public static Action<object, object?> Naming(string name, Action<object, object?> set) =>

@@ -82,15 +82,17 @@ internal sealed class MessageEnums
     /// <summary>Returns the JSON of a queue's message with the numbers of this build.</summary>
     /// <exception cref="JsonException">This build would misread an enum.</exception>
     public ReadOnlySpan<byte> TranslateMessage(ReadOnlySpan<byte> json, ReadOnlyMemory<byte> headers) =>
-        _hasEnums ? Translate(json, EnumHeader.Find(headers)) : json;
+        _hasEnums ? Translate(json, EnumHeader.Find(headers), keepsMetadata: false) : json;
 
     /// <summary>Returns the JSON of a command, query or reply with the numbers of this build.</summary>
+    /// <param name="call">The call.</param>
+    /// <param name="keepsMetadata">Whether a replica of release 0.8 may read it too, which knows each subclass under one name only.</param>
     /// <inheritdoc cref="TranslateMessage" path="/exception"/>
-    public ReadOnlySpan<byte> TranslateCall(ReadOnlySpan<byte> call)
+    public ReadOnlySpan<byte> TranslateCall(ReadOnlySpan<byte> call, bool keepsMetadata = false)
     {
         if (call is [(byte)'#', ..] && call.IndexOf((byte)'\n') is > 0 and var end)
         {
-            return Translate(call[(end + 1)..], call[1..end]);
+            return Translate(call[(end + 1)..], call[1..end], keepsMetadata);
         }
 
         if ((Ending.Length > 0 && call.EndsWith(Ending)) || FindEnding(call) is not (> 0 and var at))
@@ -100,7 +102,7 @@ internal sealed class MessageEnums
 
         var reader = new Utf8JsonReader(call[(at + EndingStart.Length - 1)..^1]);
         reader.Read();
-        return Translate(WithoutEnding(call), Encoding.UTF8.GetBytes(reader.GetString()!));
+        return Translate(WithoutEnding(call), Encoding.UTF8.GetBytes(reader.GetString()!), keepsMetadata);
     }
 
     private static int FindEnding(ReadOnlySpan<byte> json)
@@ -109,13 +111,13 @@ internal sealed class MessageEnums
         return at > 0 && json[at..].StartsWith(EndingStart) ? at : -1;
     }
 
-    private ReadOnlySpan<byte> Translate(ReadOnlySpan<byte> json, ReadOnlySpan<byte> names)
+    private ReadOnlySpan<byte> Translate(ReadOnlySpan<byte> json, ReadOnlySpan<byte> names, bool keepsMetadata)
     {
         if (!_hasEnums || names.IsEmpty || names.SequenceEqual(_names))
         {
             return json;
         }
 
-        return MessageMigration.Rewrite(json, _shape, new(Encoding.UTF8.GetString(names), _parts));
+        return MessageMigration.Rewrite(json, _shape, new(Encoding.UTF8.GetString(names), _parts), keepsMetadata);
     }
 }

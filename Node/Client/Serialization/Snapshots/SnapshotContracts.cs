@@ -162,6 +162,10 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
             {
                 Shadow(editor, shape, member, property);
             }
+            else if (member is { Role: MemberRole.Settable, Field: null } && MethodEffects.FieldReturnedBy(member.Getter) is { } returned)
+            {
+                AssignIfRefused(property, returned);
+            }
         }
     }
 
@@ -212,10 +216,9 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
     private static void Shadow(ContractEditor editor, Shape shape, Member member, JsonPropertyInfo shown)
     {
         var field = member.Field!;
-        if (shown.Set is { } set && !member.IsAutomatic && field.FieldType.IsAssignableFrom(shown.PropertyType))
+        if (!member.IsAutomatic)
         {
-            // A setter may refuse what its getter shows.
-            shown.Set = (owner, value) => SetOrAssign(set, field, owner, value);
+            AssignIfRefused(shown, field);
         }
 
         var own = new Member(member.StoredName + FieldSuffix, member.SourceName, field.FieldType, MemberRole.Hidden) { Field = field };
@@ -225,6 +228,15 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
         property.ObjectCreationHandling = JsonObjectCreationHandling.Replace;
         editor.AlwaysWrite(property);
         editor.AddSetter(own, property);
+    }
+
+    /// <summary>A setter may refuse what its getter shows. The value then goes into the property's field, whatever its name.</summary>
+    private static void AssignIfRefused(JsonPropertyInfo property, FieldInfo field)
+    {
+        if (property.Set is { } set && field.FieldType.IsAssignableFrom(property.PropertyType))
+        {
+            property.Set = (owner, value) => SetOrAssign(set, field, owner, value);
+        }
     }
 
     private static void SetOrAssign(Action<object, object?> set, FieldInfo field, object owner, object? value)
