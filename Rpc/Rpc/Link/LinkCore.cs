@@ -108,8 +108,12 @@ internal sealed class LinkCore : IVatLink
     /// <summary>The number of reads that have returned bytes. Written by the receiving thread.</summary>
     public long Received { get; set; }
 
-    /// <summary>Whether at least one complete message has arrived from the peer.</summary>
-    public bool HasSpoken { get; set; }
+    /// <summary>Whether at least one complete message has arrived from the peer. Written by the receiving thread.</summary>
+    public bool HasSpoken
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
 
     BuildBudget ILink.Building => Calls.Building;
 
