@@ -91,6 +91,13 @@ public sealed class ConsumerCoreTests
     public void The_same_holds_for_many_more_programs(int concurrency, int? prefetch, int partitions, bool isLoop, int? timeout) =>
         Check(concurrency, prefetch, partitions, isLoop, timeout, cases: 5_000);
 
+    [Fact]
+    public void Suspects_in_a_partition_whose_poll_has_failed_do_not_hold_up_the_others() =>
+        Run(
+            new(SettingsOf(concurrency: 4, prefetch: 2, partitions: 3, isLoop: false, timeout: null)),
+            [new(Verb.Publish, 7, 21), new(Verb.Settle, 0, 0), new(Verb.Publish, 38, 49), new(Verb.Fail, 42, 0), new(Verb.Publish, 16, 19)]
+        );
+
     [Theory]
     [InlineData(false, true, 1)]
     [InlineData(false, false, 2)]

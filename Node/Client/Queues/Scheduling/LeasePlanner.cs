@@ -143,7 +143,9 @@ internal sealed class LeasePlanner
         partition.RepliedAt = _agenda.Now;
         var reach = partition.IsDrained ? 2 * reply.Count : Math.Max(partition.Reach, 2 * reply.Count);
         partition.Reach = Math.Clamp(reach, ConsumerLimits.FirstLeaseMax, QueueLimits.LeaseCountMax);
-        if (isBlocked && partition.IsAssigned)
+
+        // A partition that is paused, because its poll has failed meanwhile, must not hold up the others.
+        if (isBlocked && partition is { IsAssigned: true, RetryAt: null })
         {
             Block(partition);
             return;
