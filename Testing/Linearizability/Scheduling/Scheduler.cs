@@ -71,6 +71,9 @@ internal sealed class Scheduler : IDisposable
     private IStrategy _strategy = new ReplayStrategy([]);
     private TimeSpan _slack;
     private long _activityBegan;
+
+    /// <summary>The part of <see cref="Stall"/> that was charged for preemptions.</summary>
+    private long _preemptionSteps;
     private long _sliceBegan;
     private long _patience;
     private int _idleRounds;
@@ -177,12 +180,20 @@ internal sealed class Scheduler : IDisposable
     /// <summary>The number of steps since any thread last began an activity, such as a call of the test.</summary>
     private long Stall => Steps - _activityBegan;
 
+    /// <summary>Whether the threads are assumed to spin until a distant timer fires.</summary>
+    /// <remarks>
+    /// Preemptions are the scheduler's own work, and do not count. Otherwise 9,000 of them would let a timeout of a minute expire in a call
+    /// that makes progress. They do count shortly before a livelock would be reported, so that the timer comes first.
+    /// </remarks>
+    private bool SeemsToSpin => Stall > DistantTimerSteps && (Stall - _preemptionSteps > DistantTimerSteps || Stall > _patience / 4 * 3);
+
     /// <summary>Prepares a run. The previous one must have been aborted.</summary>
     public void Reset(IStrategy strategy, VirtualHost host)
     {
         _strategy = strategy;
         _slack = s_slackMax;
         _activityBegan = Steps;
+        _preemptionSteps = 0;
         _ownThreads = 0;
         _stoppedAtWork = 0;
         HasOverlap = false;
@@ -284,6 +295,7 @@ internal sealed class Scheduler : IDisposable
         thread.Steps = 0;
         thread.IsBetweenCalls = true;
         _activityBegan = _sliceBegan = Steps;
+        _preemptionSteps = 0;
         _isRescuing = false;
         _idleRounds = 0;
     }
@@ -565,6 +577,7 @@ internal sealed class Scheduler : IDisposable
             }
 
             Steps += ChoiceSteps;
+            _preemptionSteps += reason == Reason.Preempted ? ChoiceSteps : 0;
             _halt = _candidates.Count == 0 && reason == Reason.Blocked ? Halt.Idle : Halt.Stalled;
             if (_halt == Halt.Idle || Stall > _patience || Failure is not null)
             {
@@ -606,7 +619,7 @@ internal sealed class Scheduler : IDisposable
             }
         }
 
-        var isIdle = (reason == Reason.Blocked && _candidates.Count == 0) || Stall > DistantTimerSteps;
+        var isIdle = (reason == Reason.Blocked && _candidates.Count == 0) || SeemsToSpin;
         if (!IsFinished && Timers.Count > 0 && (isIdle || IsNear(Timers[0])))
         {
             _candidates.Add(_clock);
