@@ -102,6 +102,17 @@ public sealed class LogWriterTests : ILogScheduler, IDisposable
         Assert.Equal(2UL, group.FirstIndex.Value);
     }
 
+    [Fact]
+    public void An_idle_log_stops_when_one_of_its_segments_is_deleted()
+    {
+        Idle();
+        var segment = Directory.GetFiles(_folder, "*.log").Min(StringComparer.Ordinal)!;
+        File.Delete(segment);
+        var failure = Assert.Throws<LogFailedException>(Idle);
+        Assert.Contains($"{Path.GetFileName(segment)} was deleted", failure.Message, StringComparison.Ordinal);
+        Assert.True(_log.IsFailed);
+    }
+
     public void Dispose()
     {
         _log.Dispose();
@@ -111,6 +122,16 @@ public sealed class LogWriterTests : ILogScheduler, IDisposable
     void ILogScheduler.Flush(Action run) => _flush = run;
 
     void ILogScheduler.Store(GroupId group, Func<Action> run) => throw new InvalidOperationException("no test takes a snapshot");
+
+    /// <summary>Lets one interval between two checks of the files pass without a write.</summary>
+    private void Idle()
+    {
+        for (var ticks = 0; ticks < 20; ticks++)
+        {
+            _writer.Tick();
+            Pump();
+        }
+    }
 
     private void WriteBulk()
     {
