@@ -263,7 +263,7 @@ internal sealed class ScanTrial(ulong seed) : IRecordSink
             );
         }
 
-        return result.NextSequence > 0 && proven >= result.NextSequence
+        return (result.NextSequence > 0 || !isLast) && proven >= result.NextSequence
             ? Lose(result, proven) with
             {
                 LastRecordBytes = isLast ? 0 : result.LastRecordBytes,

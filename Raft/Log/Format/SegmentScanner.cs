@@ -107,7 +107,8 @@ internal ref struct SegmentScanner
             }
         }
 
-        if (!_isLast && nextSequence > _sequence && _sequence > 0)
+        // The next segment names the end of this one. So if this one is blank up to there, it has lost its batches.
+        if (!_isLast && nextSequence > _sequence && (_sequence > 0 || _segment.Length > _sectorBytes))
         {
             ReportLostBatches(nextSequence);
         }

@@ -33,6 +33,34 @@ public sealed class BlankSegmentTests
         Assert.Equal((1UL, 1UL, 16), Logs.Dump(log.Group(s_early))[0]);
     }
 
+    /// <summary>A node that forgot its vote in silence could vote twice in a term.</summary>
+    [Theory]
+    [InlineData(1, 512)]
+    [InlineData(2, 0)]
+    [InlineData(2, 512)]
+    [InlineData(2, 1536)]
+    public void Each_start_reports_the_loss_of_its_batches(ulong segment, int from)
+    {
+        Fill();
+        var bytes = _disk.Contents(FileNames.Segment(segment));
+        bytes.AsSpan(from).Clear();
+        _disk.Replace(FileNames.Segment(segment), bytes);
+        for (var start = 0; start < 2; start++)
+        {
+            using var log = Open();
+            Assert.NotEqual(0UL, log.Recovery.LostBatches);
+            Assert.True(segment == 1 || log.Group(s_early) is { IsHardStateUnknown: true, IsTailUncertain: true });
+        }
+    }
+
+    [Fact]
+    public void Intact_segments_report_no_loss()
+    {
+        Fill();
+        using var log = Open();
+        Assert.Equal((0UL, false), (log.Recovery.LostBatches, log.Group(s_early).IsHardStateUnknown));
+    }
+
     private WriteAheadLog Open() => WriteAheadLog.Open(_disk, Logs.Small);
 
     /// <summary>Each start begins a segment, and repeats the last batch before it. That batch is always the late group's.</summary>
