@@ -23,6 +23,6 @@ internal sealed class MedianTable
         var medians = Enumerable
             .Range(0, rounds[0].ArgumentCount)
             .Select(figure => rounds.Select(round => round.GetArgument(figure)).Order().ElementAt(rounds.Length / 2));
-        return string.Format(CultureInfo.InvariantCulture, rounds[0].Format, medians.ToArray());
+        return string.Format(CultureInfo.InvariantCulture, rounds[0].Format, [.. medians]);
     }
 }

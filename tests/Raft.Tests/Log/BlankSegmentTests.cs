@@ -1,7 +1,6 @@
 using Wetware.Core;
 using Wetware.Fuzz.Log;
 using Wetware.Raft.Log;
-using Wetware.Raft.Log.Format;
 using Wetware.Testing.Disks;
 
 namespace Wetware.Raft.Tests.Log;
