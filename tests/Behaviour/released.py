@@ -156,7 +156,9 @@ class Release:
 
         # The helpers of tests use internal types of the node, which may have moved to other namespaces.
         usings = "\n".join(file.read_text() for file in needed)
-        added = namespaces_in(ROOT / "Node/Runtime") - namespaces_in(self.tree / "Node")
+        # Without the node, a namespace Wetware.Host would only hide Microsoft's class Host.
+        has_node = (ROOT / "tests" / project.name / OUTPUT / "Wetware.Runtime.dll").exists()
+        added = namespaces_in(ROOT / "Node/Runtime") - namespaces_in(self.tree / "Node") if has_node else set()
         named = added | set(re.findall(r"^using (Wetware[\w.]+);", usings, re.MULTILINE))
         shim = [*(f"global using {name};" for name in sorted(added)), *(f"namespace {name} {{ }}" for name in sorted(named))]
         (project / "Namespaces.cs").write_text("\n".join(shim))
