@@ -416,7 +416,15 @@ public abstract class CallContext
         Reported = null;
         _run?.Reset();
         List<Capability>? pipelined = null;
-        _pipelined.TakeAll(ref pipelined);
+        if (_pipelined.Count > 0)
+        {
+            // A thread that forwards pipelined calls can still visit this one as a tail call, without owning it.
+            lock (_gate)
+            {
+                _pipelined.TakeAll(ref pipelined);
+            }
+        }
+
         if (pipelined is not null)
         {
             foreach (var capability in pipelined)
