@@ -93,6 +93,14 @@ internal struct CallSource
         return null;
     }
 
+    /// <summary>Repeats the check of <see cref="Reach"/> under the lock of the connection on which the call is about to be sent.</summary>
+    /// <remarks>
+    /// Suppose chunk 1 fails, and the plain calls 2 and 3 follow it. Call 3 passes <see cref="Reach"/>. Then another thread receives the errors
+    /// of 1 and 2, and sends Finish for 2, which tells the callee that the failure is seen. If call 3 were sent behind that, it would run.
+    /// </remarks>
+    /// <returns>The error with which it must fail instead; null if there is none.</returns>
+    public readonly RpcException? Recheck() => Latest() is { } failure && failure.Stops(_number) ? failure.Error.Copy() : null;
+
     /// <summary>The failure that the call must report in place of its own outcome; null if there is none, or the call is streaming.</summary>
     public readonly StreamFailure? ToReport(CallContext call) =>
         Latest() is { } failure && failure.Stops(_number) && !IsStreaming(call) ? failure : null;

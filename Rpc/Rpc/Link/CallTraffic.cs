@@ -159,7 +159,7 @@ internal sealed class CallTraffic(LinkCore core)
             {
                 next = resolution.AddReference();
             }
-            else if (Refusal(call) is { } refusal)
+            else if ((call.Source.Recheck() ?? Refusal(call)) is { } refusal)
             {
                 error = refusal;
             }
