@@ -19,7 +19,7 @@ internal static class CoreBench
     [
         (typeof(RoutingTablePaths), nameof(RoutingTablePaths.Upsert), "a heartbeat into a routing table of 10,000 peers"),
         (typeof(RoutingTablePaths), nameof(RoutingTablePaths.QueryPrefix), "a prefix query that finds 11 of these peers"),
-        (typeof(GossipFrame), nameof(GossipFrame.Frame), "a gossip frame: built, sealed, opened and handled"),
+        (typeof(GossipFrame), nameof(GossipFrame.Frame), "a gossip frame: built, sealed, opened and handled, between key rotations"),
         (typeof(FrameRoundTrip), nameof(FrameRoundTrip.RoundTrip), "building and reading a message with 100 bytes of data"),
         (typeof(RpcPing), nameof(RpcPing.Ping), "an RPC call and its return, both ends, in memory"),
         (typeof(RaftCore), nameof(RaftCore.InMemory), "the Raft steps from a proposal to its commit, on three members in memory"),

@@ -8,6 +8,7 @@ using Wetware.Membership.Routing;
 namespace Wetware.Bench.Suites;
 
 /// <summary>Eight members with real keys gossip in memory, on a clock that jumps.</summary>
+/// <remarks>They keep their session keys. A rotation allocates, and an hour of their clock is less than a second of a run.</remarks>
 [BenchmarkCategory("gossip")]
 public class GossipFrame
 {
@@ -36,7 +37,7 @@ public class GossipFrame
                 Profile = Profile.Create(key.Peer, $"host-{i}", [], [AddressOf(i)]),
                 FirstSeq = 1,
             };
-            _members[i] = new(identity, new(), seed: (ulong)i + 1, _now);
+            _members[i] = new(identity, new() { SessionKeyMs = int.MaxValue }, seed: (ulong)i + 1, _now);
         }
 
         Array.ForEach(_members[1..], static member => member.AddSeed(AddressOf(0)));
