@@ -17,10 +17,13 @@ using (var build = Start("build", "src", "--verbosity", "quiet"))
     }
 }
 
-var name = Path.GetFileNameWithoutExtension(Directory.GetFiles(Path.Combine(root, "src"), "*.csproj").Single());
+using var query = Process.Start(
+    new ProcessStartInfo("dotnet", "build src --getProperty:TargetPath") { WorkingDirectory = root, RedirectStandardOutput = true }
+)!;
+var service = (await query.StandardOutput.ReadToEndAsync()).Trim();
 var copies = Array.ConvertAll([1, 2, 3], number =>
     Start(
-        $"src/bin/Debug/net10.0/{name}.dll",
+        service,
         $"--contentRoot={Path.Combine(root, "src")}",
         "--environment=Development",
         $"--urls=http://127.0.0.1:808{number}",
