@@ -93,7 +93,6 @@ internal sealed class RedisBroker(Durability wanted) : IBroker
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>With RESP3, which is the client's default, a wait for Valkey can stall for a minute.</summary>
     private static Task<ConnectionMultiplexer> OpenAsync(string address) =>
         ConnectionMultiplexer.ConnectAsync($"{address},protocol=resp2,asyncTimeout={2 * WaitMilliseconds}");
 
@@ -208,6 +207,9 @@ internal sealed class RedisBroker(Durability wanted) : IBroker
             var synced = pipeline.ExecuteAsync("WAITAOF", 1, replicas, WaitMilliseconds);
             pipeline.Execute();
             await received;
+
+            // Valkey 9.1.0 can leave a command behind a WAIT unread until more data arrives, which an idle client sends after a minute.
+            await _database.PingAsync(CommandFlags.FireAndForget);
             return (int[]?)await synced is [1, var count] && count >= replicas;
         }
 

@@ -69,9 +69,13 @@ internal sealed class ValkeyQueue(IDatabase publishing, IDatabase consuming) : I
             }
 
             // Without the WAIT, a replica would report its sync only on its next timer.
-            replies.Add(pipeline.ExecuteAsync("WAIT", 1, WaitMilliseconds));
+            var received = pipeline.ExecuteAsync("WAIT", 1, WaitMilliseconds);
             var synced = pipeline.ExecuteAsync("WAITAOF", 1, 1, WaitMilliseconds);
             pipeline.Execute();
+            await received;
+
+            // Valkey 9.1.0 can leave a command behind a WAIT unread until more data arrives, which an idle client sends after a minute.
+            await publishing.PingAsync(CommandFlags.FireAndForget);
             if ((int[]?)await synced is not [1, >= 1])
             {
                 throw new TimeoutException("no replica of Valkey has synced a write");
