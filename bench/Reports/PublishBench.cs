@@ -12,14 +12,15 @@ internal static class PublishBench
     private static readonly string[] s_lines =
     [
         "service --warm-up 60 --rounds 5 --seconds 5 --long-minutes 10",
-        "machine --warm-up 10 --rounds 5 --seconds 5",
-        """broker --load ", 1 in" --load ", 64 in" --load "8 x 128" --load batches --load "90 % reads, 4" --load end"""
-            + " --warm-up 10 --rounds 5 --seconds 3 --checkpoint artifacts/broker.json",
-        "latency --rate 1000 --rate 10000 --rate 50000 --warm-up 10 --rounds 5 --seconds 4",
+        "machine --warm-up 10 --rounds 5",
+        "broker ww valkey rabbitmq etcd nats nats-default secure-floor"
+            + """ --load "publish, 1 in" --load "publish, 64 in flight, 256" --load batches --load "90 % reads, 4" """
+            + "--warm-up 10 --rounds 5 --checkpoint artifacts/broker.json",
+        "latency ww valkey --rate 1000 --rate 50000 --warm-up 10 --rounds 5",
         "checker",
         "core",
-        "grpc --warm-up 10 --rounds 5 --seconds 2",
-        "idle --rounds 5 --seconds 10",
+        "grpc --warm-up 10 --rounds 5 --seconds 3",
+        "idle --rounds 5",
         "failover",
         "soak",
         "embed client host",

@@ -70,7 +70,7 @@ internal static class GrpcBench
             systems.Add((GrpcCaller.Name, transport, grpc, owner.Add(GrpcCaller.Connect(grpcPort, tls))));
         }
 
-        var comparison = new Comparison(schedule);
+        var comparison = new Comparison(schedule with { TimeMin = TimeSpan.FromSeconds(3) });
         foreach (var load in s_loads.Where(load => !load.IsDelayed || link is not null))
         {
             await comparison.MeasureAsync([
