@@ -18,6 +18,9 @@ public class GossipFrame
     /// <summary>Enough for each pair of members to have met, and for each list to have its largest size.</summary>
     private const int WarmUpFrames = 100_000;
 
+    /// <summary>So many that the 3 KB which the rest of the process allocates in a round do not add up to a byte for each.</summary>
+    private const int Frames = 50_000;
+
     private readonly GossipEndpoint[] _members = new GossipEndpoint[Members];
     private ulong _now = 1_000;
     private int _turn;
@@ -43,16 +46,24 @@ public class GossipFrame
         Array.ForEach(_members[1..], static member => member.AddSeed(AddressOf(0)));
         for (var i = 0; i < WarmUpFrames; i++)
         {
-            Frame();
+            Exchange();
         }
 
         Invariant.Check(Array.TrueForAll(_members, static member => member.Table.Snapshot().Count == Members));
     }
 
-    /// <summary>One frame is built, sealed, opened and handled. That includes its share of the members' ticks.</summary>
-    [Benchmark]
+    /// <summary>Each frame is built, sealed, opened and handled. That includes its share of the members' ticks.</summary>
+    [Benchmark(OperationsPerInvoke = Frames)]
     [ZeroAllocation]
     public void Frame()
+    {
+        for (var i = 0; i < Frames; i++)
+        {
+            Exchange();
+        }
+    }
+
+    private void Exchange()
     {
         OutgoingFrame frame;
         while (!_members[_turn].TryTakeOutgoing(out frame))

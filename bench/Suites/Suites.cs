@@ -94,7 +94,8 @@ internal static class Suites
             .CreateEmpty()
             .WithArtifactsPath(artifacts.Take())
             .AddLogger(NullLogger.Instance)
-            .AddJob(SmokeJob.WithIterationTime(TimeInterval.FromMilliseconds(50)).WithToolchain(InProcessEmitToolchain.Instance))
+            // The rest of the process allocates about 3 KB in a round, so a round needs over 6,000 operations, also on a busy machine.
+            .AddJob(SmokeJob.WithIterationTime(TimeInterval.FromMilliseconds(150)).WithToolchain(InProcessEmitToolchain.Instance))
             .AddDiagnoser(MemoryDiagnoser.Default)
             .AddFilter(new GlobFilter([filter]), new SimpleFilter(MustNotAllocate))
             .WithOptions(ConfigOptions.DisableOptimizationsValidator | ConfigOptions.DisableLogFile);
@@ -104,7 +105,8 @@ internal static class Suites
         foreach (var rounds in summaries.SelectMany(summary => summary.Reports).GroupBy(NameOf))
         {
             var bytes = rounds.Select(BytesOf).Order().ElementAt(AllocationRounds / 2);
-            Console.WriteLine($"{rounds.Key}: {bytes} B per operation in the median round; the limit is 0");
+            var totals = rounds.Select(static one => $"{one.GcStats.GetTotalAllocatedBytes(false)} B in {one.GcStats.TotalOperations}");
+            Console.WriteLine($"{rounds.Key}: {bytes} B per operation in the median round; the limit is 0 ({string.Join(", ", totals)})");
             isRight &= bytes == 0;
         }
 
