@@ -44,12 +44,13 @@ internal static class DeletedFile
 
     private static void Truncate(SafeFileHandle file, string path, DiskThrottle throttle)
     {
-        // If a truncation fails, closing the file frees its remaining blocks.
+        // If a truncation fails, or the disk gets short of room, closing the file frees its remaining blocks.
         using (file)
+        using (throttle.Freeing.EnterScope())
         {
             // Otherwise a power failure could keep the truncation and lose the deletion. The next start would find a segment that is cut.
             DiskSync.SyncParent(path);
-            for (var left = RandomAccess.GetLength(file); left > 0; throttle.Pause())
+            for (var left = RandomAccess.GetLength(file); left > 0 && throttle.HasRoom; throttle.Pause())
             {
                 left -= Math.Min(left, (throttle.StepBytes * (long)WritesPerStep) ?? LargeBytes);
                 RandomAccess.SetLength(file, left);

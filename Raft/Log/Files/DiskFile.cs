@@ -46,17 +46,23 @@ internal sealed class DiskFile(SafeFileHandle handle, string path, DiskThrottle?
 
     public unsafe void WriteDurably(ReadOnlySpan<byte> source, long offset)
     {
-        // The memory is pinned from the check of its address to the end of the write.
-        fixed (byte* start = source)
+        throttle?.BeginWrite(source.Length);
+        try
         {
-            if (!NativeDisk.IsAligned((nint)start, source.Length, offset) || !TryWriteDirect(source, offset))
+            // The memory is pinned from the check of its address to the end of the write.
+            fixed (byte* start = source)
             {
-                WriteAt(source, offset);
-                Sync();
+                if (!NativeDisk.IsAligned((nint)start, source.Length, offset) || !TryWriteDirect(source, offset))
+                {
+                    WriteAt(source, offset);
+                    Sync();
+                }
             }
         }
-
-        throttle?.Count(source.Length);
+        finally
+        {
+            throttle?.EndWrite();
+        }
     }
 
     void IFile.WriteThrottled(ReadOnlySpan<byte> source, long offset) => WriteInSteps(handle, source, offset, throttle);

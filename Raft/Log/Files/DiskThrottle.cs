@@ -4,6 +4,10 @@ namespace Wetware.Raft.Log.Files;
 /// Gives the log's syncs priority over the other writes to its folder. A sync waits for every write that the disk accepted before it. So
 /// while the log is busy, background work goes in small steps with a pause after each. Safe for concurrent use.
 /// </summary>
+/// <remarks>
+/// A log is busy if it syncs often, or waits for the disk. Counting syncs alone would mistake a slow log for an idle one: at 30 ms a sync,
+/// it has at most two in a window, so the background work that has slowed it would go on at full speed.
+/// </remarks>
 /// <param name="time">The clock.</param>
 /// <param name="hasRoom">Returns <see cref="HasRoom"/>.</param>
 internal sealed class DiskThrottle(TimeProvider time, Func<bool> hasRoom)
@@ -26,6 +30,11 @@ internal sealed class DiskThrottle(TimeProvider time, Func<bool> hasRoom)
     private long _window;
     private (int Syncs, long Bytes) _current;
     private (int Syncs, long Bytes) _last;
+    private (long Began, int Bytes, bool IsRunning) _write;
+    private long _slowUntil;
+
+    /// <summary>Is held while a deleted file is freed. Many files at once would leave the disk no pause.</summary>
+    public Lock Freeing { get; } = new();
 
     /// <summary>Whether the disk has so much free space that deleted files can be freed slowly.</summary>
     public bool HasRoom => hasRoom();
@@ -37,28 +46,42 @@ internal sealed class DiskThrottle(TimeProvider time, Func<bool> hasRoom)
         {
             lock (_gate)
             {
-                Advance();
+                var now = Advance();
                 var (syncs, bytes) = _current.Syncs > _last.Syncs ? _current : _last;
-                if (syncs < BusySyncs)
+                if (syncs < BusySyncs && !_write.IsRunning && now >= _slowUntil)
                 {
                     return null;
                 }
 
                 // A step is at least twice the log's average write. A log with large writes has slow syncs anyway, so a large step hardly
                 // delays them.
-                var step = Math.Max(bytes * Headroom * PauseMilliseconds / WindowMilliseconds, 2 * bytes / syncs);
+                var step = Math.Max(bytes * Headroom * PauseMilliseconds / WindowMilliseconds, 2 * (syncs == 0 ? _write.Bytes : bytes / syncs));
                 return (int)((step / StepBytesMin) + 1) * StepBytesMin;
             }
         }
     }
 
-    /// <summary>Counts a durable write of the log.</summary>
-    public void Count(int bytes)
+    /// <summary>Notes that the log begins a durable write.</summary>
+    public void BeginWrite(int bytes)
     {
         lock (_gate)
         {
-            Advance();
-            _current = (_current.Syncs + 1, _current.Bytes + bytes);
+            _write = (Advance(), bytes, true);
+        }
+    }
+
+    /// <summary>Counts that write.</summary>
+    public void EndWrite()
+    {
+        lock (_gate)
+        {
+            var now = Advance();
+            _current = (_current.Syncs + 1, _current.Bytes + _write.Bytes);
+            _write.IsRunning = false;
+            if (now - _write.Began >= WindowMilliseconds / BusySyncs)
+            {
+                _slowUntil = now + WindowMilliseconds;
+            }
         }
     }
 
@@ -71,14 +94,18 @@ internal sealed class DiskThrottle(TimeProvider time, Func<bool> hasRoom)
         }
     }
 
-    private void Advance()
+    /// <summary>Moves on to the current window, and returns the time in milliseconds.</summary>
+    private long Advance()
     {
-        var window = (long)time.GetElapsedTime(0).TotalMilliseconds / WindowMilliseconds;
+        var now = (long)time.GetElapsedTime(0).TotalMilliseconds;
+        var window = now / WindowMilliseconds;
         if (window != _window)
         {
             _last = window == _window + 1 ? _current : default;
             _current = default;
             _window = window;
         }
+
+        return now;
     }
 }

@@ -24,6 +24,23 @@ public sealed class DiskThrottleTests : IDisposable
         Assert.Null(throttle.StepBytes);
     }
 
+    [Theory]
+    [InlineData(1, null)]
+    [InlineData(30, 384)]
+    [InlineData(400, 384)]
+    public void ALogThatWaitsForTheDiskIsBusyWithFewSyncs(int milliseconds, int? stepKibibytes)
+    {
+        var throttle = After(syncs: 0, bytes: 0);
+        throttle.BeginWrite(140 << 10);
+        _clock.Milliseconds = milliseconds;
+        Assert.Equal(384 << 10, throttle.StepBytes);
+        throttle.EndWrite();
+        _clock.Milliseconds += 49;
+        Assert.Equal(stepKibibytes << 10, throttle.StepBytes);
+        _clock.Milliseconds++;
+        Assert.Null(throttle.StepBytes);
+    }
+
     [Fact]
     public void AWriteInStepsStoresTheSameBytes()
     {
@@ -61,7 +78,8 @@ public sealed class DiskThrottleTests : IDisposable
         var throttle = new DiskThrottle(_clock, static () => true);
         for (var i = 0; i < syncs; i++)
         {
-            throttle.Count(bytes);
+            throttle.BeginWrite(bytes);
+            throttle.EndWrite();
         }
 
         return throttle;
