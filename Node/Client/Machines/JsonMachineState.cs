@@ -57,6 +57,8 @@ internal sealed class JsonMachineState<TState>
 
     private StateJson Level9 => field ??= new(_types.Lossless.Whole!.Level9Snapshots, typeof(TState));
 
+    private StateJson Level9Check => field ??= new(_types.Lossless.Whole!.Level9Check, typeof(TState));
+
     private StateJson Writer => IsWhole && !JudgesFields ? Level9 : Whole;
 
     public ulong? DigestOf(TState state) =>
@@ -134,7 +136,7 @@ internal sealed class JsonMachineState<TState>
     {
         if (IsWhole)
         {
-            return Whole.TryVerify(Writer, state, bytesMax, _log, out loss);
+            return (JudgesFields ? Whole : Level9Check).TryVerify(Writer, state, bytesMax, _log, out loss);
         }
 
         loss = _earlierRefusal.Value is null

@@ -72,7 +72,7 @@ internal static class Comparers
     }
 
     /// <summary>Returns a collection with the comparers that <see cref="Describe"/> has named.</summary>
-    public static object? Apply(Shape shape, object? items, string names)
+    public static object? Apply(Shape shape, object? items, string names, Conversions conversions)
     {
         if (items is null || !shape.HasItems)
         {
@@ -84,23 +84,23 @@ internal static class Comparers
         {
             if (items is IList list)
             {
-                list[(int)key] = Apply(shape.Item, value, parts[1]);
+                list[(int)key] = Apply(shape.Item, value, parts[1], conversions);
             }
             else
             {
-                ((IDictionary)items)[key] = Apply(shape.Item, value, parts[1]);
+                ((IDictionary)items)[key] = Apply(shape.Item, value, parts[1], conversions);
             }
         }
 
         var named = Array.Find(s_named, one => one.Name == parts[0]);
-        return named.Name is null ? items : Declarations.Try(() => Items.Convert(items, items.GetType(), named.Comparer)) ?? items;
+        return named.Name is null ? items : Declarations.Try(() => conversions.Convert(items, items.GetType(), named.Comparer)) ?? items;
     }
 
     /// <summary>
     /// Returns the items in a collection like a member's initial value. They stay as they are if that would merge some, as a comparer that
     /// ignores case does with "a" and "A".
     /// </summary>
-    public static object Adopt(Shape shape, object items, object? initial)
+    public static object Adopt(Shape shape, object items, object? initial, Conversions conversions)
     {
         var comparer = Of(shape, initial);
         if (
@@ -112,9 +112,8 @@ internal static class Comparers
             return items;
         }
 
-        return TryConvert(items, initial.GetType(), comparer) is { } adopted && Items.Count(adopted) == Items.Count(items)
-            ? adopted
-            : items;
+        var adopted = Declarations.Try(() => conversions.Convert(items, initial.GetType(), comparer));
+        return adopted is not null && Items.Count(adopted) == Items.Count(items) ? adopted : items;
     }
 
     /// <summary>Returns a machine's reply without the names of its comparers, for a caller that has no types.</summary>
@@ -138,9 +137,6 @@ internal static class Comparers
         static bool AreNames(string text) =>
             text.Split('/').All(static part => part.Length == 0 || Array.Exists(s_named, one => one.Name == part));
     }
-
-    private static object? TryConvert(object items, Type type, object? comparer) =>
-        Declarations.Try(() => Items.Convert(items, type, comparer));
 
     private static string? NameOf(object? comparer) => Array.Find(s_named, one => Equals(one.Comparer, comparer)).Name;
 

@@ -9,7 +9,8 @@ namespace Wetware.Client.Serialization;
 /// <param name="type">The contract.</param>
 /// <param name="shape">Its type.</param>
 /// <param name="mayBeObserved">Whether the type has members that JSON does not restore, which could refer to a member's collection.</param>
-internal sealed class ContractEditor(JsonTypeInfo type, Shape shape, bool mayBeObserved)
+/// <param name="conversions">Converts the collections that were read.</param>
+internal sealed class ContractEditor(JsonTypeInfo type, Shape shape, bool mayBeObserved, Conversions conversions)
 {
     /// <summary>Stacks are the only collections whose contracts change.</summary>
     public static void KeepOrder(JsonTypeInfo type)
@@ -102,7 +103,7 @@ internal sealed class ContractEditor(JsonTypeInfo type, Shape shape, bool mayBeO
         var names = Replace(null, typeof(string), name + Comparers.Suffix);
         names.Order = int.MaxValue;
         names.Get = owner => Comparers.Describe(stored, get(owner), initial, onUnnamed);
-        names.Set = (owner, text) => set(owner, Comparers.Apply(stored, get(owner), (string?)text ?? ""));
+        names.Set = (owner, text) => set(owner, Comparers.Apply(stored, get(owner), (string?)text ?? "", conversions));
         names.ShouldSerialize = static (_, text) => text is not null;
     }
 
@@ -161,8 +162,8 @@ internal sealed class ContractEditor(JsonTypeInfo type, Shape shape, bool mayBeO
         else if (set is not null)
         {
             var target = member.Setter is null ? member.Field?.FieldType ?? member.Type : member.Type;
-            items = Comparers.Adopt(shape, items, initial);
-            set(owner, target.IsInstanceOfType(items) ? items : Items.Convert(items, target));
+            items = Comparers.Adopt(shape, items, initial, conversions);
+            set(owner, target.IsInstanceOfType(items) ? items : conversions.Convert(items, target));
         }
     }
 }

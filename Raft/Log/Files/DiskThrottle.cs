@@ -55,7 +55,10 @@ internal sealed class DiskThrottle(TimeProvider time, Func<bool> hasRoom)
 
                 // A step is at least twice the log's average write. A log with large writes has slow syncs anyway, so a large step hardly
                 // delays them.
-                var step = Math.Max(bytes * Headroom * PauseMilliseconds / WindowMilliseconds, 2 * (syncs == 0 ? _write.Bytes : bytes / syncs));
+                var step = Math.Max(
+                    bytes * Headroom * PauseMilliseconds / WindowMilliseconds,
+                    2 * (syncs == 0 ? _write.Bytes : bytes / syncs)
+                );
                 return (int)((step / StepBytesMin) + 1) * StepBytesMin;
             }
         }

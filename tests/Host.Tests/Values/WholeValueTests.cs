@@ -120,6 +120,30 @@ public sealed class WholeValueTests
         Assert.Equal(account, ReloadAs<OneIndex>(replica).ByName["$ref"]);
     }
 
+    [Fact]
+    public void A_shared_collection_stays_one_although_it_needs_a_comparer()
+    {
+        HashSet<string> tags = new(StringComparer.OrdinalIgnoreCase) { "new" };
+        Tagged[] both =
+        [
+            new() { Named = tags, Initial = tags },
+            new()
+            {
+                Named = tags,
+                Initial = tags,
+                Within = [tags],
+            },
+        ];
+        var replica = Holding(both, ClusterLevel.Tenth);
+        Assert.Null(replica.Loss);
+        var loaded = ReloadAs<Tagged[]>(replica);
+        Assert.Contains("NEW", loaded[0].Named!);
+        Assert.All([loaded[0].Initial, loaded[1].Named, loaded[1].Initial, loaded[1].Within[0]], one => Assert.Same(loaded[0].Named, one));
+
+        // A replica of release 0.8 would load it as copies.
+        Assert.Contains("is the same object as another member", Holding(both, ClusterLevel.Ninth).Loss, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(ClusterLevel.Eighth)]
     [InlineData(ClusterLevel.Ninth)]
@@ -406,5 +430,14 @@ public sealed class WholeValueTests
         public override int Query(int query) => State.Value;
 
         protected override int Apply(int command) => State.Value;
+    }
+
+    private sealed class Tagged
+    {
+        public HashSet<string>? Named { get; set; }
+
+        public HashSet<string> Initial { get; set; } = new(StringComparer.OrdinalIgnoreCase);
+
+        public List<HashSet<string>> Within { get; set; } = [];
     }
 }

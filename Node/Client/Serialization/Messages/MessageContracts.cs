@@ -77,7 +77,8 @@ internal sealed class MessageContracts
             Array.Exists(construction.Arguments, one => SurrogateOf(shape, one) is not null)
             || (!shape.HasFieldsBeside(shape.Sent) && construction.OverwritesInitialValue());
         construction.ApplyTo(type, shape.Sent, bypasses);
-        var editor = new ContractEditor(type, shape, shape.Members.Length > shape.Sent.Length || shape.HasFieldsBeside(shape.Sent));
+        var mayBeObserved = shape.Members.Length > shape.Sent.Length || shape.HasFieldsBeside(shape.Sent);
+        var editor = new ContractEditor(type, shape, mayBeObserved, Conversions.Separate);
         foreach (var member in shape.Members.Where(static one => one is { Property.IsExtensionData: false, IsOneWay: false }))
         {
             var property = editor.Find(member)!;

@@ -8,7 +8,7 @@ namespace Wetware.Client.Serialization.Released;
 /// <summary>Changes the contract of one type as cluster level 9 does for a message. This must never change.</summary>
 internal sealed class Level9Contract(JsonTypeInfo type, Level9Shape shape)
 {
-    private readonly ContractEditor _editor = new(type, shape.Base, mayBeObserved: false);
+    private readonly ContractEditor _editor = new(type, shape.Base, mayBeObserved: false, Conversions.Separate);
     private readonly Member[] _arguments = Array.FindAll(shape.Members, static one => one.Property?.AssociatedParameter is not null);
 
     private bool HasOtherFields => shape.Base.HasFieldsBeside(shape.Sent);
@@ -179,7 +179,7 @@ internal sealed class Level9Contract(JsonTypeInfo type, Level9Shape shape)
         else
         {
             var target = member.Setter is null ? member.Field?.FieldType ?? member.Type : member.Type;
-            items = Comparers.Adopt(shape.Base, items, initial);
+            items = Comparers.Adopt(shape.Base, items, initial, Conversions.Separate);
             set?.Invoke(owner, target.IsInstanceOfType(items) ? items : Items.Convert(items, target));
         }
     }
@@ -202,7 +202,8 @@ internal sealed class Level9Contract(JsonTypeInfo type, Level9Shape shape)
         var name = _editor.Replace(null, typeof(string), member.Name + Comparers.Suffix);
         name.Order = int.MaxValue;
         name.Get = owner => Comparers.Describe(stored, member.GetStored(owner), initial, onUnnamed: null);
-        name.Set = (owner, names) => set(owner, Comparers.Apply(stored, member.GetStored(owner), (string?)names ?? ""));
+        name.Set = (owner, names) =>
+            set(owner, Comparers.Apply(stored, member.GetStored(owner), (string?)names ?? "", Conversions.Separate));
         name.ShouldSerialize = static (_, names) => names is not null;
     }
 }

@@ -18,7 +18,13 @@ namespace Wetware.Client.Serialization.Snapshots;
 /// <param name="shapes">The types, under the application's settings.</param>
 /// <param name="types">Makes the contracts.</param>
 /// <param name="membersOf">What is stored of a type.</param>
-internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver types, Func<Shape, StoredMembers> membersOf)
+/// <param name="conversions">Converts the collections of a state with shared references.</param>
+internal sealed class SnapshotContracts(
+    Shapes shapes,
+    IJsonTypeInfoResolver types,
+    Func<Shape, StoredMembers> membersOf,
+    Conversions conversions
+)
 {
     /// <summary>The deepest nesting of a state. It leaves room on a stack of 1 MiB.</summary>
     public const int DepthMax = 512;
@@ -137,7 +143,12 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
             || (!hasOtherFields && (isHandWritten || construction.OverwritesInitialValue()));
         construction.ApplyTo(type, restored, bypasses);
 
-        var editor = new ContractEditor(type, shape, hasOtherFields);
+        var editor = new ContractEditor(
+            type,
+            shape,
+            hasOtherFields,
+            type.Options.ReferenceHandler is null ? Conversions.Separate : conversions
+        );
         var (stored, shadowed) = MembersOf(shape);
         foreach (
             var computed in shape.Members.Except(stored.Select(static one => one.Member)).Select(editor.Find).OfType<JsonPropertyInfo>()
