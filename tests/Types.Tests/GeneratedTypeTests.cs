@@ -36,6 +36,29 @@ public sealed class GeneratedTypeTests
         );
     }
 
+    /// <summary>The copies share each object that the struct refers to. The grammar draws that only once in hundreds of types.</summary>
+    [Fact]
+    public void Two_copies_of_a_struct_arrive_with_each_form_of_member()
+    {
+        using var batches = new Batches();
+        var set = ValueForm.All.Single(static one => one.Type == "HashSet<string>");
+        TypeSpec[] types =
+        [
+            .. from form in MemberForm.All.Index()
+            let id = 100 * (form.Index + 10)
+            let member = new MemberSpec(id + 10, form.Item, form.Item.Only ?? set)
+            select new TypeSpec(id, TypeKind.Struct, Creation.Empty, Ancestry.None, Hashing.None, Container.Twice, [member]),
+        ];
+        var build = batches.Compile(types);
+        var problems =
+            from outcome in Outcome.Of(build, build, batches.PassagesOf(types))
+            let type = types.Single(one => one.Case == outcome.Sent.Case)
+            let problem = FindProblem(outcome, type)
+            where problem is not null
+            select $"{type}: {problem}: {outcome}";
+        Assert.Empty(problems);
+    }
+
     [Fact]
     public void The_oracle_finds_the_silent_losses_of_cluster_level_8()
     {

@@ -126,10 +126,18 @@ internal sealed record TypeSpec(
         && !(IsGeneric && Ancestry > Ancestry.Inherits)
         && Hashing != Hashing.InConstructor
         && !SkipsInitializers
-        && Array.TrueForAll(Members, static one => one.Form.IsWhole && (one.Nested?.IsWhole ?? IsSupported(one)));
+        && !(Container == Container.Twice && CopiesShareLazy)
+        && Array.TrueForAll(Members, static one =>
+            one.Form.IsWhole && !(one.Form.Name == "throwing" && HasArrayInDefault(one)) && (one.Nested?.IsWhole ?? IsSupported(one))
+        );
 
     /// <summary>System.Text.Json makes a struct without an empty constructor as its default.</summary>
     private bool SkipsInitializers => Kind is TypeKind.Struct or TypeKind.RecordStruct && Creation != Creation.Empty;
+
+    /// <summary>Each copy of a struct that is read makes its own <c>Lazy</c>, so a list in it cannot stay shared.</summary>
+    private bool CopiesShareLazy =>
+        Kind is TypeKind.Struct or TypeKind.RecordStruct
+        && Array.Exists(Members, static one => one.Nested?.CopiesShareLazy ?? (one.Form.Name == "list in a Lazy"));
 
     /// <summary>Draws a type. Its id and those of its parts are from <paramref name="id"/> to 99 above that.</summary>
     public static Gen<TypeSpec> Generate(int id, bool isNested = false) =>
@@ -186,11 +194,15 @@ internal sealed record TypeSpec(
     public override string ToString() =>
         $"{Kind} {Creation} {Ancestry} {Hashing} {Container}{(IsGeneric ? " generic" : "")}{(HasCallback ? " callback" : "")} [{string.Join<MemberSpec>(", ", Members)}]";
 
-    /// <summary>JSON has no name for a comparer of an item, cannot make a read-only set that is one, and cannot write an unassigned array.</summary>
+    /// <summary>JSON has no name for a comparer of an item, and cannot make a read-only set that is one.</summary>
     private static bool IsSupported(MemberSpec member) =>
-        member.Value.IsSupported
-        && !(member.Form.Name == "throwing" && member.Value.Type.StartsWith("ImmutableArray", StringComparison.Ordinal))
-        && !(member.Form.IsCollection && member.Value.Type.StartsWith("IReadOnlySet", StringComparison.Ordinal));
+        member.Value.IsSupported && !(member.Form.IsCollection && member.Value.Type.StartsWith("IReadOnlySet", StringComparison.Ordinal));
+
+    /// <summary>Whether the default of a member's type has an unassigned array, which JSON cannot write.</summary>
+    private static bool HasArrayInDefault(MemberSpec member) =>
+        member.Nested is { } nested
+            ? nested.Kind is TypeKind.Struct or TypeKind.RecordStruct && Array.Exists(nested.Members, HasArrayInDefault)
+            : member.Value.Type.StartsWith("ImmutableArray", StringComparison.Ordinal);
 
     private static Gen<T> Often<T>(T usual, T[] all, int weight) => Gen.Frequency((weight, Gen.Constant(usual)), (1, Gen.Elements(all)));
 

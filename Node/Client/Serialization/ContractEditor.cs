@@ -156,8 +156,11 @@ internal sealed class ContractEditor(JsonTypeInfo type, Shape shape, bool mayBeO
         }
         else if (keepsInitial && initial is not null && Items.IsFillable(initial) && !shape.Initial.IsShared(member, initial))
         {
-            Items.Clear(initial);
-            Items.Fill(initial, items);
+            var filled = (set is null ? Conversions.Separate : conversions).Fill(initial, Comparers.Of(shape, initial), items);
+            if (!ReferenceEquals(filled, initial))
+            {
+                set!(owner, filled);
+            }
         }
         else if (set is not null)
         {

@@ -144,6 +144,17 @@ public sealed class WholeValueTests
         Assert.Contains("is the same object as another member", Holding(both, ClusterLevel.Ninth).Loss, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_shared_collection_stays_one_although_a_read_only_field_has_its_own_at_first()
+    {
+        Journal journal = new();
+        journal.Add("paid");
+        var replica = Holding(new[] { journal, journal }, ClusterLevel.Tenth);
+        Assert.Null(replica.Loss);
+        var loaded = ReloadAs<Journal[]>(replica);
+        Assert.Equal([2, 3], [loaded[0].Add("sent"), loaded[1].Add("returned")]);
+    }
+
     [Theory]
     [InlineData(ClusterLevel.Eighth)]
     [InlineData(ClusterLevel.Ninth)]
@@ -430,6 +441,20 @@ public sealed class WholeValueTests
         public override int Query(int query) => State.Value;
 
         protected override int Apply(int command) => State.Value;
+    }
+
+    private readonly struct Journal()
+    {
+        private readonly List<string> _events = [];
+
+        [JsonIgnore]
+        public int Seen { get; init; }
+
+        public int Add(string text)
+        {
+            _events.Add(text);
+            return _events.Count;
+        }
     }
 
     private sealed class Tagged
