@@ -59,6 +59,9 @@ internal sealed class LatencyBench(Schedule schedule, int bytes, int[] offered)
                     var result = await OpenLoop.RunAsync(() => new(client.PublishAsync(_payload)), rate, schedule.Time, stop);
                     await Load.EmptyAsync(broker, client, result.Round.Operations, schedule.Time, stop);
                     _rounds.Add((rate, broker.Name, result));
+
+                    // A server deletes its files seconds after a purge. That stalls the disk, and must not fall into the next round.
+                    await Task.Delay(schedule.Time / 4, stop);
                 }
             }
 
