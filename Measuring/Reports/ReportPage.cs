@@ -24,7 +24,7 @@ internal static class ReportPage
         table { width: 100%; margin: 1rem 0; border-collapse: collapse }
         th, td { padding: .4rem .7rem; border-bottom: 1px solid #8884; text-align: left; vertical-align: top }
         th small { font-weight: normal } .verdict { font-size: 1.15rem; max-width: 52rem } p { max-width: 52rem }
-        .bar { height: .5rem; border-radius: 2px; background: #18a394 } .bar.time { background: #d98a1c }
+        .bar { height: .5rem; border-radius: 2px; background: #4a7fa5 } .bar.time { background: #a0a6ad }
         strong { color: light-dark(#b0231c, #ff958c) }
         figure { display: inline-table; margin: 0 0 1rem } figcaption { display: table-caption; caption-side: bottom; text-align: center }
         figcaption span { display: inline-block; margin: 0 .5rem }
