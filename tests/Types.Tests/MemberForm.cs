@@ -338,6 +338,19 @@ internal sealed record MemberForm(string Name, string Declaration, string Assign
             Only = ValueForm.Text,
         },
         new("initial comparer", "public Dictionary<string, int> P# { get; } = new(new AnyCase());", "P#[$] = n;") { Only = ValueForm.Text },
+        new("comparer with a setting", "public HashSet<string> P# { get; set; } = new(new Case(true));", "P# = new(new Case(true)) { $ };")
+        {
+            Only = ValueForm.Text,
+        },
+        new(
+            "comparer with another setting",
+            "public HashSet<string> P# { get; set; } = new(new Case(false));",
+            "P# = new(new Case(true)) { $ };"
+        )
+        {
+            Only = ValueForm.Text,
+            IsWhole = false,
+        },
         new(
             "sorted by a lambda",
             "public SortedSet<int> P# { get; } = new(Comparer<int>.Create((a, b) => b.CompareTo(a)));",

@@ -35,6 +35,11 @@ internal sealed class SourceWriter(TypeSpec spec)
         public class Hidden { public int Size { get; set; } public virtual int Level { get; set; } }
         public sealed class Hides : Hidden { public new int Size { get; set; } }
         public sealed class Overrides : Hidden { public override int Level { get; set; } }
+        public sealed class Case(bool ignores) : IEqualityComparer<string>
+        {
+            public bool Equals(string? a, string? b) => string.Equals(a, b, ignores ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal);
+            public int GetHashCode(string a) => StringComparer.OrdinalIgnoreCase.GetHashCode(a);
+        }
         public sealed class AnyCase : IEqualityComparer<string>
         {
             public bool Equals(string? a, string? b) => StringComparer.OrdinalIgnoreCase.Equals(a, b);

@@ -43,14 +43,20 @@ internal static class Comparers
             comparer is StringComparer
                 ? comparer.Equals(StringComparer.Ordinal) && property.PropertyType == typeof(IEqualityComparer<string>)
                 : type.Assembly == typeof(object).Assembly
-                    && type.Name is not ("ComparisonComparer`1" or "DelegateEqualityComparer`1")
+                    && !WrapsDelegate(type)
                     && !type.IsAssignableTo(typeof(ReferenceEqualityComparer));
         return isDefault ? null : comparer;
     }
 
-    /// <summary>Whether two comparers act alike. Those of the application are taken to, if they have the same type.</summary>
+    /// <summary>Whether it is the class that <c>Comparer.Create</c> or <c>EqualityComparer.Create</c> returns.</summary>
+    public static bool WrapsDelegate(Type type) => type.Name is "ComparisonComparer`1" or "DelegateEqualityComparer`1";
+
+    /// <summary>Whether one comparer may replace another. It surely may only if they also <see cref="AreEqual"/>.</summary>
     public static bool AreAlike(object? one, object? other) =>
-        one is StringComparer ? one.Equals(other) : one?.GetType() == other?.GetType();
+        ReferenceEquals(one, other) || ComparerSettings.Fixed(one).SequenceEqual(ComparerSettings.Fixed(other));
+
+    public static bool AreEqual(object? one, object? other) =>
+        ReferenceEquals(one, other) || ComparerSettings.All(one).SequenceEqual(ComparerSettings.All(other));
 
     /// <summary>Names the comparers that a reader would not get from the initial value; null if there are none.</summary>
     public static string? Describe(Shape shape, object? items, object? initial, Action? onUnnamed)
@@ -61,8 +67,9 @@ internal static class Comparers
         }
 
         var comparer = Of(shape, items);
-        var own = AreAlike(comparer, initial) ? null : NameOf(comparer);
-        if (own is null && !AreAlike(comparer, initial))
+        var isInitial = AreEqual(comparer, initial);
+        var own = isInitial ? null : NameOf(comparer);
+        if (own is null && !isInitial)
         {
             onUnnamed?.Invoke();
         }

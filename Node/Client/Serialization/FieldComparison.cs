@@ -29,6 +29,10 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
         "declare the member as a set or a dictionary, without a read-only wrapper, and give the comparer to the initial value "
         + "of a property that is no constructor's parameter";
 
+    private const string KeepSettings =
+        "keep the comparer of the member's initial value, because JSON does not have a comparer's fields. "
+        + "Mark a field that is no setting with [JsonIgnore]";
+
     private readonly Dictionary<object, object> _copies = new(ReferenceEqualityComparer.Instance);
     private readonly HashSet<object> _seenCopies = new(ReferenceEqualityComparer.Instance);
 
@@ -433,7 +437,8 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
 
         // A list in the place of a set would take duplicates, and a dictionary in the place of a sorted one would not stay sorted.
         var canChange = Declarations.Is(declared.Type, typeof(ICollection<>), typeof(ISet<>), typeof(IDictionary<,>));
-        var hasComparer = Comparers.AreAlike(Comparers.Of(declared, Items.Unwrap(value)), Comparers.Of(declared, Items.Unwrap(copy)));
+        var (comparer, copied) = (Comparers.Of(declared, Items.Unwrap(value)), Comparers.Of(declared, Items.Unwrap(copy)));
+        var hasComparer = Comparers.AreAlike(comparer, copied);
         if (Array.Exists(losses, IsDamage) && !IsUnordered(copy) && IsReordered(declared, value, copy))
         {
             // The items differ only because they have changed places, so no remedy for an item would help.
@@ -443,7 +448,12 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
 
         if (!hasComparer)
         {
-            losses = Join(losses, [new(LossKind.Comparer, "would come back with another comparer", KeepComparer)]);
+            var remedy = comparer?.GetType() == copied?.GetType() ? KeepSettings : KeepComparer;
+            losses = Join(losses, [new(LossKind.Comparer, "would come back with another comparer", remedy)]);
+        }
+        else if (!Comparers.AreEqual(comparer, copied))
+        {
+            losses = Join(losses, [new(LossKind.Doubt, "would come back with a comparer that has other values", KeepSettings)]);
         }
         else if (canChange && actual.ComparerProperty?.PropertyType != declared.Of(copy.GetType()).ComparerProperty?.PropertyType)
         {

@@ -29,6 +29,34 @@ public sealed class RemedyTests
     }
 
     [Fact]
+    public void A_converter_that_is_added_after_a_snapshot_also_reads_the_stored_object()
+    {
+        var replica = Replica.Start(static () => new Echo<int, Cents>(Cents.Of));
+        replica.Execute("595"u8.ToArray());
+        var text = new AsText<Cents>(
+            static text => Cents.Of(int.Parse(text, CultureInfo.InvariantCulture)),
+            static one => $"{one.Euros * 100:0}"
+        );
+        Assert.Contains(
+            "let it also read the stored object",
+            Assert.Throws<MachineStoppedException>(() => Reload(text)).Message,
+            StringComparison.Ordinal
+        );
+        Assert.Equal(5.95m, Reload(new CentsConverter()).Euros);
+
+        Cents Reload(JsonConverter converter)
+        {
+            var next = replica.Reload(() =>
+            {
+                var machine = new Echo<int, Cents>(Cents.Of);
+                ((IJsonMachine)machine).Use(With(converter), log: null);
+                return machine;
+            });
+            return ((Echo<int, Cents>)next.Core.Machine).State.Value!;
+        }
+    }
+
+    [Fact]
     public void A_converter_or_an_auto_property_for_a_private_field()
     {
         Assert.Contains(
@@ -384,6 +412,18 @@ public sealed class RemedyTests
     public static class Bills
     {
         public sealed record Created(int Id) : Change;
+    }
+
+    private sealed class CentsConverter : JsonConverter<Cents>
+    {
+        public override Cents Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+        {
+            var json = JsonElement.ParseValue(ref reader);
+            return Cents.Of(json.ValueKind == JsonValueKind.Object ? json.GetProperty("_cents").GetInt32() : json.GetInt32());
+        }
+
+        public override void Write(Utf8JsonWriter writer, Cents value, JsonSerializerOptions options) =>
+            writer.WriteNumberValue((int)(value.Euros * 100));
     }
 
     private sealed class AsText<T>(Func<string, T> parse, Func<T, string> show) : JsonConverter<T>

@@ -120,6 +120,28 @@ public sealed class WholeValueTests
         Assert.Equal(account, ReloadAs<OneIndex>(replica).ByName["$ref"]);
     }
 
+    [Theory]
+    [InlineData(99, 0, null, null)]
+    [InlineData(3, 0, "Codes would come back with another comparer; keep the comparer of the member's initial value", null)]
+    [InlineData(99, 1, null, "Codes would come back with a comparer that has other values")]
+    public void A_comparer_is_judged_by_its_fields(int length, int skipped, string? refusal, string? warning)
+    {
+        var replica = Holding(
+            new Coupons
+            {
+                Codes = new(new Prefix(length) { Skipped = skipped }) { "abc1", "abc1" },
+            },
+            ClusterLevel.Tenth
+        );
+        var isHashEqual = replica.Codec.HashFields(int.MaxValue) == replica.Reload().Codec.HashFields(int.MaxValue);
+        Assert.Equal(refusal is null && warning is null, isHashEqual);
+        Assert.Equal(refusal is null, replica.Loss is null);
+        Assert.Contains(refusal ?? "", replica.Loss ?? "", StringComparison.Ordinal);
+        var warnings = replica.Warnings.FindAll(static one => one.StartsWith("in a snapshot", StringComparison.Ordinal));
+        Assert.Equal(warning is null ? 0 : 1, warnings.Count);
+        Assert.All(warnings, one => Assert.Contains(warning!, one, StringComparison.Ordinal));
+    }
+
     [Fact]
     public void A_shared_collection_stays_one_although_it_needs_a_comparer()
     {
@@ -454,6 +476,29 @@ public sealed class WholeValueTests
         {
             _events.Add(text);
             return _events.Count;
+        }
+    }
+
+    private sealed class Coupons
+    {
+        public HashSet<string> Codes { get; set; } = new(new Prefix(99));
+    }
+
+    private sealed class Prefix(int length) : IEqualityComparer<string>
+    {
+        public int Skipped { get; set; }
+
+        [JsonIgnore]
+        public int Calls { get; private set; }
+
+        public bool Equals(string? x, string? y) => Cut(x!) == Cut(y!);
+
+        public int GetHashCode(string obj) => Cut(obj).GetHashCode(StringComparison.Ordinal);
+
+        private string Cut(string text)
+        {
+            Calls++;
+            return text[Skipped..Math.Min(length, text.Length)];
         }
     }
 

@@ -150,8 +150,14 @@ internal sealed class FieldHash
 
     private void AddItems(RawType type, object items)
     {
-        var comparer = Comparers.Of(type.Shape, items);
-        Mix(comparer is StringComparer ? comparer.GetHashCode() : comparer?.GetType().TypeHandle.Value ?? 0);
+        if (Comparers.Of(type.Shape, items) is { } comparer)
+        {
+            foreach (var setting in ComparerSettings.All(comparer))
+            {
+                Mix(setting?.GetHashCode() ?? 0);
+            }
+        }
+
         var count = 0L;
         var before = _bytesLeft;
         if (items is IDictionary dictionary)

@@ -141,13 +141,29 @@ internal sealed class StateJson
     private object? Migrate(Stream json, JsonSerializerOptions options, SnapshotMigration migration, LossLog? log)
     {
         using var document = JsonDocument.Parse(json, new() { MaxDepth = SnapshotContracts.DepthMax });
-        var state = JsonSerializer.Deserialize(migration.Rewrite(document.RootElement, Shape), options.GetTypeInfo(_type));
+        var state = ReadRewritten(migration.Rewrite(document.RootElement, Shape), options);
         foreach (var path in migration.Unplaced)
         {
             log?.WarnUnplaced(Shape.Name + path);
         }
 
         return state;
+    }
+
+    private object? ReadRewritten(ReadOnlySpan<byte> json, JsonSerializerOptions options)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(json, options.GetTypeInfo(_type));
+        }
+        catch (JsonException failure) when (_parts.Exists(one => _contracts.Shapes.Registered.Converts(one.Type)))
+        {
+            throw new JsonException(
+                $"{failure.Message} If this build has added a converter for that type, let it also read the stored object, "
+                    + "which has the type's properties and private fields by name",
+                failure
+            );
+        }
     }
 
     private JsonSerializerOptions OptionsOf(string layout) => layout == Graph ? _contracts.Graphs : _contracts.Trees;
