@@ -98,6 +98,13 @@ public sealed class ConsumerCoreTests
             [new(Verb.Publish, 7, 21), new(Verb.Settle, 0, 0), new(Verb.Publish, 38, 49), new(Verb.Fail, 42, 0), new(Verb.Publish, 16, 19)]
         );
 
+    [Fact]
+    public void A_retried_lease_that_is_answered_late_loses_no_suspect() =>
+        Run(
+            new(SettingsOf(concurrency: 64, prefetch: null, partitions: 3, isLoop: false, timeout: null)),
+            [new(Verb.Settle, 0, 0), new(Verb.Publish, 39, 59), new(Verb.Fail, 35, 0), new(Verb.Publish, 28, 9), new(Verb.Wait, 28, 0)]
+        );
+
     [Theory]
     [InlineData(false, true, 1)]
     [InlineData(false, false, 2)]

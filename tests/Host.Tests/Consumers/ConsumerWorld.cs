@@ -24,11 +24,15 @@ internal sealed class ConsumerWorld
     /// <summary>What is on its way to the queues or back. Running an item can add another.</summary>
     private readonly List<Packet> _network = [];
 
+    /// <summary>When each lease in flight was sent.</summary>
+    private readonly List<TimeSpan> _leasesInFlight = [];
+
     private TimeSpan _now;
     private TimeSpan? _stoppedAt;
     private TimeSpan _suspectsUntil;
-    private int _leasesInFlight;
     private bool _hasEnded;
+
+    /// <summary>Whether a partition has answered so late that the consumer may have leased from another meanwhile.</summary>
     private bool _wasLate;
 
     /// <summary>Whether the consumer can know that the queues have limits: from its options, or from a reply.</summary>
@@ -173,7 +177,6 @@ internal sealed class ConsumerWorld
     public void Wait(TimeSpan time)
     {
         var end = _now + time;
-        _wasLate |= _leasesInFlight > 0 && _ready.Length > 1;
         while (_core.Due <= end && !_hasEnded)
         {
             Assert.True(_core.Due > _now);
@@ -217,6 +220,7 @@ internal sealed class ConsumerWorld
 
     private void Step(Action input)
     {
+        _wasLate |= _ready.Length > 1 && _leasesInFlight.Exists(sent => _now - sent >= ConsumerLimits.PartitionPatience);
         _core.Advance(_now);
         input();
         _core.Decide();
@@ -308,13 +312,14 @@ internal sealed class ConsumerWorld
         var window = _settings.FixedPrefetch ?? (bytes >= 8 << 20 ? 0 : QueueLimits.LeaseCountMax);
         Assert.True(wanted <= _settings.Concurrency + window, "the lease exceeds the window");
         Assert.True(!_knowsLimits || wanted <= _settings.Concurrency, "a consumer of a limited queue prefetches");
-        _leasesInFlight++;
+        var sent = _now;
+        _leasesInFlight.Add(sent);
         _network.Add(
-            new(() => Apply(request))
+            new(() => Apply(request, sent))
             {
                 Fail = () =>
                 {
-                    _leasesInFlight--;
+                    _leasesInFlight.Remove(sent);
                     _downUntil[partition] = _now + TimeSpan.FromMilliseconds(200);
                     Step(() => _core.LeaseFailed(request, TimeSpan.FromMilliseconds(200)));
                 },
@@ -322,7 +327,7 @@ internal sealed class ConsumerWorld
         );
     }
 
-    private void Apply(LeaseRequest request)
+    private void Apply(LeaseRequest request, TimeSpan sent)
     {
         var ready = _ready[request.Partition];
         var areSuspects = ready is [{ Kind: Kind.Suspect }, ..];
@@ -348,7 +353,7 @@ internal sealed class ConsumerWorld
             new(() =>
                 Step(() =>
                 {
-                    _leasesInFlight--;
+                    _leasesInFlight.Remove(sent);
                     if (areSuspects)
                     {
                         Assert.True(isBlocked || _wasLate || !_held.Exists(static one => one.IsSuspect), "two leases of suspects are held");
@@ -438,7 +443,10 @@ internal sealed class ConsumerWorld
     private void EndConsumer()
     {
         var isForced = _now - _stoppedAt >= _settings.DrainTimeout + TimeSpan.FromSeconds(5);
-        Assert.True(isForced || (_stoppedAt is not null && _held.Count == 0 && _leasesInFlight == 0), "the stop leaves messages leased");
+        Assert.True(
+            isForced || (_stoppedAt is not null && _held.Count == 0 && _leasesInFlight.Count == 0),
+            "the stop leaves messages leased"
+        );
         _held.ForEach(static one => one.Stored.IsGivenUp = true);
         _hasEnded = true;
     }
