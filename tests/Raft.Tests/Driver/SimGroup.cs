@@ -180,16 +180,20 @@ internal sealed class SimGroup
             );
         }
 
-        // An unknown command that no copy has applied has had no effect so far. Saying so keeps the search short.
+        // The record tells what has become of each unknown command. If a copy has applied it, it has replaced the value before it, at some
+        // time before the end. If none has, it has had no effect so far. Saying so keeps the search short.
+        var end = Now();
+        var keys = calls.Where(call => call.Kind == RequestKind.Command).ToDictionary(call => call.Value, call => call.Key);
+        var replaced = Record.GroupBy(value => keys[value]).SelectMany(values => values.Zip(values.Prepend(0))).ToDictionary();
         var history = calls
             .Where(call => call.Outcome == CallOutcome.Known || applied.Contains(call.Value))
             .Select(call => new Operation<(int Key, long Value), long>(
                 0,
                 (call.Key, call.Value),
-                call.Output,
+                call.Outcome == CallOutcome.Known ? call.Output : replaced[call.Value],
                 call.Invoked,
-                call.Returned,
-                call.Outcome!.Value
+                call.Outcome == CallOutcome.Known ? call.Returned : end,
+                CallOutcome.Known
             ))
             .ToList();
         var swap = Model.Create<long, (int Key, long Value), long>(0, (state, call) => (call.Value == 0 ? state : call.Value, state)) with
