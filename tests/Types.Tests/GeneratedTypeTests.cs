@@ -36,9 +36,13 @@ public sealed class GeneratedTypeTests
         );
     }
 
-    /// <summary>The copies share each object that the struct refers to. The grammar draws that only once in hundreds of types.</summary>
-    [Fact]
-    public void Two_copies_of_a_struct_arrive_with_each_form_of_member()
+    /// <summary>
+    /// The grammar seldom makes two references to one object. Two copies of a struct have them, and so do two members with a static instance.
+    /// </summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Each_form_of_member_arrives_twice_or_is_named(bool isInTwoMembers)
     {
         using var batches = new Batches();
         var set = ValueForm.All.Single(static one => one.Type == "HashSet<string>");
@@ -47,7 +51,15 @@ public sealed class GeneratedTypeTests
             .. from form in MemberForm.All.Index()
             let id = 100 * (form.Index + 10)
             let member = new MemberSpec(id + 10, form.Item, form.Item.Only ?? set)
-            select new TypeSpec(id, TypeKind.Struct, Creation.Empty, Ancestry.None, Hashing.None, Container.Twice, [member]),
+            let type = new TypeSpec(id, TypeKind.Struct, Creation.Empty, Ancestry.None, Hashing.None, Container.Twice, [member])
+            select isInTwoMembers
+                ? type with
+                {
+                    Kind = TypeKind.Class,
+                    Container = Container.None,
+                    Members = [member, member with { Id = id + 20 }],
+                }
+                : type,
         ];
         var build = batches.Compile(types);
         var problems =
@@ -56,7 +68,7 @@ public sealed class GeneratedTypeTests
             let problem = FindProblem(outcome, type)
             where problem is not null
             select $"{type}: {problem}: {outcome}";
-        Assert.Empty(problems);
+        Assert.True(!problems.Any(), string.Join('\n', problems));
     }
 
     [Fact]

@@ -114,6 +114,12 @@ internal sealed class Construction
     {
         var read = Array.ConvertAll(kept, field => (field, field.GetValue(value)));
         var passed = arguments.Select((one, i) => ArgumentOf(one, constructor.GetParameters()[i], value)).ToArray();
+        if (value is ValueType && Array.Exists(constructor.GetParameters(), one => passed[one.Position] is null && ForbidsNull(one)))
+        {
+            // The constructor has not made this struct: it is a default, such as the value of a failed result.
+            return;
+        }
+
         try
         {
             constructor.Invoke(value, BindingFlags.DoNotWrapExceptions, null, passed, null);
@@ -128,6 +134,9 @@ internal sealed class Construction
             field.SetValue(value, stored);
         }
     }
+
+    private static bool ForbidsNull(ParameterInfo parameter) =>
+        new NullabilityInfoContext().Create(parameter).WriteState == NullabilityState.NotNull;
 
     private static object? ArgumentOf(Member member, ParameterInfo parameter, object owner) =>
         member.Field is { } field && field.FieldType.IsAssignableTo(parameter.ParameterType) ? field.GetValue(owner) : member.Get(owner);

@@ -34,7 +34,9 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
         + "Mark a field that is no setting with [JsonIgnore]";
 
     private readonly Dictionary<object, object> _copies = new(ReferenceEqualityComparer.Instance);
-    private readonly HashSet<object> _seenCopies = new(ReferenceEqualityComparer.Instance);
+
+    /// <summary>The further copies of each object that has several. Each pair is compared once, so a cycle ends.</summary>
+    private readonly Dictionary<object, HashSet<object>> _splits = new(ReferenceEqualityComparer.Instance);
 
     /// <summary>Returns the differences. They name each member that differs, and each that holds such a member.</summary>
     public Loss[] Compare(Shape declared, object? value, object? copy)
@@ -60,15 +62,21 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
             return CompareContent(declared, value, copy);
         }
 
-        var (isFirst, isNewCopy) = (_copies.TryAdd(identity, Items.Unwrap(copy)!), _seenCopies.Add(Items.Unwrap(copy)!));
-        if (isFirst || ReferenceEquals(_copies[identity], Items.Unwrap(copy)))
+        if (_copies.TryAdd(identity, Items.Unwrap(copy)!))
         {
-            return isFirst ? CompareContent(declared, value, copy) : [];
+            return CompareContent(declared, value, copy);
+        }
+
+        if (ReferenceEquals(_copies[identity], Items.Unwrap(copy)))
+        {
+            // Its fields have been judged. But the copy of a static instance is a loss of each member that holds it.
+            return declared.Of(value.GetType()) is { Kind: ShapeKind.Object } shared ? FindStatic(shared, value) : [];
         }
 
         const string Problem = "is the same object as another member, and would come back as a copy";
         Loss split = new(LossKind.Identity, Problem, "keep it in one member, and compute the other");
-        return Join(isNewCopy ? CompareContent(declared, value, copy) : [], [split]);
+        _splits.TryAdd(identity, new(ReferenceEqualityComparer.Instance));
+        return Join(_splits[identity].Add(Items.Unwrap(copy)!) ? CompareContent(declared, value, copy) : [], [split]);
     }
 
     private Loss[] CompareContent(Shape declared, object value, object copy)
@@ -285,8 +293,18 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
             losses = Join(losses, Array.ConvertAll(found, loss => Within(shape, member, isStamped ? Stamped(loss) : loss)));
         }
 
-        return unexplained is null ? losses : Join(losses, Explain(shape, unexplained, value, copy));
+        return unexplained is null
+            ? losses
+            : Join(Join(losses, FindRehashed(shape, unexplained)), Explain(shape, unexplained, value, copy));
     }
+
+    /// <summary>In one process, a constructor computes the same hash code again, unless the original is the default of a struct.</summary>
+    private static Loss[] FindRehashed(Shape shape, List<Member> changed) =>
+        [
+            .. from member in changed
+            where shape.Type.IsValueType && member.Field!.IsInitOnly && shape.Construction.FreshHashes.Contains(member)
+            select new Loss(LossKind.Doubt, "is a hash code that would come back changed", "compute it in GetHashCode").In(member),
+        ];
 
     private static Loss Within(Shape shape, Member member, Loss loss) =>
         loss.In(member) with

@@ -143,6 +143,32 @@ public sealed class WholeValueTests
     }
 
     [Fact]
+    public void A_message_that_cannot_be_written_again_is_reported()
+    {
+        List<string> warnings = [];
+        Replica.Dequeue<Shown>(("""{"isSet":true,"value":{"key":"a"}}"""u8.ToArray(), default), log: new(warnings.Add));
+        Assert.Contains(
+            "Shown may have lost data, because it cannot be written again (JsonException at $.Value",
+            Assert.Single(warnings),
+            StringComparison.Ordinal
+        );
+    }
+
+    [Fact]
+    public void The_default_of_a_struct_keeps_its_hash_code_or_causes_a_warning()
+    {
+        var replica = Storing(new[] { default, new Hashed<string>("a") });
+        Assert.Null(replica.Loss);
+        Assert.Equal([0, HashCode.Combine("a")], ReloadAs<Hashed<string>[]>(replica).Select(static one => one.GetHashCode()));
+        Assert.DoesNotContain(replica.Warnings, static one => one.Contains("hash code", StringComparison.Ordinal));
+
+        // Its JSON is that of a constructor's 0.
+        replica = Storing(default(Hashed<int>));
+        Assert.Null(replica.Loss);
+        Assert.Contains(replica.Warnings, static one => one.Contains("_hash is a hash code that would", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void A_shared_collection_stays_one_although_it_needs_a_comparer()
     {
         HashSet<string> tags = new(StringComparer.OrdinalIgnoreCase) { "new" };
@@ -397,6 +423,14 @@ public sealed class WholeValueTests
         return replica;
     }
 
+    /// <summary>For a value that cannot be a message.</summary>
+    private static Replica Storing<T>(T value)
+    {
+        var replica = Replica.Start(() => new Echo<int, T>(_ => value));
+        ((Echo<int, T>)replica.Core.Machine).State.Value = value;
+        return replica;
+    }
+
     private static T ReloadAs<T>(Replica replica) =>
         ((Echo<int, T>)replica.Reload(static () => new Echo<int, T>(static _ => default!)).Core.Machine).State.Value!;
 
@@ -476,6 +510,39 @@ public sealed class WholeValueTests
         {
             _events.Add(text);
             return _events.Count;
+        }
+    }
+
+    private readonly record struct Hashed<T>
+        where T : notnull
+    {
+        private readonly int _hash;
+
+        public Hashed(T key)
+        {
+            Key = key;
+            _hash = HashCode.Combine(key);
+        }
+
+        public T Key { get; }
+
+        public override int GetHashCode() => _hash;
+    }
+
+    private readonly record struct Label(string Key);
+
+    private sealed class Shown
+    {
+        private Label _renamed;
+
+        public bool IsSet { get; private set; }
+
+        public Label Value => IsSet ? _renamed : throw new InvalidOperationException();
+
+        public void Set(Label label)
+        {
+            _renamed = label;
+            IsSet = true;
         }
     }
 

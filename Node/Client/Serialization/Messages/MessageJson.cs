@@ -4,7 +4,6 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
-using Wetware.Client.Serialization.Code;
 using Wetware.Core;
 using Wetware.Protocol;
 
@@ -182,8 +181,22 @@ internal sealed class MessageJson
     {
         var reader = Layout.Open(json);
         var stored = JsonElement.ParseValue(ref reader);
-        using var again = Declarations.Try(() => JsonSerializer.SerializeToDocument(value, Tolerant));
-        foreach (var path in again is null ? [] : ShownData.Find(stored, again.RootElement, _shape))
+        JsonElement again;
+        try
+        {
+            again = JsonSerializer.SerializeToElement(value, Tolerant);
+        }
+        catch (Exception failure) when (failure is not OutOfMemoryException)
+        {
+            // Its sender could write it, so something may be missing.
+            log.Warn(
+                $"a stored {_shape.Name} may have lost data, because it cannot be written again ({Explain(failure)}); "
+                    + "if a getter there reads a private field, give it a private setter"
+            );
+            return;
+        }
+
+        foreach (var path in ShownData.Find(stored, again, _shape))
         {
             log.Warn(
                 $"this build has no place for the stored {_shape.Name}{path}, because its getter reads a private field; give it a private setter"
