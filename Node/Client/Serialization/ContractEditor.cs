@@ -95,7 +95,10 @@ internal sealed class ContractEditor(JsonTypeInfo type, Shape shape, bool mayBeO
 
         var initial = Comparers.Of(stored, shape.Initial.Of(member));
         Func<object, object?> get = member.GetStored;
-        if (member is { IsAutomatic: false, Field: { } field } && field.FieldType == member.StoredType)
+
+        // A hand-written setter has had the items already, and must not run twice.
+        var field = member.IsAutomatic ? null : member.Field ?? MethodEffects.FieldReturnedBy(member.Getter);
+        if (field?.FieldType == member.StoredType)
         {
             (get, set) = (field.GetValue, field.SetValue);
         }

@@ -155,6 +155,16 @@ public sealed class WholeValueTests
     }
 
     [Fact]
+    public void A_comparer_does_not_make_a_setter_run_twice()
+    {
+        var replica = Storing(new Versioned { Tags = new(StringComparer.OrdinalIgnoreCase) { "new" } });
+        Assert.Null(replica.Loss);
+        var loaded = ReloadAs<Versioned>(replica);
+        Assert.Equal(1, loaded.Version);
+        Assert.Contains("NEW", loaded.Tags);
+    }
+
+    [Fact]
     public void The_default_of_a_struct_keeps_its_hash_code_or_causes_a_warning()
     {
         var replica = Storing(new[] { default, new Hashed<string>("a") });
@@ -544,6 +554,23 @@ public sealed class WholeValueTests
             _renamed = label;
             IsSet = true;
         }
+    }
+
+    private sealed class Versioned
+    {
+        private HashSet<string> _all = [];
+
+        public HashSet<string> Tags
+        {
+            get => _all;
+            set
+            {
+                _all = value;
+                Version++;
+            }
+        }
+
+        public int Version { get; set; }
     }
 
     private sealed class Coupons
