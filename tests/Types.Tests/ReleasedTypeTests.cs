@@ -124,6 +124,20 @@ public sealed class ReleasedTypeTests
             return $"the replicas read a command differently: {oldToOld} and {oldToCurrent}; {currentToOld} and {currentToCurrent}";
         }
 
+        // That release keeps the hash code that a constructor has computed in another process, also from its own snapshots.
+        var keepsHashes = type.ToString().Contains("InConstructor", StringComparison.Ordinal);
+        var shown = currentToOld.Differences.Where(path =>
+            path.StartsWith("probe", StringComparison.Ordinal) && !(keepsHashes && path.Split(' ')[^1] is "hash" or "found")
+        );
+        if (
+            entrance is Entrance.Snapshot or Entrance.GraphSnapshot
+            && currentToCurrent.IsEqual
+            && (currentToOld.Refusal is not null || shown.Any())
+        )
+        {
+            return $"only the release loads another state from this build's snapshot: {currentToOld}";
+        }
+
         return oldToOld.IsEqual && !currentToOld.IsEqual ? $"the release cannot take what this build has written: {currentToOld}" : null;
 
         static bool ReadAlike(Outcome one, Outcome other) =>

@@ -49,15 +49,13 @@ internal sealed class JsonMachineState<TState>
     public bool JudgesFields { get; set; }
 
     /// <inheritdoc cref="IObjectCodec.CanHashFields"/>
-    public bool CanHashFields => IsWhole && Whole.CanHashFields;
+    public bool CanHashFields => IsWhole && JudgesFields && Whole.CanHashFields;
 
     private JsonTypeInfo<TState> Earlier => field ??= _types.TypeOf<TState>();
 
     private StateJson Whole => field ??= new(_types.Lossless.Whole!.Snapshots, typeof(TState));
 
     private StateJson Level9 => field ??= new(_types.Lossless.Whole!.Level9Snapshots, typeof(TState));
-
-    private StateJson Level9Check => field ??= new(_types.Lossless.Whole!.Level9Check, typeof(TState));
 
     private StateJson Writer => IsWhole && !JudgesFields ? Level9 : Whole;
 
@@ -136,7 +134,7 @@ internal sealed class JsonMachineState<TState>
     {
         if (IsWhole)
         {
-            return (JudgesFields ? Whole : Level9Check).TryVerify(Writer, state, bytesMax, _log, out loss);
+            return Whole.TryVerify(Writer, JudgesFields ? null : _types.Lossless.Whole!.Level9Reader, state, bytesMax, _log, out loss);
         }
 
         loss = _earlierRefusal.Value is null

@@ -30,9 +30,8 @@ internal sealed class WholeContracts
         _validated = types.WithAddedModifier(validate);
         Shapes = new(plain, registered);
         Messages = new(Shapes, _validated, settings.NumberHandling);
-        Snapshots = new(Shapes, types, StoredMembers.Of, new(keepsIdentity: true));
-        Level9Check = new(Shapes, types, StoredMembers.Of, Conversions.Separate);
-        Level9Snapshots = new(Shapes, types, shape => Level9States.MembersOf(Level9.ShapeOf(shape.Type)), Conversions.Separate);
+        Snapshots = new(Shapes, types, StoredMembers.Of);
+        Level9Snapshots = new(Shapes, types, shape => Level9States.MembersOf(Level9.ShapeOf(shape.Type)));
     }
 
     public Shapes Shapes { get; }
@@ -44,8 +43,7 @@ internal sealed class WholeContracts
     /// <summary>Writes the snapshots that a replica of release 0.8 may load.</summary>
     public SnapshotContracts Level9Snapshots { get; }
 
-    /// <summary>Loads those to verify them. Like that release, it splits a shared collection that it has to convert.</summary>
-    public SnapshotContracts Level9Check { get; }
+    public Level9Reader Level9Reader => field ??= new(Snapshots, Level9);
 
     public Level9Messages Level9 => field ??= new(Shapes, _validated);
 }

@@ -21,6 +21,20 @@ internal sealed class ContractEditor(JsonTypeInfo type, Shape shape, bool mayBeO
         }
     }
 
+    /// <summary>Makes a tuple or a pair without its constructor, whose arguments can have no ids.</summary>
+    public static void SetFieldsOfTuple(JsonTypeInfo type)
+    {
+        var fields = Declarations.OwnFieldsOf(type.Type);
+        if (type.CreateObject is null && fields.Length > 0)
+        {
+            type.CreateObject = () => Declarations.Blank(type.Type);
+            foreach (var property in type.Properties)
+            {
+                property.Set = fields.Single(field => Declarations.IsNamedAfter(field, property.Name)).SetValue;
+            }
+        }
+    }
+
     /// <summary>Leaves a property out of the JSON if its getter throws, as that of a failed result's value does.</summary>
     public static void OmitIfThrows(JsonPropertyInfo property)
     {

@@ -199,7 +199,22 @@ public sealed class WholeValueTests
         Assert.All([loaded[0].Initial, loaded[1].Named, loaded[1].Initial, loaded[1].Within[0]], one => Assert.Same(loaded[0].Named, one));
 
         // A replica of release 0.8 would load it as copies.
-        Assert.Contains("is the same object as another member", Holding(both, ClusterLevel.Ninth).Loss, StringComparison.Ordinal);
+        Assert.Contains("in a replica of release 0.8", Holding(both, ClusterLevel.Ninth).Loss, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_state_that_release_0_8_would_load_with_other_values_gets_its_snapshot_after_the_upgrade()
+    {
+        var counted = new CountedChanges { Value = 7 };
+        Assert.Equal(
+            "Box.Value.Changes would have another value in a replica of release 0.8; run 'ww upgrade finalize'",
+            Storing(counted, ClusterLevel.Ninth).Loss
+        );
+        Assert.Null(Holding(new List<int> { 7 }, ClusterLevel.Ninth).Loss);
+
+        var replica = Storing(counted);
+        Assert.Null(replica.Loss);
+        Assert.Equal(1, ReloadAs<CountedChanges>(replica).Changes);
     }
 
     [Fact]
@@ -434,9 +449,9 @@ public sealed class WholeValueTests
     }
 
     /// <summary>For a value that cannot be a message.</summary>
-    private static Replica Storing<T>(T value)
+    private static Replica Storing<T>(T value, int level = ClusterLevel.Tenth)
     {
-        var replica = Replica.Start(() => new Echo<int, T>(_ => value));
+        var replica = Replica.Start(() => new Echo<int, T>(_ => value), level);
         ((Echo<int, T>)replica.Core.Machine).State.Value = value;
         return replica;
     }
@@ -603,5 +618,22 @@ public sealed class WholeValueTests
         public HashSet<string> Initial { get; set; } = new(StringComparer.OrdinalIgnoreCase);
 
         public List<HashSet<string>> Within { get; set; } = [];
+    }
+
+    public sealed class CountedChanges
+    {
+        private int _value;
+
+        public int Changes { get; set; }
+
+        public int Value
+        {
+            get => _value;
+            set
+            {
+                _value = value;
+                Changes++;
+            }
+        }
     }
 }

@@ -5,13 +5,18 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Wetware.Client.Serialization.Released;
 
-/// <summary>Changes the contract of one type as cluster level 9 does for a message. This must never change.</summary>
-internal sealed class Level9Contract(JsonTypeInfo type, Level9Shape shape)
+/// <summary>Changes the contract of one type as release 0.8 does, for a message or a snapshot. This must never change.</summary>
+internal sealed class Level9Contract(JsonTypeInfo type, Level9Shape shape, bool isSnapshot)
 {
     private readonly ContractEditor _editor = new(type, shape.Base, mayBeObserved: false, Conversions.Separate);
     private readonly Member[] _arguments = Array.FindAll(shape.Members, static one => one.Property?.AssociatedParameter is not null);
 
-    private bool HasOtherFields => shape.Base.HasFieldsBeside(shape.Sent);
+    private Member[] Restored => isSnapshot ? shape.Stored : shape.Sent;
+
+    private bool HasOtherFields => shape.Base.HasFieldsBeside(Restored);
+
+    private bool HasIdsWithin =>
+        type.Options.ReferenceHandler is not null && isSnapshot && shape.StoredParts().Any(static one => one.Kind != ShapeKind.Leaf);
 
     public void Apply()
     {
@@ -22,8 +27,16 @@ internal sealed class Level9Contract(JsonTypeInfo type, Level9Shape shape)
             if (!type.Type.IsAbstract)
             {
                 AddFactory();
-                Array.ForEach(shape.Sent, Restore);
+                Array.ForEach(Restored, Restore);
+                foreach (var computed in isSnapshot ? shape.Members.Except(Restored).Select(_editor.Find).OfType<JsonPropertyInfo>() : [])
+                {
+                    type.Properties.Remove(computed);
+                }
             }
+        }
+        else if (shape.Base.Kind == ShapeKind.Object && HasIdsWithin)
+        {
+            ContractEditor.SetFieldsOfTuple(type);
         }
 
         if (shape.Base is { Kind: ShapeKind.Object, Type.IsSealed: false, Info.PolymorphismOptions: null })
@@ -74,17 +87,20 @@ internal sealed class Level9Contract(JsonTypeInfo type, Level9Shape shape)
         return !hidesIgnored
             && Array.TrueForAll(_arguments, static one => one.FindSetter() is not null)
             && (
-                Array.Exists(_arguments, one => SurrogateOf(one) is not null)
-                || (
-                    !HasOtherFields
-                    && Array.Exists(_arguments, one => one.Property!.AssociatedParameter!.IsMemberInitializer && shape.HasInitialValue(one))
-                )
+                HasIdsWithin
+                || Array.Exists(_arguments, one => SurrogateOf(one, one.Type) is not null)
+                || (!HasOtherFields && Array.Exists(_arguments, MayChange))
             );
+
+        bool MayChange(Member argument) =>
+            argument.Property!.AssociatedParameter!.IsMemberInitializer
+                ? shape.HasInitialValue(argument)
+                : isSnapshot && (argument.Setter is not { IsPublic: true } || shape.ChangesArguments());
     }
 
     private void RunAgain(ConstructorInfo constructor, object value)
     {
-        var read = shape.Sent.Select(static one => one.Field).OfType<FieldInfo>().Select(field => (field, field.GetValue(value))).ToArray();
+        var read = Restored.Select(static one => one.Field).OfType<FieldInfo>().Select(field => (field, field.GetValue(value))).ToArray();
         var arguments =
             from member in _arguments
             let parameter = member.Property!.AssociatedParameter!
@@ -98,16 +114,31 @@ internal sealed class Level9Contract(JsonTypeInfo type, Level9Shape shape)
         }
     }
 
-    private Type? SurrogateOf(Member member) => member.HasConverter ? null : Items.SurrogateOf(shape.Base.Of(member.Type));
+    private Type? SurrogateOf(Member member, Type declared)
+    {
+        if (member.HasConverter)
+        {
+            return null;
+        }
+
+        return isSnapshot ? Items.StoredSurrogateOf(shape.Base.Of(declared)) : Items.SurrogateOf(shape.Base.Of(declared));
+    }
 
     private void Restore(Member member)
     {
-        var property = _editor.Find(member)!;
+        var property = _editor.Find(member);
         var isArgument = _editor.IsArgument(member);
-        if (!isArgument && SurrogateOf(member) is { } surrogate)
+        var declared = isSnapshot ? member.StoredType : member.Type;
+        var written = SurrogateOf(member, declared) ?? declared;
+        if (property is null || (!isArgument && written != property.PropertyType))
         {
-            property = _editor.Replace(property, surrogate, member.Name);
+            property = _editor.Replace(property, written, member.Name);
             property.Get = member.Get;
+        }
+
+        if (isSnapshot)
+        {
+            property.Get = member.GetStored;
         }
 
         if (property.IsExtensionData)
@@ -115,6 +146,7 @@ internal sealed class Level9Contract(JsonTypeInfo type, Level9Shape shape)
             return;
         }
 
+        property.IsRequired &= !isSnapshot;
         if (shape.HasInitialValue(member))
         {
             _editor.AlwaysWrite(property);
@@ -136,11 +168,20 @@ internal sealed class Level9Contract(JsonTypeInfo type, Level9Shape shape)
         if (hasItems && CanPopulate(member, property))
         {
             property.ObjectCreationHandling = JsonObjectCreationHandling.Populate;
+            return;
         }
-        else if (hasItems && (member.Role != MemberRole.Settable || Comparers.CanHave(stored) || property.PropertyType != member.Type))
+
+        if (isSnapshot)
+        {
+            property.ObjectCreationHandling = JsonObjectCreationHandling.Replace;
+        }
+
+        if (hasItems && (member.Role != MemberRole.Settable || Comparers.CanHave(stored) || property.PropertyType != member.Type))
         {
             var mayBeObserved =
-                HasOtherFields || shape.Members.Length > shape.Sent.Length || stored.Type.Namespace != "System.Collections.Generic";
+                HasOtherFields
+                || (!isSnapshot && shape.Members.Length > shape.Sent.Length)
+                || stored.Type.Namespace != "System.Collections.Generic";
             var keepsInitial = set is null || (member.Field is { IsInitOnly: true } && member.Setter is null && mayBeObserved);
             property.Set = (owner, items) => SetItems(member, owner, items, set, keepsInitial);
         }
@@ -189,7 +230,7 @@ internal sealed class Level9Contract(JsonTypeInfo type, Level9Shape shape)
         var stored = shape.Base.Of(member.StoredType);
         if (
             member.HasConverter
-            || !shape.SkipsUnknownMembers
+            || !(isSnapshot || shape.SkipsUnknownMembers)
             || !(Comparers.CanHave(stored) || (stored.HasItems && Comparers.CanHave(stored.Item)))
             || shape.Base.Of(typeof(string)).Info is null
             || member.FindSetter() is not { } set

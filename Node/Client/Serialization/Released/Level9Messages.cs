@@ -93,7 +93,7 @@ internal sealed class Level9Messages
     {
         if (Nullable.GetUnderlyingType(type.Type) is null)
         {
-            new Level9Contract(type, ShapeOf(type.Type)).Apply();
+            new Level9Contract(type, ShapeOf(type.Type), isSnapshot: false).Apply();
         }
     }
 

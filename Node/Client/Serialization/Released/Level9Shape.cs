@@ -17,6 +17,8 @@ internal sealed class Level9Shape(Shape shape, Level9Messages all)
 
     public Member[] Sent => field ??= Array.FindAll(Members, IsSent);
 
+    public Member[] Stored => field ??= shape.Kind == ShapeKind.Object ? Array.FindAll(Members, IsStored) : [];
+
     public JsonDerivedType[] Derived => field ??= FindDerived();
 
     public Func<object> Create => field ??= shape.Info!.CreateObject ?? EmptyArguments.FactoryOf(shape.Type);
@@ -44,6 +46,37 @@ internal sealed class Level9Shape(Shape shape, Level9Messages all)
 
     /// <summary>Whether its values are not read back.</summary>
     public bool IsPlain() => shape.Reach(one => Of(one.Type).Parts()).TrueForAll(one => Of(one.Type).IsPlainPart());
+
+    public IEnumerable<Shape> StoredParts() =>
+        Stored
+            .Where(static one => !one.HasConverter)
+            .Select(static one => one.StoredType)
+            .Concat(Derived.Select(static one => one.DerivedType))
+            .Select(shape.Of);
+
+    public bool ChangesArguments()
+    {
+        if (shape.Info is not { CreateObject: null, ConstructorAttributeProvider: ConstructorInfo constructor })
+        {
+            return false;
+        }
+
+        var members = Members
+            .Where(static one => one.Property?.AssociatedParameter is { IsMemberInitializer: false })
+            .OrderBy(static one => one.Property!.AssociatedParameter!.Position)
+            .ToArray();
+        var samples = Array.ConvertAll(members, one => SampleOf(shape.Of(one.Type).Type));
+        return Construct(samples) is { } once
+            && Construct(once) is { } twice
+            && Enumerable.Range(0, samples.Length).Any(i => samples[i] is not null && !Equals(once[i], twice[i]));
+
+        object?[]? Construct(object?[] arguments) =>
+            Declarations.Try(() =>
+            {
+                var made = constructor.Invoke([.. arguments]);
+                return Array.ConvertAll(members, one => one.Get(made));
+            });
+    }
 
     private static string SourceNameOf(JsonPropertyInfo property) => (property.AttributeProvider as MemberInfo)?.Name ?? property.Name;
 
@@ -82,12 +115,20 @@ internal sealed class Level9Shape(Shape shape, Level9Messages all)
                 .Select(shape.Of)
             : shape.MessageParts();
 
-    private bool IsSent(Member member) =>
+    private bool IsSent(Member member) => member.Role != MemberRole.Hidden && CanRestore(member, member.Type);
+
+    private bool IsStored(Member member) => CanRestore(member, member.StoredType);
+
+    private bool IsStorable() =>
+        IsReadable && shape.Kind != ShapeKind.Opaque && (!shape.HasItems || shape.Item == shape || Of(shape.Item.Type).IsStorable());
+
+    private bool CanRestore(Member member, Type type) =>
         member.Role switch
         {
-            MemberRole.Computed or MemberRole.Hidden => false,
+            MemberRole.Computed => false,
+            MemberRole.Hidden => !shape.Type.IsAssignableTo(typeof(IJsonOnDeserialized)) && Of(type).IsStorable(),
             MemberRole.Settable when member.Property is { Set: not null } or { AssociatedParameter: not null } => true,
-            _ => member.HasConverter || Of(member.Type).IsReadable,
+            _ => member.HasConverter || Of(type).IsReadable,
         };
 
     private Member[] FindMembers()
@@ -101,13 +142,16 @@ internal sealed class Level9Shape(Shape shape, Level9Messages all)
             .Where(static one => one.Property.Get is not null)
             .Select(one => Describe(unpaired, one.Property, one.Field))
             .ToList();
-        return
-        [
-            .. members,
-            .. from field in unpaired
-            where !Declarations.IsTool(field.FieldType)
-            select new Member(field.Name, Declarations.NameOf(field), field.FieldType, MemberRole.Hidden) { Field = field },
-        ];
+        var names = paired.Select(static one => one.Property.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        foreach (var field in unpaired.Where(static one => !Declarations.IsTool(one.FieldType)))
+        {
+            var source = Declarations.NameOf(field);
+            var name = Declarations.DeclarationOf(field)?.GetCustomAttribute<JsonPropertyNameAttribute>()?.Name ?? source;
+            name = names.Add(name) ? name : $"{field.DeclaringType!.Name}.{name}";
+            members.Add(new(name, source, field.FieldType, MemberRole.Hidden) { Field = field });
+        }
+
+        return [.. members];
     }
 
     private FieldInfo? TakeByName(List<FieldInfo> unpaired, JsonPropertyInfo property)
@@ -197,28 +241,4 @@ internal sealed class Level9Shape(Shape shape, Level9Messages all)
                 || !Declarations.IsOfApplication(shape.Type),
             _ => member.IsAutomatic && Sent.Contains(member),
         };
-
-    private bool ChangesArguments()
-    {
-        if (shape.Info is not { CreateObject: null, ConstructorAttributeProvider: ConstructorInfo constructor })
-        {
-            return false;
-        }
-
-        var members = Members
-            .Where(static one => one.Property?.AssociatedParameter is { IsMemberInitializer: false })
-            .OrderBy(static one => one.Property!.AssociatedParameter!.Position)
-            .ToArray();
-        var samples = Array.ConvertAll(members, one => SampleOf(shape.Of(one.Type).Type));
-        return Construct(samples) is { } once
-            && Construct(once) is { } twice
-            && Enumerable.Range(0, samples.Length).Any(i => samples[i] is not null && !Equals(once[i], twice[i]));
-
-        object?[]? Construct(object?[] arguments) =>
-            Declarations.Try(() =>
-            {
-                var made = constructor.Invoke([.. arguments]);
-                return Array.ConvertAll(members, one => one.Get(made));
-            });
-    }
 }

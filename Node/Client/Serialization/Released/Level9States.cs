@@ -1,6 +1,4 @@
-using System.Reflection;
 using System.Text.Json.Serialization;
-using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization.Released;
 
@@ -37,15 +35,14 @@ internal static class Level9States
             return member.Name;
         }
 
-        var isStored =
-            !earlier.Base.Type.IsAssignableTo(typeof(IJsonOnDeserialized))
-            && Array.Exists(earlier.Members, one => one.Role == MemberRole.Hidden && one.Field == member.Field);
-        if (!isStored || member.Role == MemberRole.Hidden || member.StoredName != member.Name)
+        var hidden = earlier.Base.Type.IsAssignableTo(typeof(IJsonOnDeserialized))
+            ? null
+            : Array.Find(earlier.Members, one => one.Role == MemberRole.Hidden && one.Field == member.Field);
+        if (hidden is null)
         {
-            return isStored ? member.StoredName : null;
+            return null;
         }
 
-        return Declarations.DeclarationOf(member.Field!)?.GetCustomAttribute<JsonPropertyNameAttribute>()?.Name
-            ?? Declarations.NameOf(member.Field!);
+        return member.Role == MemberRole.Hidden || member.StoredName != member.Name ? member.StoredName : hidden.Name;
     }
 }

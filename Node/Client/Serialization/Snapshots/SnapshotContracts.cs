@@ -18,13 +18,7 @@ namespace Wetware.Client.Serialization.Snapshots;
 /// <param name="shapes">The types, under the application's settings.</param>
 /// <param name="types">Makes the contracts.</param>
 /// <param name="membersOf">What is stored of a type.</param>
-/// <param name="conversions">Converts the collections of a state with shared references.</param>
-internal sealed class SnapshotContracts(
-    Shapes shapes,
-    IJsonTypeInfoResolver types,
-    Func<Shape, StoredMembers> membersOf,
-    Conversions conversions
-)
+internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver types, Func<Shape, StoredMembers> membersOf)
 {
     /// <summary>The deepest nesting of a state. It leaves room on a stack of 1 MiB.</summary>
     public const int DepthMax = 512;
@@ -32,14 +26,15 @@ internal sealed class SnapshotContracts(
     public const string FieldSuffix = ":field";
 
     private readonly ConcurrentDictionary<Shape, StoredMembers> _members = new();
+    private readonly Conversions _conversions = new(keepsIdentity: true);
 
     public Shapes Shapes => shapes;
 
     /// <summary>For a state without shared references.</summary>
-    public JsonSerializerOptions Trees => field ??= OptionsWith(null);
+    public JsonSerializerOptions Trees => field ??= OptionsWith(null, Modify);
 
     /// <summary>For a state with shared references.</summary>
-    public JsonSerializerOptions Graphs => field ??= OptionsWith(ReferenceHandler.Preserve);
+    public JsonSerializerOptions Graphs => field ??= OptionsWith(ReferenceHandler.Preserve, Modify);
 
     public StoredMembers MembersOf(Shape shape) => _members.GetOrAdd(shape, membersOf);
 
@@ -56,11 +51,12 @@ internal sealed class SnapshotContracts(
             select ($"{one.TypeDiscriminator}", one.DerivedType),
         ];
 
-    private JsonSerializerOptions OptionsWith(ReferenceHandler? references)
+    /// <summary>Returns the options of a snapshot, with some contracts.</summary>
+    public JsonSerializerOptions OptionsWith(ReferenceHandler? references, Action<JsonTypeInfo> modify)
     {
         var options = new JsonSerializerOptions(shapes.Options)
         {
-            TypeInfoResolver = types.WithAddedModifier(Modify),
+            TypeInfoResolver = types.WithAddedModifier(modify),
             Converters = { new SurrogateConverter() },
             ReferenceHandler = references,
             MaxDepth = DepthMax,
@@ -90,7 +86,11 @@ internal sealed class SnapshotContracts(
         var hasIdsWithin = type.Options.ReferenceHandler is not null && shape.SnapshotParts().Any(static one => one.Kind != ShapeKind.Leaf);
         if (!shape.IsApplicationObject)
         {
-            ModifyTuple(type, hasIdsWithin);
+            if (hasIdsWithin)
+            {
+                ContractEditor.SetFieldsOfTuple(type);
+            }
+
             return;
         }
 
@@ -103,19 +103,6 @@ internal sealed class SnapshotContracts(
         if (!type.Type.IsAbstract)
         {
             ModifyMembers(type, shape, hasIdsWithin);
-        }
-    }
-
-    private static void ModifyTuple(JsonTypeInfo type, bool hasIdsWithin)
-    {
-        var fields = Declarations.OwnFieldsOf(type.Type);
-        if (type.CreateObject is null && hasIdsWithin && fields.Length > 0)
-        {
-            type.CreateObject = () => Declarations.Blank(type.Type);
-            foreach (var property in type.Properties)
-            {
-                property.Set = fields.Single(field => Declarations.IsNamedAfter(field, property.Name)).SetValue;
-            }
         }
     }
 
@@ -147,7 +134,7 @@ internal sealed class SnapshotContracts(
             type,
             shape,
             hasOtherFields,
-            type.Options.ReferenceHandler is null ? Conversions.Separate : conversions
+            type.Options.ReferenceHandler is null ? Conversions.Separate : _conversions
         );
         var (stored, shadowed) = MembersOf(shape);
         foreach (

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using Wetware.Client.Serialization.Code;
+using Wetware.Client.Serialization.Released;
 
 namespace Wetware.Client.Serialization.Snapshots;
 
@@ -46,17 +47,7 @@ internal sealed class StateJson
     /// <exception cref="JsonException">This build would lose or misread a value.</exception>
     public object? Load(Stream input, LossLog? log)
     {
-        var line = new List<byte>();
-        while (input.ReadByte() is >= 0 and not '\n' and var next)
-        {
-            line.Add((byte)next);
-        }
-
-        if (Encoding.UTF8.GetString([.. line]).Split(' ', 3) is not [(Tree or Graph) and var layout, var schema, var enums])
-        {
-            throw new InvalidDataException("the format of the state is unknown");
-        }
-
+        var (layout, schema, enums) = ReadFirstLine(input);
         return schema == _schema
             ? JsonSerializer.Deserialize(input, OptionsOf(layout).GetTypeInfo(_type))
             : Migrate(input, OptionsOf(layout), new(new(enums, _parts), OptionsOf(layout), hasComputed: false), log);
@@ -69,12 +60,13 @@ internal sealed class StateJson
 
     /// <summary>Saves and loads a state, and compares the two.</summary>
     /// <param name="writer">Saves it, as this or as an earlier cluster level does.</param>
+    /// <param name="earlier">An earlier release that may load it too; null if there is none.</param>
     /// <param name="state">The state.</param>
     /// <param name="bytesMax">The size of the largest snapshot that is tried.</param>
     /// <param name="log">Is told of the differences that do not refuse the snapshot.</param>
     /// <param name="loss">What a snapshot would lose, and the remedy; null if nothing.</param>
     /// <returns>False if the state is too large, so that nothing is known.</returns>
-    public bool TryVerify(StateJson writer, object? state, int bytesMax, LossLog? log, out string? loss)
+    public bool TryVerify(StateJson writer, Level9Reader? earlier, object? state, int bytesMax, LossLog? log, out string? loss)
     {
         using var saved = new BoundedStream(bytesMax);
         Loss[] found;
@@ -86,9 +78,14 @@ internal sealed class StateJson
                 return false;
             }
 
-            using var input = saved.OpenRead();
-            _ = input.ReadByte();
+            using var input = OpenAfterMark(saved);
             found = [.. new FieldComparison(static _ => false).Compare(Shape, state, Load(input, log: null)), .. FindStoredHashes()];
+            if (earlier is not null && !Array.Exists(found, static one => one.RefusesSnapshot))
+            {
+                using var again = OpenAfterMark(saved);
+                var isGraph = ReadFirstLine(again).Layout == Graph;
+                found = earlier.FindLoss(Shape, state, again, isGraph) is { } divergence ? [divergence, .. found] : found;
+            }
         }
         catch (LossException refused)
         {
@@ -110,6 +107,26 @@ internal sealed class StateJson
         }
 
         return !saved.HasOverflowed;
+    }
+
+    private static MemoryStream OpenAfterMark(BoundedStream saved)
+    {
+        var input = saved.OpenRead();
+        _ = input.ReadByte();
+        return input;
+    }
+
+    private static (string Layout, string Schema, string Enums) ReadFirstLine(Stream input)
+    {
+        var line = new List<byte>();
+        while (input.ReadByte() is >= 0 and not '\n' and var next)
+        {
+            line.Add((byte)next);
+        }
+
+        return Encoding.UTF8.GetString([.. line]).Split(' ', 3) is [(Tree or Graph) and var layout, var schema, var enums]
+            ? (layout, schema, enums)
+            : throw new InvalidDataException("the format of the state is unknown");
     }
 
     /// <summary>Returns false, and writes nothing, if the number of items alone shows that the state exceeds a size.</summary>
