@@ -19,7 +19,9 @@ internal static class ComparerSettings
     /// <summary>Its class and its read-only single values, with those of the comparers that it wraps.</summary>
     public static IEnumerable<object?> Fixed(object? comparer) => Walk(comparer, DepthMax, isFixed: true).Take(ValuesMax);
 
-    public static IEnumerable<object?> All(object? comparer) => Walk(comparer, DepthMax, isFixed: false).Take(ValuesMax);
+    /// <summary>All its values. For those beyond the limits, the list has an object that equals no other, because they are unchecked.</summary>
+    public static IEnumerable<object?> All(object? comparer) =>
+        Walk(comparer, DepthMax, isFixed: false).Take(ValuesMax + 1).Select(static (value, i) => i < ValuesMax ? value : new object());
 
     private static IEnumerable<object?> Walk(object? value, int depthLeft, bool isFixed)
     {
@@ -28,7 +30,12 @@ internal static class ComparerSettings
             return [value];
         }
 
-        var parts = depthLeft == 0 ? [] : PartsOf(value, isFixed);
+        var parts = PartsOf(value, isFixed);
+        if (depthLeft == 0)
+        {
+            return isFixed || !parts.Any() ? [value.GetType()] : [new object()];
+        }
+
         return parts.SelectMany(part => Walk(part, depthLeft - 1, isFixed)).Prepend(value.GetType());
     }
 

@@ -471,7 +471,10 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
         }
         else if (!Comparers.AreEqual(comparer, copied))
         {
-            losses = Join(losses, [new(LossKind.Doubt, "would come back with a comparer that has other values", KeepSettings)]);
+            losses = Join(
+                losses,
+                [new(LossKind.Doubt, "would come back with a comparer that has other values, or too many to check", KeepSettings)]
+            );
         }
         else if (canChange && actual.ComparerProperty?.PropertyType != declared.Of(copy.GetType()).ComparerProperty?.PropertyType)
         {

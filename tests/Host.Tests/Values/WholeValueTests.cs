@@ -120,6 +120,17 @@ public sealed class WholeValueTests
         Assert.Equal(account, ReloadAs<OneIndex>(replica).ByName["$ref"]);
     }
 
+    [Fact]
+    public void A_comparer_with_too_many_values_is_reported_as_unchecked()
+    {
+        Assert.True(Comparers.AreEqual(new Ranked([.. Enumerable.Range(0, 200)]), new Ranked([.. Enumerable.Range(0, 200)])));
+        Assert.False(Comparers.AreEqual(new Ranked([.. Enumerable.Range(0, 300)]), new Ranked([.. Enumerable.Range(0, 299), 7])));
+        Assert.True(Comparers.AreEqual(new Ranked([Within(1)]), new Ranked([Within(1)])));
+        Assert.False(Comparers.AreEqual(new Ranked([Within(Within(Within(1)))]), new Ranked([Within(Within(Within(2)))])));
+
+        static object[] Within(object value) => [value];
+    }
+
     [Theory]
     [InlineData(99, 0, null, null)]
     [InlineData(3, 0, "Codes would come back with another comparer; keep the comparer of the member's initial value", null)]
@@ -609,6 +620,11 @@ public sealed class WholeValueTests
             Calls++;
             return text[Skipped..Math.Min(length, text.Length)];
         }
+    }
+
+    private sealed class Ranked(object[] order) : IComparer<int>
+    {
+        public int Compare(int x, int y) => Array.IndexOf(order, x) - Array.IndexOf(order, y);
     }
 
     private sealed class Tagged
