@@ -55,6 +55,7 @@ internal static class Compaction
             if (!skipsDamagedFiles || state.Payloads.TryLoad(chunk))
             {
                 Read(state, chunk, areMoved);
+                state.Messages.MakeRoom();
             }
         }
     }

@@ -45,6 +45,16 @@ public sealed record PayloadOptions(long CacheBytes, Func<IPayloadFiles>? Open)
     public long CopiedBytesMax { get; init; } = Limits.PayloadBytesCopied;
 
     /// <summary>
+    /// One <c>QueueMachine</c>'s share of the memory for the index of waiting messages while a snapshot is loaded, in bytes. A load passes
+    /// over the index several times, so it is faster if the index fits.
+    /// </summary>
+    internal long LoadBytes
+    {
+        get => field / Sharers();
+        init;
+    }
+
+    /// <summary>
     /// Whether a snapshot's metadata is read even if the piece of the file that holds it fails the checksum. The metadata has a checksum of
     /// its own, and the damage may be in a neighbouring payload. Used when no other copy of the state exists.
     /// </summary>

@@ -35,7 +35,7 @@ internal sealed class QueueState : IDisposable
         (Payloads, Cold) = (new PayloadStore(payloads), new ColdStore(payloads));
         Letters = new(new RecordPager(Cold, () => payloads.CacheBytes / Limits.IndexCachePart));
         Messages = new MessageStore(
-            new MessagePager(Cold, () => payloads.CacheBytes / Limits.IndexCachePart),
+            new MessagePager(Cold, () => payloads.CacheBytes / Limits.IndexCachePart, () => payloads.LoadBytes),
             new IndexParts(payloads.IndexPartOffsetsLog)
         );
 

@@ -11,7 +11,8 @@ namespace Wetware.Queue.Messages;
 /// </summary>
 /// <param name="cold">Stores the evicted pages.</param>
 /// <param name="bytesMax">Returns the bytes of memory that the pages in the LRU list may take.</param>
-internal sealed class MessagePager(ColdStore cold, Func<long> bytesMax)
+/// <param name="passBytesMax">Returns the bytes that they may take during a pass over all messages.</param>
+internal sealed class MessagePager(ColdStore cold, Func<long> bytesMax, Func<long> passBytesMax)
 {
     private readonly PageCache<int> _pages = new();
     private readonly PagedArray<ColdPage> _cold = new(0);
@@ -22,6 +23,9 @@ internal sealed class MessagePager(ColdStore cold, Func<long> bytesMax)
 
     /// <summary>The number of the page to evict next; 0 if the pages in the LRU list fit in memory.</summary>
     public int Victim => _pages.Bytes > 0 && _pages.Bytes > bytesMax() ? _pages.Oldest : 0;
+
+    /// <summary>Whether the pages in the LRU list take too much memory even for a pass over all messages.</summary>
+    public bool IsOverfull => _pages.Bytes > 0 && _pages.Bytes > passBytesMax() && Victim != 0;
 
     /// <summary>
     /// Puts a page into the LRU list as the most recently used. The last page of a queue and the pages that index a packed queue's blocks

@@ -226,13 +226,9 @@ internal sealed class MessageStore(MessagePager cache, IndexParts parts)
     /// <returns>Whether another call can free more.</returns>
     public bool Compact()
     {
-        for (var left = Limits.LeavingPagesMax; left > 0 && cache.Victim is not 0 and var number; left--)
+        for (var left = Limits.LeavingPagesMax; left > 0 && cache.Victim != 0; left--)
         {
-            var page = Page(number);
-            if (cache.TryEvict(number, page))
-            {
-                Drop(number, page);
-            }
+            EvictOne();
         }
 
         if (Bytes <= ((long)Count * Limits.PageBytesPerMessage) + Limits.LoosePageBytes)
@@ -255,6 +251,18 @@ internal sealed class MessageStore(MessagePager cache, IndexParts parts)
 
         Invariant.Check(Bytes > 0);
         return _unswept > 0 || cache.Victim != 0;
+    }
+
+    /// <summary>
+    /// Moves pages to the disk between two steps of a pass over all messages, such as the load of a snapshot, because all pages together
+    /// can exceed the memory. References to messages become invalid.
+    /// </summary>
+    public void MakeRoom()
+    {
+        while (cache.IsOverfull)
+        {
+            EvictOne();
+        }
     }
 
     /// <summary>
@@ -322,6 +330,16 @@ internal sealed class MessageStore(MessagePager cache, IndexParts parts)
         Set(number, page);
         Bytes += page.Bytes;
         return page;
+    }
+
+    private void EvictOne()
+    {
+        var number = cache.Victim;
+        var page = Page(number);
+        if (cache.TryEvict(number, page))
+        {
+            Drop(number, page);
+        }
     }
 
     /// <summary>Takes a page out of memory.</summary>

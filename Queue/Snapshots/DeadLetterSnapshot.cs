@@ -99,6 +99,7 @@ internal static class DeadLetterSnapshot
             var bytes = state.Messages.Read(slot).Payload.Length;
             add(queue, offset, new(source, before, attempts, error, time) { PayloadBytes = bytes, Stack = stacks[(int)stack] });
             previous = offset;
+            state.Messages.MakeRoom();
         }
     }
 }

@@ -123,6 +123,7 @@ internal sealed class IndexLoader(SnapshotReader fields, SnapshotParts stored, i
             }
 
             SnapshotReader.Require(state.Payloads.BytesUsed <= QueueLimits.PayloadBytesTotalMax, "the snapshot exceeds a limit");
+            state.Messages.MakeRoom();
         }
     }
 
@@ -162,6 +163,7 @@ internal sealed class IndexLoader(SnapshotReader fields, SnapshotParts stored, i
             queue.Bytes += payloads.AddConsecutive(places, messages);
             state.Messages.SealPlain(slot, messages);
             done += messages.Length;
+            state.Messages.MakeRoom();
         }
 
         queue.Ready += (uint)count;

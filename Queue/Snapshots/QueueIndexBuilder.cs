@@ -53,6 +53,7 @@ internal sealed class QueueIndexBuilder
             var done = (uint)(Next != 0 ? Visit(most) : Merge(_least ?? _runs.Dequeue(), most));
             items -= done;
             Done += done;
+            _messages.MakeRoom();
         }
     }
 
@@ -126,7 +127,7 @@ internal sealed class QueueIndexBuilder
             SnapshotReader.Require(IsAscending(), SamePlace);
         }
 
-        _runs.Enqueue(new Run(_slots[.._count], _runs.Count), (_orders[0], _runs.Count));
+        _runs.Enqueue(new Run(_slots.AsSpan(0, _count), _runs.Count), (_orders[0], _runs.Count));
         _count = 0;
     }
 
@@ -150,15 +151,15 @@ internal sealed class QueueIndexBuilder
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private int Merge(Run run, int most)
     {
-        var slot = run.Slots[run.Taken];
+        var slot = run[run.Taken];
         var (order, state) = (_messages.Read(slot).Order, _messages.Read(slot).State);
         SnapshotReader.Require(order > _lastOrder, SamePlace);
         var plain = state == MessageState.Ready ? PlainFrom(slot) : default;
         var until = _runs.TryPeek(out _, out var other) ? other.Order : ulong.MaxValue;
         var count = 1;
         while (
-            count < Math.Min(Math.Min(most, plain.Length), run.Slots.Length - run.Taken)
-            && run.Slots[run.Taken + count] == slot + count
+            count < Math.Min(Math.Min(most, plain.Length), run.Length - run.Taken)
+            && run[run.Taken + count] == slot + count
             && plain[count] is { State: MessageState.Ready } next
             && next.Priority == plain[0].Priority
             && next.SortKey < until
@@ -183,7 +184,7 @@ internal sealed class QueueIndexBuilder
             SnapshotReader.Require(TryAddToGroup(slot), "a message of the snapshot has the wrong place in its group");
         }
 
-        _least = run.Taken == run.Slots.Length ? null : _runs.EnqueueDequeue(run, (_messages.Read(run.Slots[run.Taken]).Order, run.Number));
+        _least = run.Taken == run.Length ? null : _runs.EnqueueDequeue(run, (_messages.Read(run[run.Taken]).Order, run.Number));
         return count;
     }
 
@@ -200,11 +201,27 @@ internal sealed class QueueIndexBuilder
         return group == 0 || _queue.Groups.Enter(group, slot) == (_messages.Read(slot).State != MessageState.Waiting);
     }
 
-    /// <summary>Slots that are sorted by the order of their messages.</summary>
-    private sealed class Run(int[] slots, int number)
+    /// <summary>Slots that are sorted by the order of their messages. Consecutive ones, as in a plain backlog, take no memory.</summary>
+    private sealed class Run(ReadOnlySpan<int> slots, int number)
     {
-        public readonly int[] Slots = slots;
+        public readonly int Length = slots.Length;
         public readonly int Number = number;
         public int Taken;
+        private readonly int _first = slots[0];
+        private readonly int[]? _slots = AreConsecutive(slots) ? null : slots.ToArray();
+
+        public int this[int index] => _slots?[index] ?? (_first + index);
+
+        [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+        private static bool AreConsecutive(ReadOnlySpan<int> slots)
+        {
+            var i = 1;
+            while (i < slots.Length && slots[i] == slots[0] + i)
+            {
+                i++;
+            }
+
+            return i == slots.Length;
+        }
     }
 }

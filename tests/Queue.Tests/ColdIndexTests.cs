@@ -81,6 +81,28 @@ public sealed class ColdIndexTests
     }
 
     [Theory]
+    [InlineData(0)]
+    [InlineData(8)]
+    public void A_backlog_takes_little_memory_after_its_snapshot_is_loaded(int payloadBytesMax)
+    {
+        const int Rounds = 60;
+        var queue = Create(default);
+        for (var round = 0; round < Rounds; round++)
+        {
+            Transact(1024, _ => QueueOperation.Enqueue(queue, Bytes(payloadBytesMax)) with { Priority = (byte)(round % 2) });
+        }
+
+        _cold.Machine.Restore(new BytesInMemory(_cold.Snapshot()));
+        Assert.InRange(_cold.Machine.BytesNeeded, 0, 2 * Rounds * 1024);
+
+        for (var round = 0; round < Rounds; round++)
+        {
+            var leased = Do(QueueCommand.Lease(queue, 1024, 1000)).Messages;
+            Assert.Equal(1024, Transact(leased.Count, i => QueueOperation.Ack(queue, leased[i].Token)).Outcomes.Count);
+        }
+    }
+
+    [Theory]
     [InlineData(1, 2)]
     [InlineData(256, 64)]
     [Long]

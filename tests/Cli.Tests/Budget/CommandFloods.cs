@@ -21,6 +21,7 @@ internal static class CommandFloods
             ["many copies"] = static flood => CopiesAsync(flood, QueueLimits.OperationsMax, bytes: 1),
             ["dead letters"] = DeadLettersAsync,
             ["large dead letters"] = LargeDeadLettersAsync,
+            ["an index beyond the heap"] = static async flood => await FillAsync(flood, await flood.CreateAsync("long"), 12_000_000),
             ["pending retries"] = static flood => BacklogAsync(flood, fails: true),
             ["held leases"] = static flood => BacklogAsync(flood, fails: false),
             ["small values"] = static flood => KeysAsync(flood, QueueLimits.SmallValueBytesMax, count: 4_096),

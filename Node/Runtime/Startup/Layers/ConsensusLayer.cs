@@ -67,7 +67,14 @@ internal sealed class ConsensusLayer : IFoundingMember, IRaftOutputs, IDisposabl
         var payloads = PayloadFiles.Beside(log, options.PayloadCacheBytes, env.Logger, options.Budget, Loop.Readers);
         if (options.HasSmallChunks)
         {
-            payloads = payloads with { CacheBytes = 256 << 10, ChunkBytes = 32 << 10, CopiedBytesMax = 32 << 10, IndexPartOffsetsLog = 8 };
+            payloads = payloads with
+            {
+                CacheBytes = 256 << 10,
+                ChunkBytes = 32 << 10,
+                CopiedBytesMax = 32 << 10,
+                IndexPartOffsetsLog = 8,
+                LoadBytes = 0,
+            };
         }
 
         States = new(payloads, Tune, NewSettings, new StateMemory(options.Budget), env.Heap)
