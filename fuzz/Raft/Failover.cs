@@ -46,7 +46,7 @@ internal static class Failover
         return (simulation.Agenda.Now - crashed) / (double)(SimulationOptions.ElectionTicks * SimulationOptions.TickMicros);
     }
 
-    private static void Until(Simulation simulation, Func<bool> holds)
+    public static void Until(Simulation simulation, Func<bool> holds)
     {
         while (!holds())
         {
@@ -59,8 +59,8 @@ internal static class Failover
         }
     }
 
-    // A network and disks as in a data center, without other faults than the crash.
-    private static SimulationOptions Options { get; } =
+    /// <summary>A network and disks as in a data center, without faults.</summary>
+    public static SimulationOptions Options { get; } =
         new()
         {
             Nodes = Nodes,

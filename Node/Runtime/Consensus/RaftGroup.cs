@@ -305,7 +305,12 @@ internal sealed class RaftGroup : IAppendOwner
         );
         _dates?.Tick();
         KeepDate(now);
-        if (_settings.QuiesceTicks > 0 && Hindrance is null && ++_idleTicks >= _settings.QuiesceTicks)
+        if (Hindrance is not null)
+        {
+            // A late answer can report a full disk after the group has gone to sleep. Only heartbeats show when that disk has room again.
+            _node.Wake();
+        }
+        else if (_settings.QuiesceTicks > 0 && ++_idleTicks >= _settings.QuiesceTicks)
         {
             _ = _node.TryQuiesce();
         }
