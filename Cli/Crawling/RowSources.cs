@@ -11,6 +11,12 @@ internal sealed class RowSources(CrawlRequest request, MissingRows missing)
     private readonly Dictionary<long, long> _indexes = [];
     private readonly HashSet<long> _shapes = [];
     private readonly HashSet<long> _folders = [];
+
+    /// <summary>Each page with the shapes of the URLs that the crawl has found on it, except further pages of a list.</summary>
+    private readonly HashSet<(long Page, long Shape)> _links = [];
+
+    /// <summary>The pages that link to a URL with the shape of one that gives rows, whatever that URL has answered.</summary>
+    private readonly HashSet<long> _lists = [];
     private int _valuesMax;
 
     /// <summary>The number of pages that give rows.</summary>
@@ -26,6 +32,11 @@ internal sealed class RowSources(CrawlRequest request, MissingRows missing)
 
     public void Take(PageItem item, PageRows rows)
     {
+        if (!(UrlShape.IsPageOf(item.Url, item.Referrer) && UrlShape.IsSameList(item.Url, item.Referrer)))
+        {
+            _links.Add((Row.DigestOf(item.Referrer), Row.DigestOf(UrlShape.Narrow(item.Url))));
+        }
+
         if (item.Outcome is not (PageOutcome.Page or PageOutcome.Unchanged))
         {
             return;
@@ -54,6 +65,8 @@ internal sealed class RowSources(CrawlRequest request, MissingRows missing)
     /// <summary>Follows the referrers from each page with rows to a start URL. Call it after the last result, and before any question.</summary>
     public void Finish()
     {
+        var rowShapes = _pages.Values.Where(GivesRows).Select(static page => page.Shape).ToHashSet();
+        _lists.UnionWith(_links.Where(link => rowShapes.Contains(link.Shape)).Select(static link => link.Page));
         foreach (var (_, page) in _pages.Where(one => one.Key == one.Value.Url && GivesRows(one.Value)))
         {
             Count++;
@@ -74,9 +87,15 @@ internal sealed class RowSources(CrawlRequest request, MissingRows missing)
 
     public bool GivesRows(string url) => _pages.TryGetValue(Row.DigestOf(url), out var page) && GivesRows(page);
 
-    /// <summary>Whether a page gives no rows, has led to none, and has hardly more links than the site's navigation.</summary>
+    /// <summary>
+    /// Whether a page gives no rows, has led to none, and has hardly more links than the site's navigation. A list whose only product is
+    /// sold out is no dead end, because a wall does not link to products.
+    /// </summary>
     public bool IsDeadEnd(MissingUrl page) =>
-        !GivesRows(page.Url) && !Indexes.Contains(page.Url) && page.Links - PageChanges.WallLinksMax <= LinksMin;
+        !GivesRows(page.Url)
+        && !Indexes.Contains(page.Url)
+        && !_lists.Contains(Row.DigestOf(page.Url))
+        && page.Links - PageChanges.WallLinksMax <= LinksMin;
 
     /// <summary>Whether each of these pages has answered in this run.</summary>
     public bool HasAll(IndexPages pages) => pages.Urls.All(_pages.ContainsKey);

@@ -204,6 +204,24 @@ public sealed class RowAuditTests : IDisposable
     }
 
     [Theory]
+    [InlineData("/p/26", 0)]
+    [InlineData("/p/900", 0)]
+    [InlineData("/contact", 1)]
+    public void The_last_page_of_a_shorter_list_is_not_lost_if_it_links_to_a_product_that_is_gone(string linked, ulong lost)
+    {
+        var first = Alias(Product(0), "/list?page=1") with { Items = [], Links = 45, Title = "Products" };
+        var second = Alias(first, "/list?page=2") with { Referrer = first.Url };
+        var third = Alias(first, "/list?page=3") with { Referrer = second.Url };
+        Audit([first, second, third, .. ListedOn(first)[..25], .. ListedOn(second)[25..35], .. ListedOn(third)[35..]], new())
+            .Indexes.Write(_folder.File("old"));
+        var gone = Alias(Failure(0, 404), linked) with { Referrer = second.Url };
+        Assert.Equal(
+            lost,
+            Audit([first, second with { Links = 21 }, gone, .. ListedOn(first)[..25]], new(), Earlier(ResultFormat.Csv)).Lost
+        );
+    }
+
+    [Theory]
     [InlineData("Slow down", 20, 30, 1)]
     [InlineData("Slow down", 20, 40, 0)]
     [InlineData("Teas (0)", 20, 30, 0)]
