@@ -82,7 +82,7 @@ public sealed class BudgetTests : IDisposable
         using var disk = new SmallDisk(_folder.File($"{seed}"), megabytes: 600);
         using var node = SmallNode.On(disk);
         await node.StartAsync();
-        var floods = names.Select((_, i) => new Flood(node, seed + (ulong)i, $"f{i}")).ToArray();
+        var floods = names.Select((_, i) => new Flood(node, seed + (ulong)i, i)).ToArray();
         try
         {
             await Task.WhenAll(floods.Zip(names, static (flood, name) => flood.UntilRefusedAsync(async () =>

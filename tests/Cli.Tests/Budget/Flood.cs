@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net;
 using Wetware.Cli.Tests.Programs;
 using Wetware.Client;
 using Wetware.Core;
@@ -7,7 +8,7 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Cli.Tests.Budget;
 
 /// <summary>One kind of input against a real node: its connections, its random choices, and what the node has refused.</summary>
-internal sealed class Flood(WwNode node, ulong seed, string prefix) : IAsyncDisposable
+internal sealed class Flood(WwNode node, ulong seed, int number) : IAsyncDisposable
 {
     private static readonly WetwareClientOptions s_options = WetwareClientOptions.Default with { OutageMax = TimeSpan.FromSeconds(20) };
 
@@ -20,6 +21,9 @@ internal sealed class Flood(WwNode node, ulong seed, string prefix) : IAsyncDisp
 
     public WwNode Node => node;
 
+    /// <summary>Its own address for HTTP. The new connections of one address push out the older ones, and could do so with all of another flood.</summary>
+    public IPAddress Source { get; } = new([127, 0, 0, (byte)(2 + number)]);
+
     public WetwareSession Session => _first!.Session;
 
     /// <summary>The messages of the node's refusals.</summary>
@@ -29,7 +33,7 @@ internal sealed class Flood(WwNode node, ulong seed, string prefix) : IAsyncDisp
     public ConcurrentDictionary<object, bool> Done { get; } = new();
 
     /// <summary>A name that no other flood uses.</summary>
-    public string Name(string name) => $"{prefix}-{name}";
+    public string Name(string name) => $"f{number}-{name}";
 
     /// <summary>The largest value in half of the cases, and otherwise one in the upper half of the range.</summary>
     public int UpTo(int most)
@@ -79,9 +83,9 @@ internal sealed class Flood(WwNode node, ulong seed, string prefix) : IAsyncDisp
                     UntilRefusedAsync(async () =>
                     {
                         var session = await ConnectAsync();
-                        while (Interlocked.Increment(ref taken) is var number && number <= steps)
+                        while (Interlocked.Increment(ref taken) is var next && next <= steps)
                         {
-                            await step(session, number);
+                            await step(session, next);
                         }
                     })
                 )

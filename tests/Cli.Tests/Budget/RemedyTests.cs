@@ -89,7 +89,7 @@ public sealed class RemedyTests : IDisposable
         using var disk = new SmallDisk(_folder.File("disk"), isOfMemory ? 900 : 400);
         using var node = SmallNode.On(disk);
         await node.StartAsync();
-        await using var flood = new Flood(node, seed: 1, "f");
+        await using var flood = new Flood(node, seed: 1, number: 0);
         var queues = (await flood.ConnectAsync()).Queues;
         await queues.OpenAsync("letters", default, Limit);
         var jobs = await queues.OpenAsync("jobs", new(AttemptsMax: 1) { DeadLetters = deadLetters }, Limit);

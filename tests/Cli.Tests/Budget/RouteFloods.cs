@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using Wetware.AspNetCore.Api;
@@ -142,7 +143,10 @@ internal static class RouteFloods
     /// <summary>Sends all requests at once. No client reads its response until each has got its status.</summary>
     private static async Task SendAsync(Flood flood, int clients, Func<int, HttpRequestMessage> create)
     {
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = new(flood.Node.Http!) };
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, ConnectCallback = ConnectAsync })
+        {
+            BaseAddress = new(flood.Node.Http!),
+        };
         var responses = await Task.WhenAll(
             Enumerable
                 .Range(0, clients)
@@ -158,7 +162,7 @@ internal static class RouteFloods
                         );
                         return response;
                     }
-                    catch (Exception refusal) when (refusal is HttpRequestException or System.Net.Sockets.SocketException)
+                    catch (Exception refusal) when (refusal is HttpRequestException or SocketException)
                     {
                         // The node closes a connection whose body it has refused, or that a newer one has pushed out.
                         flood.Refusals.Enqueue(refusal.Message);
@@ -168,5 +172,21 @@ internal static class RouteFloods
         );
         Assert.Contains(responses, static response => response is not null);
         Array.ForEach(responses, static response => response?.Dispose());
+
+        async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
+        {
+            var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+            try
+            {
+                socket.Bind(new IPEndPoint(flood.Source, 0));
+                await socket.ConnectAsync(context.DnsEndPoint, cancellationToken);
+                return new NetworkStream(socket, ownsSocket: true);
+            }
+            catch
+            {
+                socket.Dispose();
+                throw;
+            }
+        }
     }
 }
