@@ -9,7 +9,7 @@ namespace Wetware.Client.Serialization.Released;
 /// Shows what a replica of release 0.8 would make of a snapshot. It restores less than this build, so a follower of that release could
 /// diverge by a snapshot that is whole here. Safe for concurrent use.
 /// </summary>
-internal sealed class Level9Reader(SnapshotContracts contracts, Level9Messages shapes)
+internal sealed class Level9Reader(SnapshotContracts contracts, Level9Messages shapes) : IEarlierReader
 {
     private const string Remedy = "run 'ww upgrade finalize'";
 
@@ -17,7 +17,6 @@ internal sealed class Level9Reader(SnapshotContracts contracts, Level9Messages s
 
     private JsonSerializerOptions Graphs => field ??= contracts.OptionsWith(ReferenceHandler.Preserve, Modify);
 
-    /// <summary>Returns what that replica would lose of a state; null if nothing that refuses a snapshot.</summary>
     public Loss? FindLoss(Shape shape, object? state, Stream json, bool isGraph)
     {
         try

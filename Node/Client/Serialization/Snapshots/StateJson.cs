@@ -3,7 +3,6 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using Wetware.Client.Serialization.Code;
-using Wetware.Client.Serialization.Released;
 
 namespace Wetware.Client.Serialization.Snapshots;
 
@@ -66,7 +65,7 @@ internal sealed class StateJson
     /// <param name="log">Is told of the differences that do not refuse the snapshot.</param>
     /// <param name="loss">What a snapshot would lose, and the remedy; null if nothing.</param>
     /// <returns>False if the state is too large, so that nothing is known.</returns>
-    public bool TryVerify(StateJson writer, Level9Reader? earlier, object? state, int bytesMax, LossLog? log, out string? loss)
+    public bool TryVerify(StateJson writer, IEarlierReader? earlier, object? state, int bytesMax, LossLog? log, out string? loss)
     {
         using var saved = new BoundedStream(bytesMax);
         Loss[] found;

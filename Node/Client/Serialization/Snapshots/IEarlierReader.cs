@@ -1,0 +1,8 @@
+namespace Wetware.Client.Serialization.Snapshots;
+
+/// <summary>The way in which a replica of an earlier release loads a snapshot.</summary>
+internal interface IEarlierReader
+{
+    /// <summary>Returns what that replica would lose of a state; null if nothing that refuses a snapshot.</summary>
+    Loss? FindLoss(Shape shape, object? state, Stream json, bool isGraph);
+}
