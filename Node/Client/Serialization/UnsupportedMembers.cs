@@ -17,15 +17,21 @@ internal sealed class UnsupportedMembers(
 
     private readonly HashSet<object> _seen = new(ReferenceEqualityComparer.Instance);
 
+    /// <summary>Whether an unregistered subclass is no cause. A message writes it as its base, and fails only when it is read.</summary>
+    private bool SkipsSubclasses { get; init; }
+
     /// <summary>Returns null if the cause is elsewhere, such as in a converter or a callback of the application.</summary>
-    public static Loss? InMessage(Shape shape, object? value) =>
+    public static Loss? InMessage(Shape shape, object? value, bool isWriting = false) =>
         new UnsupportedMembers(
             static (type, owner) =>
                 from one in type.Members
                 where one.Property is not null
                 select (one, one.Type, Declarations.Try(() => one.Get(owner))),
             Items.SurrogateOf
-        ).Find(shape, value);
+        )
+        {
+            SkipsSubclasses = isWriting,
+        }.Find(shape, value);
 
     /// <inheritdoc cref="InMessage"/>
     public static Loss? InSnapshot(Shape shape, object? value) =>
@@ -137,7 +143,7 @@ internal sealed class UnsupportedMembers(
             && !Array.Exists(declared.Derived, one => one is { TypeDiscriminator: not null } && one.DerivedType.IsInstanceOfType(value))
         )
         {
-            return Loss.OfSubclass(shape.Type, declared);
+            return SkipsSubclasses ? null : Loss.OfSubclass(shape.Type, declared);
         }
 
         return shape.Kind switch

@@ -121,6 +121,13 @@ public sealed class WholeValueTests
     }
 
     [Fact]
+    public void A_member_that_cannot_be_written_is_named_also_behind_an_unregistered_subclass()
+    {
+        var refusal = Assert.ThrowsAny<Exception>(static () => Replica.Write(new Board(new Piece<int>(1), new() { [(1, 2)] = "a" })));
+        Assert.Contains("Board.Cells has keys of the type", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_comparer_with_too_many_values_is_reported_as_unchecked()
     {
         Assert.True(Comparers.AreEqual(new Ranked([.. Enumerable.Range(0, 200)]), new Ranked([.. Enumerable.Range(0, 200)])));
@@ -621,6 +628,12 @@ public sealed class WholeValueTests
             return text[Skipped..Math.Min(length, text.Length)];
         }
     }
+
+    private abstract record Piece;
+
+    private sealed record Piece<T>(T Value) : Piece;
+
+    private sealed record Board(Piece First, Dictionary<(int, int), string> Cells);
 
     private sealed class Ranked(object[] order) : IComparer<int>
     {

@@ -230,7 +230,10 @@ internal sealed class MessageJson
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
             output.Truncate(start);
-            var loss = failure is JsonException ? UnsupportedMembers.CycleIn(_shape, value) : UnsupportedMembers.InMessage(_shape, value);
+            var loss =
+                failure is JsonException
+                    ? UnsupportedMembers.CycleIn(_shape, value)
+                    : UnsupportedMembers.InMessage(_shape, value, isWriting: true);
             if (loss is { Kind: LossKind.Damage })
             {
                 // Programs catch the JsonException of a cycle by its type.
