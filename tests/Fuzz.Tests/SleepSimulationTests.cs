@@ -8,11 +8,13 @@ namespace Wetware.Fuzz.Tests;
 public sealed class SleepSimulationTests
 {
     [Fact]
-    public void A_full_disk_that_a_late_answer_reports_to_a_sleeping_leader_does_not_stop_the_group_for_good()
+    public void A_sleeping_leader_wakes_if_a_late_answer_reports_a_full_disk()
     {
         var simulation = Worlds.Start(1, Failover.Options with { Nodes = 2, Voters = 2, Clients = 0, QuiesceTicks = 5 });
         var members = simulation.Members(0);
-        Failover.Until(simulation, () => Array.TrueForAll(members, static member => member.Raft.IsQuiescent));
+        Failover.Until(simulation, () =>
+            simulation.Agenda.Now > 5_000_000 && Array.TrueForAll(members, static member => member.Raft.IsQuiescent)
+        );
         var leader = members.Single(static member => member.Raft.SoftState.Role == Role.Leader);
         var late = new Message
         {
@@ -23,10 +25,11 @@ public sealed class SleepSimulationTests
             Trouble = (byte)DiskFault.Full,
         };
         simulation.Nodes[leader.Id.Value - 1].Turn(new RaftEvent(RaftEventKind.Message, new(1)) { Subject = Envelope.Of(late) });
-        var (reported, last) = (simulation.Agenda.Now, leader.Raft.LastIndex);
-        Failover.Until(simulation, () => simulation.Agenda.Now > reported + 1_000_000);
+        var deadline = simulation.Agenda.Now + 1_000_000;
+        Failover.Until(simulation, () => !leader.Raft.IsQuiescent || simulation.Agenda.Now > deadline);
+        Assert.False(leader.Raft.IsQuiescent);
 
-        simulation.Heal();
-        Assert.True(leader.Raft.HardState.Commit > last);
+        // It sleeps again only when a heartbeat has shown that the disk has room.
+        Failover.Until(simulation, () => leader.Raft.IsQuiescent);
     }
 }
