@@ -127,7 +127,9 @@ public sealed class ReleasedTypeTests
         // That release keeps the hash code that a constructor has computed in another process, also from its own snapshots.
         var keepsHashes = type.ToString().Contains("InConstructor", StringComparison.Ordinal);
         var shown = currentToOld.Differences.Where(path =>
-            path.StartsWith("probe", StringComparison.Ordinal) && !(keepsHashes && path.Split(' ')[^1] is "hash" or "found")
+            path.StartsWith("probe", StringComparison.Ordinal)
+            && !currentToOld.Names(path)
+            && !(keepsHashes && path.Split(' ')[^1] is "hash" or "found")
         );
         if (
             entrance is Entrance.Snapshot or Entrance.GraphSnapshot

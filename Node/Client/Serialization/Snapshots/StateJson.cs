@@ -83,7 +83,14 @@ internal sealed class StateJson
             {
                 using var again = OpenAfterMark(saved);
                 var isGraph = ReadFirstLine(again).Layout == Graph;
-                found = earlier.FindLoss(Shape, state, again, isGraph) is { } divergence ? [divergence, .. found] : found;
+                var own = found;
+                found =
+                [
+                    .. own,
+                    .. earlier
+                        .FindLosses(Shape, state, again, isGraph)
+                        .Where(loss => loss.RefusesSnapshot || !Array.Exists(own, one => one.Path == loss.Path)),
+                ];
             }
         }
         catch (LossException refused)
