@@ -108,6 +108,7 @@ public sealed class LogWriterTests : ILogScheduler, IDisposable
         Idle();
         var segment = Directory.GetFiles(_folder, "*.log").Min(StringComparer.Ordinal)!;
         File.Delete(segment);
+        Assert.SkipWhen(File.Exists(segment), "this system deletes an open file only when it is closed");
         var failure = Assert.Throws<LogFailedException>(Idle);
         Assert.Contains($"{Path.GetFileName(segment)} was deleted", failure.Message, StringComparison.Ordinal);
         Assert.True(_log.IsFailed);
