@@ -25,7 +25,7 @@ internal sealed class MessagePager(ColdStore cold, Func<long> bytesMax, Func<lon
     public int Victim => _pages.Bytes > 0 && _pages.Bytes > bytesMax() ? _pages.Oldest : 0;
 
     /// <summary>Whether the pages in the LRU list take too much memory even for a pass over all messages.</summary>
-    public bool IsOverfull => _pages.Bytes > 0 && _pages.Bytes > passBytesMax() && Victim != 0;
+    public bool IsOverfull => _pages.Bytes > 0 && _pages.Bytes > passBytesMax();
 
     /// <summary>
     /// Puts a page into the LRU list as the most recently used. The last page of a queue and the pages that index a packed queue's blocks

@@ -226,9 +226,9 @@ internal sealed class MessageStore(MessagePager cache, IndexParts parts)
     /// <returns>Whether another call can free more.</returns>
     public bool Compact()
     {
-        for (var left = Limits.LeavingPagesMax; left > 0 && cache.Victim != 0; left--)
+        for (var left = Limits.LeavingPagesMax; left > 0 && cache.Victim is not 0 and var number; left--)
         {
-            EvictOne();
+            Evict(number);
         }
 
         if (Bytes <= ((long)Count * Limits.PageBytesPerMessage) + Limits.LoosePageBytes)
@@ -259,9 +259,9 @@ internal sealed class MessageStore(MessagePager cache, IndexParts parts)
     /// </summary>
     public void MakeRoom()
     {
-        while (cache.IsOverfull)
+        while (cache.IsOverfull && cache.Victim is not 0 and var number)
         {
-            EvictOne();
+            Evict(number);
         }
     }
 
@@ -332,9 +332,8 @@ internal sealed class MessageStore(MessagePager cache, IndexParts parts)
         return page;
     }
 
-    private void EvictOne()
+    private void Evict(int number)
     {
-        var number = cache.Victim;
         var page = Page(number);
         if (cache.TryEvict(number, page))
         {
