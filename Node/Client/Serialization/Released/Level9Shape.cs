@@ -147,7 +147,11 @@ internal sealed class Level9Shape(Shape shape, Level9Messages all)
         {
             var source = Declarations.NameOf(field);
             var name = Declarations.DeclarationOf(field)?.GetCustomAttribute<JsonPropertyNameAttribute>()?.Name ?? source;
-            name = names.Add(name) ? name : $"{field.DeclaringType!.Name}.{name}";
+            if (!names.Add(name))
+            {
+                name = $"{field.DeclaringType!.Name}.{name}";
+            }
+
             members.Add(new(name, source, field.FieldType, MemberRole.Hidden) { Field = field });
         }
 
