@@ -74,7 +74,7 @@ public class StaticStateTests
             where CodeGraph.Instance.UsesOf(method).Any(ChangesProcess)
             select CodeGraph.Outermost(method.DeclaringType!).FullName;
 
-        // The worker of the cluster simulator has a process of its own. LargeArrays collects only after an allocation has failed.
+        // The worker of the cluster simulator has a process of its own. LargeArrays collects only at the heap limit.
         Assert.Equal(
             [
                 "Wetware.Core.LargeArrays",
