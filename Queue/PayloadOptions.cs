@@ -44,6 +44,9 @@ public sealed record PayloadOptions(long CacheBytes, Func<IPayloadFiles>? Open)
     /// <summary>Up to this total of payload bytes, a snapshot copies the payloads. Above it, a snapshot refers to their files.</summary>
     public long CopiedBytesMax { get; init; } = Limits.PayloadBytesCopied;
 
+    /// <summary>The most bytes that one <c>QueueMachine</c> reads ahead for a command.</summary>
+    internal long PrefetchBytes { get; init; } = long.MaxValue;
+
     /// <summary>
     /// One <c>QueueMachine</c>'s share of the memory for the index of waiting messages while a snapshot is loaded, in bytes. A load passes
     /// over the index several times, so it is faster if the index fits.

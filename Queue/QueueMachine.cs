@@ -28,7 +28,7 @@ public sealed class QueueMachine : IDisposable
     private readonly ReplyWriter _reply = new();
     private readonly QueryHandler _queries = new();
     private readonly QueryReads _reads = new();
-    private readonly PrefetchBuffer _prefetched = new();
+    private readonly PrefetchBuffer _prefetched;
 
     // Replicas of all releases must refuse the same commands.
     private readonly MessageReader _incoming = new(new() { CountsRepeatedReads = true });
@@ -49,6 +49,7 @@ public sealed class QueueMachine : IDisposable
     {
         Limits.Check();
         ArgumentNullException.ThrowIfNull(payloads);
+        _prefetched = new(payloads.PrefetchBytes);
         _payloads = payloads with { Queries = _reads, Prefetched = _prefetched };
         _state = new QueueState(_payloads);
         _sessions = NewSessions(_state);

@@ -6,7 +6,8 @@ namespace Wetware.Queue.Storage;
 /// What was read ahead for the next command. Prefetching starts with a cache miss and ends some commands after the last miss, so a state
 /// that fits in memory does not pay for it.
 /// </summary>
-internal sealed class PrefetchBuffer
+/// <param name="bytesMax">The memory budget for one command's reads. <see cref="BytesMax"/> applies too.</param>
+internal sealed class PrefetchBuffer(long bytesMax)
 {
     /// <summary>
     /// The number of commands for which prefetching stays on after a miss. It is more than it takes to consume one chunk of small messages
@@ -50,7 +51,7 @@ internal sealed class PrefetchBuffer
             return known.IsFetched;
         }
 
-        if (_bytes + length > BytesMax)
+        if (_bytes + length > Math.Min(bytesMax, BytesMax))
         {
             return false;
         }

@@ -78,9 +78,27 @@ public sealed class PrefetchTests : IDisposable
         QueueOperation Publish(int i) => QueueOperation.Enqueue(queue, Key(i), ReadOnlyMemory<byte>.Empty);
     }
 
-    private static QueueMachine NewMachine(List<MemoryPayloadFiles> files)
+    [Fact]
+    public void A_command_reads_ahead_no_more_than_its_budget()
     {
-        return new(new PayloadOptions(512 << 10, Open) { ChunkBytes = 64 << 10 });
+        const int Leaves = 4;
+        Assert.InRange(ReadsOfOverwrites(long.MaxValue), 10 * Leaves, int.MaxValue);
+        Assert.InRange(ReadsOfOverwrites(Leaves * Limits.LeafBytes), 1, 3 * Leaves);
+
+        static int ReadsOfOverwrites(long prefetchBytes)
+        {
+            using var machine = NewMachine([], prefetchBytes);
+            var replica = new Replica(machine);
+            replica.Do(QueueCommand.RaiseLevel(ClusterLevel.Max));
+            var batches = Enumerable.Range(0, Count).Select(Put).Chunk(1_000).Select(static puts => QueueCommand.Transact(puts)).ToList();
+            batches.ForEach(batch => replica.Do(batch));
+            return machine.Prefetch(new(default, replica.Now, Replica.Encode(batches[0]))).Length;
+        }
+    }
+
+    private static QueueMachine NewMachine(List<MemoryPayloadFiles> files, long prefetchBytes = long.MaxValue)
+    {
+        return new(new PayloadOptions(512 << 10, Open) { ChunkBytes = 64 << 10, PrefetchBytes = prefetchBytes });
 
         MemoryPayloadFiles Open()
         {

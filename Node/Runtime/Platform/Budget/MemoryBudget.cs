@@ -56,6 +56,9 @@ internal readonly record struct MemoryBudget(long Total)
     /// <summary>Within <see cref="State"/>: recent changes of keys, for watches.</summary>
     public long KeyHistory => Total / 16;
 
+    /// <summary>Within <see cref="State"/>: what a group reads ahead for its next command.</summary>
+    public long Prefetch => Total / 64;
+
     /// <summary>Within <see cref="State"/>: replies to lease commands, which are kept to answer retries.</summary>
     public long Replies => Total / 8;
 

@@ -105,6 +105,7 @@ internal sealed class PayloadFiles(PartStore parts, ReaderPool readers, TimeSpan
         {
             HistoryBytes = Math.Min(4 * Protocol.Queues.QueueLimits.ChangeBytesMax, memory.KeyHistory),
             LoadBytes = memory.ClientIndex / 2,
+            PrefetchBytes = memory.Prefetch,
         };
     }
 
