@@ -1,15 +1,9 @@
 using System.Buffers;
-using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Client;
-using Wetware.Core;
-using Wetware.Host.Consensus.Alarms;
 using Wetware.Host.Control.Backup;
 using Wetware.Host.Platform.Budget;
 using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues;
-using Wetware.Host.Services.Queues.Access;
-using Wetware.Host.Services.Queues.Relay;
-using Wetware.Host.Sessions;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
@@ -27,7 +21,7 @@ public sealed class TransactionOrderTests
     public async Task A_transaction_that_fails_does_not_let_the_next_one_overtake_an_earlier_one()
     {
         using var group = new FirstGroup();
-        var server = NewServer(group);
+        var server = BareQueueServer.Of(group, MemoryBudget.Process, (s_near, "near"), (s_far, "far"));
         var slowLookup = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
 
         group.AnswersQueries = slowLookup.Task;
@@ -50,29 +44,6 @@ public sealed class TransactionOrderTests
         var both = QueueCommand.Transact(QueueOperation.Enqueue(s_near, new byte[1]), QueueOperation.Enqueue(s_far, new byte[1]));
         QueueCodec.Encode(both, session: 0, sequence: 0, command);
         return server.ProposeAsync(GroupInfo.First, command.WrittenMemory, PooledBuffer.Rent(), CancellationToken.None).AsTask();
-    }
-
-    /// <summary>A server with only the parts that a transaction needs.</summary>
-    private static QueueServer NewServer(IGroupRouter group)
-    {
-        var rights = new SessionRights(PeerId.None, SessionGrant.All, "the test");
-        var budget = new CommandBudget(MemoryBudget.Process, memory: null!, static _ => MemoryAlarms.None);
-        var names = new QueueNames(read: null!, moves: null!);
-        names.Add(s_near, "near");
-        names.Add(s_far, "far");
-        return new(
-            group,
-            new QueueDirectory(keys: null!, group, led: null!),
-            new Outboxes(group, NullLogger.Instance),
-            probes: null!,
-            warnings: null!,
-            new FailureDetail(group),
-            new QueueGate(names, names, rights, budget),
-            idempotent: null!,
-            budget.NewLimiter(),
-            recurring: null!,
-            rights
-        );
     }
 
     /// <summary>Group 1, with the queue "near" and the directory key of the queue "far".</summary>

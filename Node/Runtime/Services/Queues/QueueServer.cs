@@ -294,7 +294,7 @@ internal sealed class QueueServer(
 
     private GroupRequest RequestOf(GroupId group, in CheckedCommand command)
     {
-        Invariant.Check(command.Targets is null);
+        Invariant.Check(command is { Targets: null, LacksAccount: false });
         var bytes = command.Idempotency is { } key ? IdempotencyCodec.Wrap(key, command.Bytes, rights.Number) : command.Bytes;
         return new(group, RequestKind.Command, bytes);
     }
@@ -316,7 +316,7 @@ internal sealed class QueueServer(
 
         sent = failures.Fit(group, sent);
         var copy = PooledBuffer.Rent();
-        var command = await gate.CheckAsync(group, sent, copy).ConfigureAwait(false) with { Idempotency = key };
+        var command = await gate.CheckAsync(group, sent).ConfigureAwait(false) with { Idempotency = key };
         Outcome outcome;
         using (command.IsLease ? await rights.Life.Limiter.ForItemAsync(stop).ConfigureAwait(false) : (AccountLimiter.Permit?)null)
         {
@@ -325,6 +325,7 @@ internal sealed class QueueServer(
             var room = isSmallLease ? default : await limiter.EnterAsync(sent.Length, stop).ConfigureAwait(false);
             try
             {
+                command = gate.AddAccount(command, copy);
                 var sending = command.IsLease
                     ? FinishAsync(RequestOf(group, command), recipient)
                     : SendAsync(group, command, recipient, stop);

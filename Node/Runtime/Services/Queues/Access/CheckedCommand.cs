@@ -3,9 +3,12 @@ using Wetware.Protocol.Queues;
 namespace Wetware.Host.Services.Queues.Access;
 
 /// <summary>A queue command that has passed the check of a session's rights.</summary>
-/// <param name="Bytes">The command, with the session's account added if the command creates something.</param>
+/// <param name="Bytes">The command.</param>
 internal readonly record struct CheckedCommand(ReadOnlyMemory<byte> Bytes)
 {
+    /// <summary>Whether it creates something, and the session's account is not yet written into it.</summary>
+    public bool LacksAccount { get; init; }
+
     /// <summary>Whether it is a lease or a batch with one, whose reply can be large.</summary>
     public bool IsLease { get; init; }
 

@@ -47,16 +47,15 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
     /// <summary>Learns which queues the session consumes.</summary>
     public RecentConsumers? Consumers { get; init; }
 
-    /// <summary>Checks a command, and writes the session's account into it if the command creates something.</summary>
+    /// <summary>Checks a command. If it is then <see cref="CheckedCommand.LacksAccount"/>, it must pass <see cref="AddAccount"/>.</summary>
     /// <param name="group">The group of the command.</param>
     /// <param name="command">The command.</param>
-    /// <param name="copy">The buffer for the copy of the command that includes the account; null to allocate an array.</param>
     /// <exception cref="WetwareException">The session has no access to a queue.</exception>
     /// <exception cref="DecodeException">The command is malformed.</exception>
-    public async ValueTask<CheckedCommand> CheckAsync(GroupId group, ReadOnlyMemory<byte> command, PooledBuffer? copy = null)
+    public async ValueTask<CheckedCommand> CheckAsync(GroupId group, ReadOnlyMemory<byte> command)
     {
         var uses = Pool<HashSet<(QueueId Queue, string Action)>>.Rent();
-        var read = Read(group, command, uses, copy);
+        var read = Read(group, command, uses);
         RequireMemory(group, read, command);
         foreach (var target in read.Targets ?? [])
         {
@@ -95,6 +94,20 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
 
         return read;
     }
+
+    /// <summary>
+    /// Writes a command that lacks the session's account into <c>copy</c>, with that account. Call it only when the command has its permit
+    /// from the <see cref="CommandLimiter"/>: no budget counts the copy of a command that still waits.
+    /// </summary>
+    /// <exception cref="DecodeException">The command is malformed.</exception>
+    public CheckedCommand AddAccount(in CheckedCommand command, PooledBuffer copy) =>
+        command.LacksAccount
+            ? command with
+            {
+                Bytes = QueueCodec.ForAccount(command.Bytes, _account, RecordOwner, copy),
+                LacksAccount = false,
+            }
+            : command;
 
     /// <summary>Caches the name of an opened queue. Later commands then need no asynchronous lookup, which could reorder them.</summary>
     public void Learn(string name, GroupId group, ReadOnlyMemory<byte> answer)
@@ -255,12 +268,7 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
         };
 
     /// <summary>Reads a command, and collects what it does with which queues.</summary>
-    private CheckedCommand Read(
-        GroupId group,
-        ReadOnlyMemory<byte> command,
-        HashSet<(QueueId Queue, string Action)> uses,
-        PooledBuffer? copy
-    )
+    private CheckedCommand Read(GroupId group, ReadOnlyMemory<byte> command, HashSet<(QueueId Queue, string Action)> uses)
     {
         var creates = false;
         var leases = false;
@@ -326,7 +334,7 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
                 );
         }
 
-        return new(creates ? QueueCodec.ForAccount(command, _account, RecordOwner, copy ?? new()) : command) { IsLease = leases };
+        return new(command) { IsLease = leases, LacksAccount = creates };
     }
 
     /// <summary>
