@@ -19,6 +19,7 @@ internal static class CrawlerFuzz
 {
     private const int BytesMax = 256 << 10;
 
+    /// <summary>The most processor time for one case. Elapsed time would depend on what else the machine does.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     private static readonly string[] Types = ["text/html", "text/html", "application/xhtml+xml", "text/css", ""];
@@ -161,13 +162,13 @@ internal static class CrawlerFuzz
             bytes[prng.Below((ulong)bytes.Length)] = (byte)prng.Next();
         }
 
-        var started = Stopwatch.GetTimestamp();
+        var started = Environment.CpuUsage.TotalTime;
         Page(bytes, Pieces[prng.Below((ulong)Pieces.Length)]);
         Urls(text[..Math.Min(text.Length, CrawlerLimits.UrlCharactersMax + 1)]);
         RobotsParser.Parse(bytes, "wetware", (RobotsDialect)prng.Below(2)).Allows(text);
         Invariant.Check(!CrawlCodec.TryDecodeTask(bytes, out var task) || task.Url.Text.Length > 0);
         _ = PageItemCodec.TryDecode(bytes, out _);
-        Invariant.Check(Stopwatch.GetElapsedTime(started) < Patience);
+        Invariant.Check(Environment.CpuUsage.TotalTime - started < Patience);
     }
 
     private static void Page(byte[] bytes, string charset)

@@ -12,7 +12,7 @@ internal static class LogFuzz
 {
     private const int ProgramLength = 60;
 
-    // Reads and writes on the simulated disk take microseconds, so a case that takes this long is stuck.
+    // Reads and writes on the simulated disk take microseconds, so a case that takes this much processor time is stuck.
     private static readonly TimeSpan CaseTimeMax = TimeSpan.FromSeconds(10);
 
     // Full segment sizes, in sectors. The log starts with smaller segments only if the size is a multiple of 16, and at least 128.
@@ -50,14 +50,14 @@ internal static class LogFuzz
         var refused = 0;
         for (var i = 0UL; i < cases; i++)
         {
-            var start = System.Diagnostics.Stopwatch.GetTimestamp();
+            var start = Environment.CpuUsage.TotalTime;
             var failure = (i % 3) switch
             {
                 0 => Crash(seed + i),
                 1 => FailSync(seed + i),
                 _ => Mutate(seed + i, ref refused),
             };
-            if (failure is null && System.Diagnostics.Stopwatch.GetElapsedTime(start) > CaseTimeMax)
+            if (failure is null && Environment.CpuUsage.TotalTime - start > CaseTimeMax)
             {
                 failure = "took too long";
             }
