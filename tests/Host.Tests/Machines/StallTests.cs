@@ -138,6 +138,7 @@ public sealed class StallTests : IAsyncDisposable
     public async Task Slow_digests_are_rare_and_replies_are_compared_as_often_as_ever()
     {
         var builds = await StartThreeAsync();
+        await KeepBusyAsync(seconds: 5);
         await SendAsync("slow");
         await KeepBusyAsync(seconds: 5);
         var before = builds[0].Digests;

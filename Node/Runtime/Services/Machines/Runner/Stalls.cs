@@ -25,11 +25,13 @@ internal sealed class Stalls(string machine, TimeProvider clock, ILogger logger)
     /// </remarks>
     public void EndDigest(TimeSpan started, bool isServing)
     {
+        // The first digest also compiles its code, which is slow on a busy machine however small the state is.
+        var isTypical = isServing && _paidAt != long.MinValue;
         var now = Now;
         var price = (now - started).Ticks * Limits.DigestShare;
         var paidAt = Math.Max(_paidAt, now.Ticks - (Limits.DigestCredit.Ticks * Limits.DigestShare)) + price;
         Volatile.Write(ref _paidAt, Math.Min(paidAt, now.Ticks + Math.Min(price, Limits.DigestIntervalMax.Ticks)));
-        Report("digest", now - started, isServing ? "let Digest return a hash that each command updates, or null" : null);
+        Report("digest", now - started, isTypical ? "let Digest return a hash that each command updates, or null" : null);
     }
 
     public void EndSnapshot(TimeSpan started, bool isServing, bool isJson, bool isCopy)
