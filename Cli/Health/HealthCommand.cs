@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Net;
+using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Wetware.AspNetCore.Display;
@@ -129,6 +130,7 @@ internal static class HealthCommand
             when (failure
                     is (WetwareException and not WetwareOptionsException)
                         or HttpRequestException
+                        or SocketException
                         or JsonException
                         or TaskCanceledException { InnerException: TimeoutException }
             )
@@ -211,11 +213,12 @@ internal static class HealthCommand
             );
             return Verdict(state, lines.ElementAtOrDefault(isOk ? 1 : 0));
         }
-        catch (Exception failure) when (failure is HttpRequestException or TaskCanceledException { InnerException: TimeoutException })
+        catch (Exception failure)
+            when (failure is HttpRequestException or SocketException or TaskCanceledException { InnerException: TimeoutException })
         {
             return (
                 ExitCode.CannotConnect,
-                $"cannot connect to {url}: {(failure is HttpRequestException ? failure.Message : "no answer")}"
+                $"cannot connect to {url}: {(failure is TaskCanceledException ? "no answer" : failure.Message)}"
             );
         }
     }

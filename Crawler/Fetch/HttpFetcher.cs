@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Wetware.Core;
 using Wetware.Protocol.Crawls;
 
@@ -79,8 +80,9 @@ public sealed class HttpFetcher : IFetcher, IDisposable
             {
                 watch.Resends(tries);
             }
-            catch (Exception failure) when (failure is HttpRequestException or IOException or OperationCanceledException)
+            catch (Exception failure) when (failure is HttpRequestException or IOException or SocketException or OperationCanceledException)
             {
+                // .NET does not wrap the SocketException of a connection that is reset just after it was accepted.
                 cancellationToken.ThrowIfCancellationRequested();
                 var isLate = failure is OperationCanceledException || deadline.Token.IsCancellationRequested;
                 return watch.End(isLate ? new FetchResponse { Problem = FetchProblem.Timeout } : FetchProblems.Classify(failure, HasProxy));

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Net.Sockets;
 using Wetware.Fuzz.Processes;
 using Wetware.Tooling.Processes;
 
@@ -86,7 +87,7 @@ internal sealed class Copy : IDisposable
             _isReady = answer.IsSuccessStatusCode;
             WasReady |= _isReady;
         }
-        catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException)
+        catch (Exception failure) when (failure is HttpRequestException or SocketException or OperationCanceledException)
         {
             _isReady = false;
         }

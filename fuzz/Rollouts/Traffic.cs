@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Http.Json;
+using System.Net.Sockets;
 using Wetware.Fuzz.Processes;
 using Wetware.Samples.Ledger;
 using Wetware.Samples.Orders;
@@ -115,7 +116,8 @@ internal sealed class Traffic(Fleet fleet)
                 ? (answer.IsSuccessStatusCode, text)
                 : throw new ProcessFailure($"{target} has answered {path} with {(int)answer.StatusCode} {text}");
         }
-        catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException && !stop.IsCancellationRequested)
+        catch (Exception failure)
+            when (failure is HttpRequestException or SocketException or OperationCanceledException && !stop.IsCancellationRequested)
         {
             return (false, failure.Message);
         }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Net.Sockets;
 using Wetware.Fuzz.Processes;
 using Wetware.Tooling.Processes;
 
@@ -54,7 +55,7 @@ internal sealed class SampleSilo(SampleSilo? founder) : IDisposable
             using var response = await _http.SendAsync(request, stop);
             return response.IsSuccessStatusCode ? await response.Content.ReadAsStringAsync(stop) : null;
         }
-        catch (HttpRequestException)
+        catch (Exception failure) when (failure is HttpRequestException or SocketException)
         {
             return null;
         }

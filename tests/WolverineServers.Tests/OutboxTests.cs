@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net.Http.Json;
+using System.Net.Sockets;
 using Wetware.Fuzz.Processes;
 
 namespace Wetware.WolverineServers.Tests;
@@ -76,7 +77,7 @@ public sealed class OutboxTests : IDisposable
             using var response = await _http.GetAsync(new Uri("ready", UriKind.Relative));
             return response.IsSuccessStatusCode;
         }
-        catch (HttpRequestException)
+        catch (Exception failure) when (failure is HttpRequestException or SocketException)
         {
             return false;
         }
@@ -103,7 +104,7 @@ public sealed class OutboxTests : IDisposable
                 await OrderAsync();
             }
         }
-        catch (HttpRequestException)
+        catch (Exception failure) when (failure is HttpRequestException or SocketException)
         {
             // The outcome of this order is unknown. If it was saved, it must be shipped too.
         }

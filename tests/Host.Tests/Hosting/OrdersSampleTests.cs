@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Http.Json;
+using System.Net.Sockets;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -129,7 +130,7 @@ public sealed class OrdersSampleTests : IAsyncDisposable
             using var answer = await _http.PostAsJsonAsync(At(copy, "/orders"), order, OrderJson.Default.Order, Limit);
             return answer.StatusCode;
         }
-        catch (HttpRequestException)
+        catch (Exception failure) when (failure is HttpRequestException or SocketException)
         {
             return HttpStatusCode.ServiceUnavailable;
         }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Net.Sockets;
 using Wetware.Core;
 using Wetware.Testing;
 using Wetware.Tooling.Processes;
@@ -104,7 +105,7 @@ public sealed class CounterSampleTests : IDisposable
                 Assert.True(_answers.Add(count), $"two calls have got the count {count}");
             }
         }
-        catch (HttpRequestException)
+        catch (Exception failure) when (failure is HttpRequestException or SocketException)
         {
             Interlocked.Increment(ref _unanswered);
         }
