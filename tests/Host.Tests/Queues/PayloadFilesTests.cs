@@ -66,11 +66,29 @@ public sealed class PayloadFilesTests : IDisposable
         Assert.Equal(1, _hang.Reports);
     }
 
+    [Fact]
+    public void An_abandoned_read_may_find_its_file_closed()
+    {
+        var read = new AwaitedRead();
+        read.Abandon();
+        read.Begin(new ReaderPool(Guard.Unowned), new Closed(), 0, new byte[1]);
+        Assert.True(read.Wait(TimeSpan.FromMinutes(1)));
+    }
+
     private (long Write, bool IsWritten) End()
     {
         (long Write, IStoredBytes? File) ended = default;
         Assert.True(SpinWait.SpinUntil(() => _files.TryEnd(out ended.Write, out ended.File), TimeSpan.FromSeconds(30)));
         return (ended.Write, ended.File is not null);
+    }
+
+    private sealed class Closed : IStoredBytes
+    {
+        public long Length => 1;
+
+        public void Read(long position, Span<byte> destination) => throw new ObjectDisposedException("the file");
+
+        public void Dispose() { }
     }
 
     /// <summary>Counts the reports of a hung disk. Logging any other message, or a read, blocks until this object is disposed.</summary>

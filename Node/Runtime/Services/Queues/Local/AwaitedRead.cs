@@ -18,6 +18,7 @@ internal sealed class AwaitedRead
     private readonly Action _run;
     private (IStoredBytes? File, long Position, Memory<byte> Destination) _work;
     private volatile bool _isReading;
+    private volatile bool _isAbandoned;
 
     public AwaitedRead() => _run = Run;
 
@@ -68,9 +69,20 @@ internal sealed class AwaitedRead
         }
     }
 
+    /// <summary>Called when nobody waits for the read any more. The owner of its file may then close that.</summary>
+    public void Abandon() => _isAbandoned = true;
+
     private void Run()
     {
-        Failure = TryRead(_work.File!, _work.Position, _work.Destination.Span);
+        try
+        {
+            Failure = TryRead(_work.File!, _work.Position, _work.Destination.Span);
+        }
+        catch (ObjectDisposedException) when (_isAbandoned)
+        {
+            // The timeout has been reported, and this failure would hide it.
+        }
+
         lock (_gate)
         {
             _work = default;

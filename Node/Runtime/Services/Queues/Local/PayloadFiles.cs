@@ -179,6 +179,7 @@ internal sealed class PayloadFiles(PartStore parts, ReaderPool readers, TimeSpan
             }
             else if (waits == ReadWaitsMax)
             {
+                _reader.Abandon();
                 throw new LogFailedException("the disk does not finish a read of queued messages", new TimeoutException());
             }
         }
