@@ -133,6 +133,9 @@ internal sealed class RealHost : IDisposable
 
         start.Environment["FAKETIME_DONT_FAKE_MONOTONIC"] = "1";
         start.Environment["NO_FAKE_STAT"] = "1";
+
+        // With this fix of libfaketime, which is on by default, each timed wait of .NET returns at once.
+        start.Environment["FAKETIME_FORCE_MONOTONIC_FIX"] = "0";
     }
 
     /// <summary>SIGKILL: no handler runs, and nothing is flushed.</summary>

@@ -116,6 +116,7 @@ public sealed class ClockTests : IDisposable
             [variable] = value,
             ["FAKETIME_NO_CACHE"] = "1",
             ["FAKETIME_DONT_FAKE_MONOTONIC"] = "1",
+            ["FAKETIME_FORCE_MONOTONIC_FIX"] = "0",
         };
 
     private static Task<Ended> ListAsync(WwNode node, int peers) =>
