@@ -333,6 +333,7 @@ internal sealed class RaftGroup : IAppendOwner
             var job = _idleJobs.TryPop(out var idle) ? idle : new AppendJob { Group = this };
             var ready = job.Ready;
             _node.Ready(ready);
+            _log.RequireReadable();
             foreach (ref readonly var message in ready.Messages)
             {
                 _notices.Send(WithHints(_heartbeats.Fill(message, _applied, _appliedTerm, now)));

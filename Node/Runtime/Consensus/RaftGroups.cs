@@ -74,11 +74,13 @@ internal sealed class RaftGroups
     /// <returns>Whether the turn ended before all work was done, so that another one must follow at once.</returns>
     public bool Turn(ILogWriter log, PeerQueues queues, List<RaftEvent> arrived, bool isTick, long now)
     {
+        log.RequireReadable();
         HandleAll(log, queues, arrived, now);
         if (isTick)
         {
             log.Tick();
             Tick(now, log.Trouble);
+            log.RequireReadable();
         }
 
         var effort = Limits.TurnEffortBytes;
@@ -161,6 +163,8 @@ internal sealed class RaftGroups
                 {
                     Handle(happened, now);
                 }
+
+                log.RequireReadable();
             }
         }
         finally

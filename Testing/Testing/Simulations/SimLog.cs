@@ -61,6 +61,8 @@ internal sealed class SimLog(LogWriter inner, SimMember[] members) : ILogWriter
 
     public void Fetch(GroupId group, Func<Action> read) => inner.Fetch(group, read);
 
+    public void RequireReadable() => inner.RequireReadable();
+
     public void Tick() => inner.Tick();
 
     public bool Pump() => inner.Pump();

@@ -66,6 +66,13 @@ internal interface ILogWriter : IDiskState
     /// </summary>
     void Fetch(GroupId group, Func<Action> read) => read()();
 
+    /// <summary>
+    /// Called between the steps of the Raft loop, because a running group assumes that its entries stay readable. Say a leader
+    /// cannot read entry 5 for a follower, so its readable log ends at 4. The next event would adopt a snapshot at 16, beyond that end.
+    /// </summary>
+    /// <exception cref="LogDamagedException">An entry cannot be read. After a restart, the node asks its peers for it.</exception>
+    void RequireReadable() { }
+
     /// <summary>Called at each tick of the Raft loop.</summary>
     void Tick();
 

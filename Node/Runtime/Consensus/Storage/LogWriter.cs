@@ -240,17 +240,19 @@ internal sealed class LogWriter : ILogWriter
         _open.IsFlushDue |= Space == LogSpace.Enough && _log.PendingBytes > 0;
     }
 
-    public bool Pump()
+    public void RequireReadable()
     {
         if (_log.IsDamaged)
         {
-            // A running Raft core assumes that its entries stay readable. After a restart, it knows which are missing and asks its peers
-            // for them.
             throw new LogDamagedException(
                 "the log cannot read one of its entries; restart the node, and its peers will send the entry again"
             );
         }
+    }
 
+    public bool Pump()
+    {
+        RequireReadable();
         if (_running != DiskTask.None)
         {
             return false;
