@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
 using Wetware.Core;
+using Wetware.Host.Consensus;
 using Wetware.Protocol;
 
 namespace Wetware.Host.Replication;
@@ -50,7 +51,7 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
     public LogIndex Settled { get; init; }
 
     /// <summary>
-    /// The group's epoch: how often an operator has recovered it after a lost majority; see <see cref="Consensus.GroupEpoch"/>. Zero below
+    /// The group's epoch: how often an operator has recovered it after a lost majority; see <see cref="GroupEpoch"/>. Zero below
     /// cluster level 5.
     /// </summary>
     public int Epoch { get; init; }
@@ -150,6 +151,14 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
     }
 
     public bool IsAt(NodeId node) => Wanted.Contains(node) || Leaving.Contains(node) || Spares.Contains(node);
+
+    /// <summary>Whether a node that has left keeps its replica until the group is settled again, at a later index.</summary>
+    /// <remarks>
+    /// Entry 20 removes node 2, and the move ends there. The leader's last message to node 2 has also committed entry 21. For node 2, that
+    /// looks as if the group had come back, and this entry were outdated.
+    /// </remarks>
+    public bool IsLeftOver(GroupStatus replica) =>
+        !IsAt(replica.Node) && GroupEpoch.Of(replica.Commit) == Epoch && replica.Commit > Settled;
 
     /// <summary>
     /// Returns a copy with <c>Hosts</c> set to the members that have the code of the group's state machine. <c>hosts</c> is null for a

@@ -282,7 +282,7 @@ internal sealed class PlacedWorld : IGroupRouter
                 Agenda.After(Slowness, () => node.Call(default, () => node.Replicas.Follow(place, _members)));
             }
 
-            if ((place.IsMoving || IsHealing) && DrawLeader(place.Id) is { } leader)
+            if ((IsUnsettled(place) || IsHealing) && DrawLeader(place.Id) is { } leader)
             {
                 Transmit(leader.Id, leader.Id, node =>
                     node.Read(place.Id, _ => Agenda.After(Slowness, () => node.Call(place.Id, () => Steer(node, place))))
@@ -309,12 +309,15 @@ internal sealed class PlacedWorld : IGroupRouter
         }
 
         var index = node.Groups.Find(place.Id)?.Steer([.. place.Wanted.Select(id => _members.Find(id)!)]).Index;
-        if (index > LogIndex.Zero && place.IsMoving && ReferenceEquals(_places[place.Id], place))
+        if (index > LogIndex.Zero && IsUnsettled(place) && ReferenceEquals(_places[place.Id], place))
         {
             _places[place.Id] = place.SettleAt(index.Value);
-            Moves++;
+            Moves += place.IsMoving ? 1 : 0;
         }
     }
+
+    private bool IsUnsettled(GroupPlace place) =>
+        place.IsMoving || _nodes.Any(node => node.IsUp && node.Groups.Find(place.Id) is { } replica && place.IsLeftOver(replica.Status));
 
     private void Strike()
     {

@@ -71,7 +71,7 @@ internal sealed class GroupController(
         var steps = await Task.WhenAll(astray.Select(place => StepAsync(place, survey.CurrentReplicas(place), stop))).ConfigureAwait(false);
         var settled = astray
             .Zip(steps)
-            .Where(static step => step.First.IsMoving && step.Second.Index > LogIndex.Zero)
+            .Where(step => survey.IsUnsettled(step.First) && step.Second.Index > LogIndex.Zero)
             .Select(static step => step.First.SettleAt(step.Second.Index))
             .ToList();
         if (await directory.WriteAsync(changes.Concat(settled), [], stop).ConfigureAwait(false))

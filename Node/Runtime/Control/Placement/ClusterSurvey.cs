@@ -136,11 +136,14 @@ internal sealed class ClusterSurvey
     public IEnumerable<NodeId> FindMissing() =>
         Places.Where(place => FindLost(place) is not null).SelectMany(static place => place.Holders).Distinct().Where(node => !IsUp(node));
 
-    /// <summary>Whether a group differs from its plan in its voters, spares or leader, or has no leader.</summary>
+    /// <summary>Whether the directory must record an index at which the group has exactly its planned members.</summary>
+    public bool IsUnsettled(GroupPlace place) => place.IsMoving || Replicas[place.Id].Any(place.IsLeftOver);
+
+    /// <summary>Whether a group is unsettled, differs from its plan in its voters, spares or leader, or has no leader.</summary>
     public bool IsAstray(GroupPlace place)
     {
         var replicas = Replicas[place.Id];
-        return place.IsMoving
+        return IsUnsettled(place)
             || LeaderOf(place.Id) is not { } leader
             || !leader.Voters.Order().SequenceEqual(place.Wanted.Order())
             || !leader.Learners.Order().SequenceEqual(place.Spares.Order())

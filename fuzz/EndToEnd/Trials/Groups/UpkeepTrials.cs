@@ -72,6 +72,15 @@ internal static class UpkeepTrials
             );
         }
 
+        // Node 5 has left. If it has committed beyond the end of the move, it deletes its replica only once that end is raised.
+        await cluster.PlaceAsync(PlaceOn(2, 3, 4), leader: 2, 2, 3, 4, 5);
+        foreach (var (commit, isLeftOver, settled) in new[] { (1UL, false, 1UL), (2UL, true, 5UL), (2UL, false, 5UL) })
+        {
+            cluster.Edit(5, Placed, one => one with { Commit = new(commit) });
+            await RoundAsync(isBusy: isLeftOver, steers: isLeftOver);
+            Expect.Equal(settled, (await cluster.ReadAsync(Placed)).Settled.Value);
+        }
+
         Expect.Equal(1U, cluster.AddQueue(2, "kept").Value);
         await ReopenAsync(cluster);
 
