@@ -10,7 +10,15 @@ public static class RealBugs
 {
     public static async Task MemoryCacheSize()
     {
-        using var cache = new MemoryCache(new MemoryCacheOptions { SizeLimit = 10, TrackStatistics = true });
+        // A scan for expired entries could still be running at the check, between its removal and its change of the size.
+        using var cache = new MemoryCache(
+            new MemoryCacheOptions
+            {
+                SizeLimit = 10,
+                TrackStatistics = true,
+                ExpirationScanFrequency = TimeSpan.MaxValue,
+            }
+        );
         var options = new MemoryCacheEntryOptions { Size = 1 };
         cache.Set("a", 1, options);
         await InParallelAsync(() => cache.Set("a", 2, options), () => cache.Remove("a"));
