@@ -49,7 +49,7 @@ internal static class PageFragments
     {
         private long _room = CrawlLimits.FragmentBytesMax;
 
-        public HashSet<string> Texts { get; } = new(StringComparer.Ordinal);
+        public HashSet<string> Texts { get; } = [with(StringComparer.Ordinal)];
 
         public int Cut { get; private set; }
 

@@ -11,7 +11,7 @@ namespace Wetware.Queue;
 /// <remarks>The limits on the records are the same for all replicas, and can exceed a replica's memory. So records move to disk.</remarks>
 internal sealed class DeadLetterLedger(RecordPager pager)
 {
-    private readonly Dictionary<string, List<LetterGroup>> _bySource = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, List<LetterGroup>> _bySource = [with(StringComparer.Ordinal)];
 
     // Both are replicated, because they decide whether another record may be added.
     private long _letterBytes;

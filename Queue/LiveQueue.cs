@@ -65,7 +65,7 @@ internal sealed class LiveQueue(
     public readonly RecordSet Letters = new(records);
 
     /// <summary>The same records, by the names of their source queues.</summary>
-    public readonly Dictionary<string, LetterGroup> LetterGroups = new(StringComparer.Ordinal);
+    public readonly Dictionary<string, LetterGroup> LetterGroups = [with(StringComparer.Ordinal)];
 
     /// <summary>The last failures of the messages that get another attempt. Only the <see cref="DeadLetterLedger"/> changes them.</summary>
     public readonly RecordSet Retries = new(records);

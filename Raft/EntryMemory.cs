@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
 using Wetware.Core;
 
@@ -71,6 +72,7 @@ internal sealed class EntryMemory(bool poisons = false)
     /// </summary>
     /// <param name="entries">The entries.</param>
     /// <param name="payloads">The array from <see cref="ByteArrays"/> that holds their payloads. Empty afterwards if it was adopted.</param>
+    [SuppressMessage("Maintainability", "CA1517", Justification = "It replaces elements through a reference.")]
     public void Keep(Span<Entry> entries, ref byte[] payloads)
     {
         if (payloads.Length >= AdoptedBytesMin)

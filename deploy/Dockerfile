@@ -1,6 +1,6 @@
 # From the root of the repository: docker build -f deploy/Dockerfile -t wetware .
 # This file has never run on a Docker engine; see "What has been tested" in docs/operate/deploy.md.
-FROM --platform=$BUILDPLATFORM mcr.microsoft.com/dotnet/sdk:10.0 AS build
+FROM --platform=$BUILDPLATFORM mcr.microsoft.com/dotnet/sdk:11.0 AS build
 ARG TARGETARCH
 WORKDIR /src
 COPY . .
@@ -12,7 +12,7 @@ ARG TARGETARCH
 RUN --mount=type=cache,target=/root/.nuget/packages \
     dotnet publish samples/Scheduler --arch "$TARGETARCH" -o /out/scheduler
 
-FROM mcr.microsoft.com/dotnet/aspnet:10.0 AS runtime
+FROM mcr.microsoft.com/dotnet/aspnet:11.0 AS runtime
 # 1654 is the image's user "app". Kubernetes can only verify that a number is not root.
 COPY --from=build --chown=1654:1654 /out/data /data
 COPY LICENSE THIRD-PARTY-NOTICES.txt /app/

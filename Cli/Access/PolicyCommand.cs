@@ -116,7 +116,10 @@ internal static class PolicyCommand
                 await using var client = await connect.Read(parsed).ConnectAsync(cancellationToken).ConfigureAwait(false);
                 var (text, source) = await client.Session.Members.GetPolicyAsync(cancellationToken).ConfigureAwait(false);
                 await Console
-                    .Error.WriteLineAsync(source.Length > 0 ? $"ww: {source}" : "ww: there is no policy; clients have the default rights")
+                    .Error.WriteLineAsync(
+                        source.Length > 0 ? $"ww: {source}" : "ww: there is no policy; clients have the default rights",
+                        CancellationToken.None
+                    )
                     .ConfigureAwait(false);
                 Console.Write(result.IsJson(parsed) ? "" : text);
                 result.Print(parsed, new { source, policy = text });

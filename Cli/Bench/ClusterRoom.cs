@@ -52,7 +52,8 @@ internal sealed class ClusterRoom : IDisposable
             {
                 await Console.Error.WriteLineAsync(
                     "ww: the free space of the members is unchecked, because that needs the right 'member-admin.read'; "
-                        + $"the run stores at most {Figure.Size(room.BytesMax)}"
+                        + $"the run stores at most {Figure.Size(room.BytesMax)}",
+                    CancellationToken.None
                 );
             }
 

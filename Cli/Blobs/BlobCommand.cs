@@ -165,7 +165,10 @@ internal static class BlobCommand
 
             if (!await client.Session.Blobs.RemoveAsync(parsed.GetValue(id), stop))
             {
-                await Console.Error.WriteLineAsync($"ww: {parsed.GetValue(id)} was not pinned; any cached copies are deleted");
+                await Console.Error.WriteLineAsync(
+                    $"ww: {parsed.GetValue(id)} was not pinned; any cached copies are deleted",
+                    CancellationToken.None
+                );
             }
 
             result.Print(parsed, new { cid = parsed.GetValue(id).ToString(), deleted = true });
@@ -181,7 +184,10 @@ internal static class BlobCommand
         var holders = await client.Session.Blobs.PinAsync(cid, replicas, stop);
         if (holders < replicas)
         {
-            await Console.Error.WriteLineAsync($"ww: {holders} of {replicas} copies exist; the others follow when more nodes have room");
+            await Console.Error.WriteLineAsync(
+                $"ww: {holders} of {replicas} copies exist; the others follow when more nodes have room",
+                CancellationToken.None
+            );
         }
 
         return holders;

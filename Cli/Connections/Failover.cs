@@ -17,7 +17,7 @@ internal static class Failover
             var address = client.Address;
             if (hasLost)
             {
-                await Console.Error.WriteLineAsync($"ww: continuing with {address}").ConfigureAwait(false);
+                await Console.Error.WriteLineAsync($"ww: continuing with {address}", CancellationToken.None).ConfigureAwait(false);
             }
 
             try
@@ -27,7 +27,9 @@ internal static class Failover
             catch (RpcException lost) when (lost.Type == RpcErrorType.Disconnected)
             {
                 hasLost = true;
-                await Console.Error.WriteLineAsync($"ww: lost {address}; looking for another node").ConfigureAwait(false);
+                await Console
+                    .Error.WriteLineAsync($"ww: lost {address}; looking for another node", CancellationToken.None)
+                    .ConfigureAwait(false);
                 throw;
             }
         }

@@ -66,5 +66,7 @@ internal sealed class TerminalWriter(TextWriter terminal) : TextWriter
 
     public override void WriteLine(string? value) => terminal.WriteLine(Filter(value));
 
+    public override void WriteLine(ReadOnlySpan<char> buffer) => terminal.WriteLine(Filter(buffer));
+
     public override void Flush() => terminal.Flush();
 }

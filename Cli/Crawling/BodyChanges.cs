@@ -21,7 +21,7 @@ internal sealed class BodyChanges(EarlierBodies earlier)
     /// The compared pages, by their location in the earlier output: a URL in an archive, or a path in a mirror. The value is null if two
     /// URLs map to one location, because the earlier page can belong to either.
     /// </summary>
-    private readonly Dictionary<string, Pair?> _pairs = new(StringComparer.OrdinalIgnoreCase);
+    private readonly Dictionary<string, Pair?> _pairs = [with(StringComparer.OrdinalIgnoreCase)];
 
     /// <summary>
     /// The deferred entries for the list of missing URLs. They are returned at the end, after the entries for pages that have become walls.

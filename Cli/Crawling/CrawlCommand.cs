@@ -149,7 +149,7 @@ internal sealed class CrawlCommand
         }
 
         marker?.Begin(id, inputs);
-        await Console.Error.WriteAsync(unfinished is null ? "" : $"resuming crawl {id}\n").ConfigureAwait(false);
+        await Console.Error.WriteAsync(unfinished is null ? "" : $"resuming crawl {id}\n", CancellationToken.None).ConfigureAwait(false);
         var watch = new CrawlWatch(connector, client, parsed.GetValue(_watch) ? CrawlProgressView.HostsShown : 0, parsed.GetValue(_json))
         {
             Advice = node?.Advice,

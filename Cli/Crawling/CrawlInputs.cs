@@ -28,7 +28,7 @@ internal sealed class CrawlInputs
         "--allow-traps",
     ];
 
-    private readonly Dictionary<string, string> _digests = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _digests = [with(StringComparer.Ordinal)];
 
     /// <summary>
     /// One digest of the whole command line, for comparison with files from releases up to 0.3.3, which stored only this digest.

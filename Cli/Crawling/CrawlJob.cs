@@ -47,7 +47,7 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
     /// <summary>Starts a crawl of the URLs that are to be fetched again.</summary>
     public async Task<ulong> StartRetryAsync(CrawlClient crawls, CancellationToken stop)
     {
-        await Console.Error.WriteLineAsync($"URLs to retry: {_retries!.Open.Count}").ConfigureAwait(false);
+        await Console.Error.WriteLineAsync($"URLs to retry: {_retries!.Open.Count}", CancellationToken.None).ConfigureAwait(false);
         return await crawls
             .StartWithAsync(plan.Request with { Seeds = [] }, _retries.Begin(plan.Request).ToAsyncEnumerable(), stop)
             .ConfigureAwait(false);

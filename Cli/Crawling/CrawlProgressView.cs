@@ -38,7 +38,7 @@ internal sealed class CrawlProgressView(Connector connector, ulong id, uint host
         catch (OperationCanceledException)
         {
             await Console
-                .Error.WriteLineAsync("ww: " + (Advice ?? $"crawl {id} continues; 'ww crawl cancel {id}' ends it"))
+                .Error.WriteLineAsync("ww: " + (Advice ?? $"crawl {id} continues; 'ww crawl cancel {id}' ends it"), CancellationToken.None)
                 .ConfigureAwait(false);
             throw;
         }
@@ -65,12 +65,15 @@ internal sealed class CrawlProgressView(Connector connector, ulong id, uint host
             .WriteLineAsync(
                 json
                     ? CrawlText.Json(status, Gaps)
-                    : string.Join('\n', CrawlText.Hosts(status).Concat(Gaps.Lines).Append(CrawlText.Summary(status)))
+                    : string.Join('\n', CrawlText.Hosts(status).Concat(Gaps.Lines).Append(CrawlText.Summary(status))),
+                CancellationToken.None
             )
             .ConfigureAwait(false);
         if (status.State == CrawlState.Failed)
         {
-            await Console.Error.WriteLineAsync($"ww: crawl {id} failed: {Printable.Of(status.Reason)}").ConfigureAwait(false);
+            await Console
+                .Error.WriteLineAsync($"ww: crawl {id} failed: {Printable.Of(status.Reason)}", CancellationToken.None)
+                .ConfigureAwait(false);
         }
 
         return status.State == CrawlState.Done ? ExitCode.Success : ExitCode.Failure;

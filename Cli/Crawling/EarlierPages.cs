@@ -5,7 +5,10 @@ namespace Wetware.Cli.Crawling;
 /// <summary>The versions of the pages of an earlier crawl, so that a recrawl that fetches each page in full still says which have changed.</summary>
 internal sealed class EarlierPages
 {
-    private readonly Dictionary<string, (byte[] Hash, string ETag, string LastModified, ulong Since)> _pages = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (byte[] Hash, string ETag, string LastModified, ulong Since)> _pages =
+    [
+        with(StringComparer.Ordinal),
+    ];
 
     public void Add(PageItem item)
     {

@@ -20,7 +20,7 @@ internal sealed class FieldCounts
     public ulong Rows { get; private set; }
 
     /// <summary>For each field, the number of rows in which it has a value.</summary>
-    public OrderedDictionary<string, ulong> Values { get; } = new(StringComparer.Ordinal);
+    public OrderedDictionary<string, ulong> Values { get; } = [with(StringComparer.Ordinal)];
 
     public ulong EmptyRows { get; private set; }
 

@@ -16,9 +16,9 @@ internal sealed class LinkReport(CrawlRequest request)
     private const string Invalid = "(invalid)";
 
     /// <summary>The results of the URLs that have failed, or that redirect to a URL with its own result.</summary>
-    private readonly Dictionary<string, PageItem> _suspects = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, PageItem> _suspects = [with(StringComparer.Ordinal)];
 
-    private readonly Dictionary<string, HashSet<string>> _anchors = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, HashSet<string>> _anchors = [with(StringComparer.Ordinal)];
     private readonly Redirects _redirects = new(request.Fetch.Normalize);
 
     public static string[] Columns => ["url", "status", "reason", "referrer"];
@@ -51,7 +51,7 @@ internal sealed class LinkReport(CrawlRequest request)
     {
         if (item.Skipped.Invalid > 0)
         {
-            Broken.TryAdd(Invalid, new(Invalid, 0, "not a valid URL, or too long", new(StringComparer.Ordinal)));
+            Broken.TryAdd(Invalid, new(Invalid, 0, "not a valid URL, or too long", [with(StringComparer.Ordinal)]));
             Broken[Invalid].Referrers.Add(item.FinalUrl);
         }
 
@@ -63,7 +63,7 @@ internal sealed class LinkReport(CrawlRequest request)
             }
             else if (!Has(anchors, fragment))
             {
-                Broken.TryAdd(url, new(url, 200, "the page has no such fragment", new(StringComparer.Ordinal)));
+                Broken.TryAdd(url, new(url, 200, "the page has no such fragment", [with(StringComparer.Ordinal)]));
                 Broken[url].Referrers.Add(item.FinalUrl);
             }
         }
@@ -123,7 +123,7 @@ internal sealed class LinkReport(CrawlRequest request)
                     item.Url,
                     last.Status,
                     last.FinalUrl == item.Url ? reason : $"{reason}, at {last.FinalUrl}",
-                    new(StringComparer.Ordinal)
+                    [with(StringComparer.Ordinal)]
                 );
                 // Record the referrer of a broken sitemap here. The second pass would miss it, because the result of a sitemap index does
                 // not list its sitemaps as links.

@@ -92,7 +92,9 @@ internal sealed class LoginCheck(CrawlRequest request)
             ItemSchema = "",
             Fetch = request.Fetch with { Archive = false, Sitemaps = false, Follow = LinkKinds.Pages },
         };
-        await Console.Error.WriteLineAsync($"pages to request again, to check the login: {plain.Seeds.Count}").ConfigureAwait(false);
+        await Console
+            .Error.WriteLineAsync($"pages to request again, to check the login: {plain.Seeds.Count}", CancellationToken.None)
+            .ConfigureAwait(false);
         var results = new List<PageItem>();
         var id = await watch.Crawls.StartAsync(plain, stop).ConfigureAwait(false);
         await watch.FollowAsync(id, results.Add, stop).ConfigureAwait(false);

@@ -34,7 +34,7 @@ internal sealed class PageChanges(EarlierRows earlier, MissingRows missing, bool
     /// For each URL shape (a pattern that URLs such as /page-1 and /page-2 share), the highest number of links on a page without extracted
     /// values.
     /// </summary>
-    private readonly Dictionary<string, uint> _listLinks = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, uint> _listLinks = [with(StringComparer.Ordinal)];
     private readonly List<(MissingUrl Lost, MissingUrl? Otherwise)> _diverted = [];
 
     /// <summary>The pages that have led to rows in the earlier run, and have another title in this one or continue a list.</summary>

@@ -144,7 +144,8 @@ internal sealed class ResultsCommand
         }
 
         await Console.Error.WriteAsync(
-            folder is null ? "" : $"added {count} {(format == ResultFormat.Warc ? "responses" : "results")} to {folder}\n"
+            folder is null ? "" : $"added {count} {(format == ResultFormat.Warc ? "responses" : "results")} to {folder}\n",
+            CancellationToken.None
         );
 
         byte[] Header(string? file) =>

@@ -146,7 +146,9 @@ internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong fr
         if (!_hasReported)
         {
             _hasReported = true;
-            await Console.Error.WriteLineAsync($"ww: {what}: {failure.Message}; continuing at result {_next}").ConfigureAwait(false);
+            await Console
+                .Error.WriteLineAsync($"ww: {what}: {failure.Message}; continuing at result {_next}", CancellationToken.None)
+                .ConfigureAwait(false);
         }
 
         await _retry.DelayAsync(cancellationToken).ConfigureAwait(false);

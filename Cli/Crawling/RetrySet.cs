@@ -8,15 +8,15 @@ namespace Wetware.Cli.Crawling;
 /// </summary>
 internal sealed class RetrySet
 {
-    private readonly Dictionary<string, CrawlSeed> _done = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _pages = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, PageItem> _open = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, CrawlSeed> _done = [with(StringComparer.Ordinal)];
+    private readonly HashSet<string> _pages = [with(StringComparer.Ordinal)];
+    private readonly Dictionary<string, PageItem> _open = [with(StringComparer.Ordinal)];
 
     /// <summary>
     /// The requested and final URLs of the results that the later crawl has replaced. Each has the time of the earlier fetch, and whether
     /// that fetch got a body from this URL.
     /// </summary>
-    private readonly Dictionary<string, (ulong Time, bool HasBody)> _replaced = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (ulong Time, bool HasBody)> _replaced = [with(StringComparer.Ordinal)];
 
     /// <summary>The results whose URLs are to be fetched again.</summary>
     public IReadOnlyCollection<PageItem> Open => _open.Values;

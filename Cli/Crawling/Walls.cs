@@ -27,8 +27,8 @@ internal sealed class Walls(CrawlRequest request, MissingRows missing)
 
     private readonly int _fields = request.Extract.Names.Count;
     private readonly bool _hasOneRowEach = request.Extract.Each.Length == 0;
-    private readonly Dictionary<string, Site> _sites = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, Family> _families = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Site> _sites = [with(StringComparer.Ordinal)];
+    private readonly Dictionary<string, Family> _families = [with(StringComparer.Ordinal)];
     private readonly List<Suspect> _suspects = [];
 
     // A series is the URLs that differ only in their digits, such as the pages of a list. These are the series that have a page with links,

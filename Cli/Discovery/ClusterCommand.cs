@@ -49,7 +49,10 @@ internal static class ClusterCommand
 
     private static async Task<int> WatchAsync(string target, WetwareClientOptions asker, bool json, CancellationToken cancellationToken)
     {
-        await Console.Error.WriteLineAsync($"ww: watching {target}; nodes appear here if they were started with --discover");
+        await Console.Error.WriteLineAsync(
+            $"ww: watching {target}; nodes appear here if they were started with --discover",
+            CancellationToken.None
+        );
         var started = TimeProvider.System.GetTimestamp();
         await foreach (var sighting in BootWatch.WatchAsync(target, asker, cancellationToken).ConfigureAwait(false))
         {

@@ -78,7 +78,9 @@ internal static class FindCommand
 
         if (search.SilentNodes > 0)
         {
-            await Console.Error.WriteLineAsync($"ww: {search.SilentNodes} of {search.Nodes} nodes did not answer").ConfigureAwait(false);
+            await Console
+                .Error.WriteLineAsync($"ww: {search.SilentNodes} of {search.Nodes} nodes did not answer", CancellationToken.None)
+                .ConfigureAwait(false);
         }
 
         return seen > 0 ? ExitCode.Success : ExitCode.NotFound;

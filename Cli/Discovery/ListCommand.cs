@@ -49,7 +49,7 @@ internal static class ListCommand
         )
         {
             // The error has several lines, with a caret under the mistake, so it starts on a new line.
-            await Console.Error.WriteLineAsync($"ww: bad query\n{error}").ConfigureAwait(false);
+            await Console.Error.WriteLineAsync($"ww: bad query\n{error}", CancellationToken.None).ConfigureAwait(false);
             return ExitCode.Usage;
         }
 

@@ -126,7 +126,7 @@ internal static class ProvideCommand
             using var registration = await RequestTimeout
                 .WithinAsync(connector.Timeout, stop => client.Session.Services.ProvideAsync(location, ttl, stop), cancellationToken)
                 .ConfigureAwait(false);
-            await Console.Error.WriteLineAsync($"ww: providing {location.Service}").ConfigureAwait(false);
+            await Console.Error.WriteLineAsync($"ww: providing {location.Service}", CancellationToken.None).ConfigureAwait(false);
             registered();
             if (await Task.WhenAny(closed, end).ConfigureAwait(false) == closed)
             {

@@ -12,7 +12,7 @@ namespace Wetware.Cli.Export;
 /// </summary>
 internal sealed class Mirror(string folder, UrlNormalization normalization)
 {
-    private readonly Dictionary<string, (CanonicalUrl Url, string Type, string Charset)> _files = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (CanonicalUrl Url, string Type, string Charset)> _files = [with(StringComparer.Ordinal)];
     private readonly Redirects _redirects = new(normalization);
 
     /// <summary>

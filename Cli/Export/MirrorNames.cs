@@ -20,7 +20,7 @@ internal sealed class MirrorNames
     private const int ExtensionCharactersMax = 8;
 
     /// <summary>For each path that has been assigned, the hash of the URL that owns the file; empty for a folder.</summary>
-    private readonly Dictionary<string, string> _owners = new(StringComparer.OrdinalIgnoreCase);
+    private readonly Dictionary<string, string> _owners = [with(StringComparer.OrdinalIgnoreCase)];
 
     /// <summary>
     /// The relative path of a URL's file in the mirror, with forward slashes. If two URLs would get the same name, a hash of the URL is

@@ -8,7 +8,7 @@ internal sealed class Redirects(UrlNormalization normalization)
 {
     /// <summary>The longest chain of redirects that is followed, as in browsers. A longer chain is taken for a loop.</summary>
     private const int StepsMax = 20;
-    private readonly Dictionary<string, string> _targets = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _targets = [with(StringComparer.Ordinal)];
 
     /// <summary>The deduplication key of a URL under the crawl's normalization rules.</summary>
     public string KeyOf(string url) =>

@@ -92,7 +92,7 @@ internal static class ExecCommand
         if (on is not null && !QueryParser.TryParse(on, out query, out var error))
         {
             // The error has several lines, with a caret under the mistake, so it starts on a new line.
-            await Console.Error.WriteLineAsync($"ww: bad query\n{error}").ConfigureAwait(false);
+            await Console.Error.WriteLineAsync($"ww: bad query\n{error}", CancellationToken.None).ConfigureAwait(false);
             return ExitCode.Usage;
         }
 
@@ -180,7 +180,9 @@ internal static class ExecCommand
             client.KeepNode();
             if (!await client.Session.Processes.IsServedAsync(cancellationToken).ConfigureAwait(false))
             {
-                await Console.Error.WriteLineAsync($"ww: {name}: skipped, because it lacks the programs module").ConfigureAwait(false);
+                await Console
+                    .Error.WriteLineAsync($"ww: {name}: skipped, because it lacks the programs module", CancellationToken.None)
+                    .ConfigureAwait(false);
                 return null;
             }
 
@@ -191,7 +193,7 @@ internal static class ExecCommand
         }
         catch (WetwareException failure)
         {
-            await Console.Error.WriteLineAsync($"ww: {name}: {failure.Message}").ConfigureAwait(false);
+            await Console.Error.WriteLineAsync($"ww: {name}: {failure.Message}", CancellationToken.None).ConfigureAwait(false);
             return ExitCode.Failure;
         }
     }

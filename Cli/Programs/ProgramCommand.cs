@@ -55,7 +55,7 @@ internal static class ProgramCommand
 
         if (program.Instances.Any(static one => one.State == ProgramState.Restarting))
         {
-            await Console.Error.WriteLineAsync($"ww: an instance has ended already; see 'ww program logs {name}'");
+            await Console.Error.WriteLineAsync($"ww: an instance has ended already; see 'ww program logs {name}'", CancellationToken.None);
         }
 
         if (program.Instances.FirstOrDefault(static one => one.State == ProgramState.Blocked) is { } blocked)
@@ -121,7 +121,7 @@ internal static class ProgramCommand
                 }
                 catch (WetwareException failure)
                 {
-                    await Console.Error.WriteLineAsync($"ww: {Printable.Of(failure.Message)}");
+                    await Console.Error.WriteLineAsync($"ww: {Printable.Of(failure.Message)}", CancellationToken.None);
                     code = ExitCode.Failure;
                 }
             }

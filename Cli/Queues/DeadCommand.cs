@@ -175,7 +175,10 @@ internal static class DeadCommand
         if (queue.Partitions[0].Options.DeadLetters is [_, ..] other)
         {
             await Console
-                .Error.WriteLineAsync($"ww: those that have moved to queue '{Printable.Of(other)}' stay; name their offsets, or add --all")
+                .Error.WriteLineAsync(
+                    $"ww: those that have moved to queue '{Printable.Of(other)}' stay; name their offsets, or add --all",
+                    CancellationToken.None
+                )
                 .ConfigureAwait(false);
         }
 

@@ -48,7 +48,7 @@ internal static class QueueUpdateCommand
             .ConfigureAwait(false);
         foreach (var warning in warnings)
         {
-            await Console.Error.WriteLineAsync($"ww: warning: {Printable.Of(warning)}").ConfigureAwait(false);
+            await Console.Error.WriteLineAsync($"ww: warning: {Printable.Of(warning)}", CancellationToken.None).ConfigureAwait(false);
         }
     }
 }

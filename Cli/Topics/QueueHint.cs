@@ -14,7 +14,7 @@ internal static class QueueHint
         if (session.Granted.Contains(ServiceNames.Queues) && await IsQueueAsync(session, name, cancellationToken).ConfigureAwait(false))
         {
             var warning = $"ww: this command uses the topic '{name}', not the queue of that name; for the queue, use 'ww queue {verb}'";
-            await Console.Error.WriteLineAsync(warning).ConfigureAwait(false);
+            await Console.Error.WriteLineAsync(warning, CancellationToken.None).ConfigureAwait(false);
         }
     }
 

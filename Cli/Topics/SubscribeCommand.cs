@@ -41,7 +41,7 @@ internal static class SubscribeCommand
                 using var subscription = await RequestTimeout
                     .WithinAsync(timeout, stop => client.Session.Topics.SubscribeAsync(topic, Room, stop), cancellationToken)
                     .ConfigureAwait(false);
-                await Console.Error.WriteLineAsync($"ww: subscribed to {topic}").ConfigureAwait(false);
+                await Console.Error.WriteLineAsync($"ww: subscribed to {topic}", CancellationToken.None).ConfigureAwait(false);
                 // Messages must not wait for the look-up.
                 hint ??= QueueHint.WarnAsync(client.Session, topic, "sub", cancellationToken);
                 await foreach (var message in subscription.ReadAsync(cancellationToken).ConfigureAwait(false))
@@ -49,7 +49,7 @@ internal static class SubscribeCommand
                     if (message.Lost > 0)
                     {
                         await Console
-                            .Error.WriteLineAsync($"ww: {message.Lost} messages arrived too fast and were dropped")
+                            .Error.WriteLineAsync($"ww: {message.Lost} messages arrived too fast and were dropped", CancellationToken.None)
                             .ConfigureAwait(false);
                     }
 

@@ -83,7 +83,7 @@ public sealed class WebEncoding
         {
             if (rune.IsAscii || (rune != Rune.ReplacementChar && Decode(Encode(rune.ToString())) == rune.ToString()))
             {
-                run.Append(rune.ToString());
+                run.Append(rune);
             }
             else
             {

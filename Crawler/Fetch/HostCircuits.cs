@@ -7,7 +7,7 @@ namespace Wetware.Crawler.Fetch;
 internal sealed class HostCircuits(CrawlPlan plan)
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, HostCircuit> _circuits = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, HostCircuit> _circuits = [with(StringComparer.Ordinal)];
 
     /// <summary>
     /// Decides what to do with a URL. <c>Probe</c> is a page to request instead, to test whether the host is up. <c>Failure</c> is the

@@ -10,7 +10,7 @@ namespace Wetware.Crawler.Fetch;
 internal sealed class KeptOrigins
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, TimeSpan> _lastUses = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, TimeSpan> _lastUses = [with(StringComparer.Ordinal)];
 
     public bool TryKeep(string origin, TimeSpan now)
     {

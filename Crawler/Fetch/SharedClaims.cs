@@ -157,7 +157,7 @@ internal sealed class SharedClaims(CrawlPlan plan, ICrawlStore store)
     {
         var (own, next) = (HashOf(url), HashOf(target));
         await TryAsync([QueueOperation.Put(KeyOf("redirects/", own), next)], stop).ConfigureAwait(false);
-        HashSet<string> seen = new(StringComparer.Ordinal) { Convert.ToHexString(own) };
+        HashSet<string> seen = [with(StringComparer.Ordinal), Convert.ToHexString(own)];
         while (seen.Add(Convert.ToHexString(next)))
         {
             if (seen.Count > stepsMax + 1 || await store.GetAsync(KeyOf("redirects/", next), stop).ConfigureAwait(false) is not { } step)

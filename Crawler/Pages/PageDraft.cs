@@ -19,7 +19,7 @@ internal sealed class PageDraft(CanonicalUrl url, FetchSettings settings)
     /// Caches resolved references that have a fragment, by their text before it. A manual or an index can have hundreds of references that
     /// differ only in their fragments.
     /// </summary>
-    private readonly Dictionary<string, CanonicalUrl> _resolved = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, CanonicalUrl> _resolved = [with(StringComparer.Ordinal)];
     private HashSet<CanonicalUrl>? _assets;
     private int _room = Limits.LinkCharactersPerPageMax;
     private int _cut;

@@ -7,7 +7,7 @@ namespace Wetware.Crawler.Scraping;
 /// <param name="stop">Cancels the extraction, for example at its timeout.</param>
 internal sealed class PageData(PageTree? tree, CancellationToken stop)
 {
-    private readonly Dictionary<string, List<JsonNode>?> _parsed = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, List<JsonNode>?> _parsed = [with(StringComparer.Ordinal)];
 
     public PageTree? Tree => tree;
 

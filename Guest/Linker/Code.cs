@@ -76,9 +76,9 @@ internal sealed class Code(LinkedModule module, FunctionType type)
     public Code WithScratch(int bytes, Action<int> emit)
     {
         var (saved, scratch) = (NewLocal(), NewLocal());
-        Call("stackSave").Set(saved).Int(bytes).Call("stackAlloc").Set(scratch);
+        Call("emscripten_stack_get_current").Set(saved).Int(bytes).Call("_emscripten_stack_alloc").Set(scratch);
         emit(scratch);
-        return Get(saved).Call("stackRestore");
+        return Get(saved).Call("_emscripten_stack_restore");
     }
 
     /// <summary>Copies bytes to the C heap, where they stay, and pushes their address.</summary>
@@ -92,11 +92,14 @@ internal sealed class Code(LinkedModule module, FunctionType type)
     /// <summary>Copies a C string to the C heap, and pushes its address.</summary>
     public Code Text(string text) => Bytes(Encoding.UTF8.GetBytes(text + "\0"));
 
-    /// <summary>Writes a line to standard error, and traps. It needs no heap, which may be exhausted.</summary>
-    public Code Fail(string message)
+    /// <summary>Writes a line to standard error, and traps.</summary>
+    public Code Fail(string message) => Print(message).Emit(Op.Unreachable);
+
+    /// <summary>Writes a line to standard error. It needs no heap, which may be exhausted.</summary>
+    public Code Print(string message)
     {
         var text = Encoding.UTF8.GetBytes(message + "\0");
-        return WithScratch(text.Length, scratch => CopyTo(scratch, text).Get(scratch).Call(RuntimeImports.PrintLine)).Emit(Op.Unreachable);
+        return WithScratch(text.Length, scratch => CopyTo(scratch, text).Get(scratch).Call(RuntimeImports.PrintLine));
     }
 
     /// <summary>The names of the functions that the code calls.</summary>

@@ -8,7 +8,7 @@ internal sealed class LinkedModule(RuntimePack runtime)
     public RuntimePack Runtime => runtime;
 
     /// <summary>The added functions. One that has the name of a runtime's import replaces that import.</summary>
-    public OrderedDictionary<string, Code> Functions { get; } = new(StringComparer.Ordinal);
+    public OrderedDictionary<string, Code> Functions { get; } = [with(StringComparer.Ordinal)];
 
     /// <summary>The added passive data segments.</summary>
     public List<byte[]> Data { get; } = [];

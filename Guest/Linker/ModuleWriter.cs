@@ -47,6 +47,7 @@ internal sealed class ModuleWriter
         Code,
         Data,
         DataCount,
+        Tag,
     }
 
     private int FirstAdded => _imports.Count + _runtime.Bodies.Count;
@@ -111,6 +112,8 @@ internal sealed class ModuleWriter
                 break;
             case Section.Data:
                 Extend(ref section, end, _module.Data, WritePassiveData);
+                break;
+            case Section.Tag:
                 break;
             default:
                 throw LinkedModule.Mismatch($"it has a section with the id {(int)id}");

@@ -61,7 +61,7 @@ internal static class RomLinker
 
         // The shared block is the first thing on the C stack, which is still zero.
         var shared = start.NewLocal();
-        start.Int(SharedBlock.Bytes).Call("stackAlloc").Emit(Op.LocalTee, shared).Emit(Op.GlobalSet, module.SharedGlobal);
+        start.Int(SharedBlock.Bytes).Call("_emscripten_stack_alloc").Emit(Op.LocalTee, shared).Emit(Op.GlobalSet, module.SharedGlobal);
         start.Call("__wasm_call_ctors");
         StartRuntime(start, assemblies);
 

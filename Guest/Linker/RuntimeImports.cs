@@ -35,10 +35,6 @@ internal static class RuntimeImports
             SupplySyscall(module, call);
         }
 
-        // Calls a function, and catches its C++ exceptions. Only code that is compiled ahead of time throws one, and __cxa_throw traps.
-        var callee = module.Runtime.Module.Types.IndexOf(Signatures.Parse("i:"));
-        module.Supply("invoke_vi", "ii:").Get(1).Get(0).Emit(Op.CallIndirect, callee, 0);
-
         // Tells the compiler of hot traces to forget a method. That compiler is switched off, so it has nothing to forget.
         module.Supply("mono_wasm_free_method_data", "iii:");
         foreach (var import in module.Runtime.Module.Imports)
@@ -55,8 +51,9 @@ internal static class RuntimeImports
     private static string WhyAbsent(string import) =>
         import switch
         {
-            "__syscall_socket" or "__syscall_connect" or "__syscall_sendto" or "__syscall_recvfrom" => "it has no sockets",
-            "mono_wasm_bind_js_import_ST" => "it has no JavaScript, which HttpClient, ClientWebSocket and [JSImport] need in this runtime",
+            "__syscall_recvfrom" or "__syscall_setsockopt" or "__syscall_shutdown" => "it has no sockets",
+            "SystemInteropJS_BindJSImportST" =>
+                "it has no JavaScript, which HttpClient, ClientWebSocket and [JSImport] need in this runtime",
             _ => "the .NET runtime expects this function from a browser",
         };
 
@@ -64,11 +61,15 @@ internal static class RuntimeImports
     {
         module.Supply("exit", "i:").Get(0).Call("proc_exit");
         module.Supply("emscripten_force_exit", "i:").Get(0).Call("proc_exit");
-        module.Supply("abort", ":").Fail("the .NET runtime has aborted");
-        module.Supply("mono_wasm_browser_entropy", "ii:i").Get(0).Get(1).Call("random_get");
+        module.Supply("_abort_js", ":").Fail("the .NET runtime has aborted");
+        module.Supply("SystemJS_RandomBytes", "ii:i").Get(0).Get(1).Call("random_get");
 
         // The parameters are a domain, a level, a message, whether it is fatal, and a context. The runtime exits after a fatal one.
-        module.Supply("mono_wasm_trace_logger", "iiiii:").Get(2).Call(PrintLine);
+        var log = module.Supply("mono_wasm_trace_logger", "iiiii:").Get(2).Call(PrintLine);
+
+        // If the runtime's own allocation fails, its message has only a source line.
+        log.Get(3).Begin(Op.If).Emit(Op.GlobalGet, module.SharedGlobal).Access(Op.I32Load, SharedBlock.IsMemoryFullOffset).Begin(Op.If);
+        log.Print("the program has reached its memory limit").End().End();
 
         var print = module.Add(PrintLine, "i:");
         var end = print.NewLocal();
@@ -92,7 +93,9 @@ internal static class RuntimeImports
         // Grows the memory to a size in bytes, and returns whether that worked. The host's limit can be lower than the maximum.
         var resize = module.Supply("emscripten_resize_heap", "i:i");
         resize.Get(0).Int(PageShift).Emit(Op.I32ShrU).Int(1).Emit(Op.I32Add).Emit(Op.MemorySize, 0).Emit(Op.I32Sub);
-        resize.Emit(Op.MemoryGrow, 0).Int(-1).Emit(Code.I32Ne);
+        var hasGrown = resize.NewLocal();
+        resize.Emit(Op.MemoryGrow, 0).Int(-1).Emit(Code.I32Ne).Emit(Op.LocalTee, hasGrown);
+        resize.Emit(Op.GlobalGet, module.SharedGlobal).Get(hasGrown).Emit(Op.I32Eqz).Access(Op.I32Store, SharedBlock.IsMemoryFullOffset);
         module.Supply("emscripten_get_heap_max", ":i").Int((int)(module.Runtime.Module.Memories[0].Maximum!.Value << PageShift));
 
         var allocate = module.Add(Allocate, "i:i");
@@ -108,14 +111,6 @@ internal static class RuntimeImports
 
         InMilliseconds(module.Supply("emscripten_date_now", ":d").Int(RealtimeClock).Call(Now));
         InMilliseconds(module.Supply("emscripten_get_now", ":d").Int(MonotonicClock).Call(Now));
-        module.Supply("_emscripten_get_now_is_monotonic", ":i").Int(1);
-
-        // This one is in nanoseconds.
-        var resolution = module.Supply("emscripten_get_now_res", ":d");
-        resolution.WithScratch(sizeof(long), time =>
-            Checked(resolution.Int(MonotonicClock).Get(time).Call("clock_res_get")).Get(time).Access(Code.I64Load)
-        );
-        resolution.Emit(Code.F64ConvertI64U);
 
         static Code Checked(Code code) => code.Begin(Op.If).Fail("the host has no clock").End();
 
@@ -127,11 +122,11 @@ internal static class RuntimeImports
     /// </summary>
     private static void SupplyScheduling(LinkedModule module)
     {
-        var jobs = module.Supply("schedule_background_exec", ":");
+        var jobs = module.Supply("SystemJS_ScheduleBackgroundJobImpl", ":");
         jobs.Emit(Op.GlobalGet, module.SharedGlobal).Int(1).Access(Op.I32Store, SharedBlock.HasJobsOffset);
 
         // The runtime has one timer, so a request replaces the previous one. The lowest bit keeps the time from being zero.
-        var timer = module.Supply("mono_wasm_schedule_timer", "i:");
+        var timer = module.Supply("SystemJS_ScheduleTimerImpl", "i:");
         timer.Emit(Op.GlobalGet, module.SharedGlobal).Get(0).Emit(Code.I64ExtendI32S).Long(NanosecondsPerMillisecond).Emit(Op.I64Mul);
         timer.Int(MonotonicClock).Call(Now).Emit(Op.I64Add).Long(1).Emit(Code.I64Or).Access(Code.I64Store, SharedBlock.TimerDueOffset);
     }

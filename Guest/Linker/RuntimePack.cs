@@ -7,7 +7,7 @@ namespace Wetware.Rom.Linker;
 internal sealed class RuntimePack
 {
     /// <summary>The version against whose source the imports and exports were checked. Wetware.Rom.targets names it too.</summary>
-    public const string Version = "10.0.15";
+    public const string Version = "11.0.1";
 
     private readonly string _folder;
 
@@ -42,6 +42,6 @@ internal sealed class RuntimePack
         ];
 
     public bool HasAssembly(string file) =>
-        File.Exists(Path.Combine(_folder, "runtimes/browser-wasm/lib/net10.0", file))
+        File.Exists(Path.Combine(_folder, "runtimes/browser-wasm/lib/net11.0", file))
         || File.Exists(Path.Combine(_folder, "runtimes/browser-wasm/native", file));
 }

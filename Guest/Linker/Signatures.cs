@@ -20,7 +20,6 @@ internal static class Signatures
             ["clock_time_get"] = "ili:i",
             ["environ_get"] = "ii:i",
             ["environ_sizes_get"] = "ii:i",
-            ["fd_advise"] = "illi:i",
             ["fd_close"] = "i:i",
             ["fd_fdstat_get"] = "ii:i",
             ["fd_filestat_get"] = "ii:i",
@@ -55,6 +54,9 @@ internal static class Signatures
         new Dictionary<string, string>(StringComparer.Ordinal)
         {
             ["__wasm_call_ctors"] = ":",
+            ["_emscripten_stack_alloc"] = "i:i",
+            ["_emscripten_stack_restore"] = "i:",
+            ["emscripten_stack_get_current"] = ":i",
             ["malloc"] = "i:i",
             ["mono_background_exec"] = ":",
             ["mono_jiterp_parse_option"] = "i:i",
@@ -66,9 +68,6 @@ internal static class Signatures
             ["mono_wasm_invoke_jsexport"] = "ii:",
             ["mono_wasm_load_runtime"] = "iiii:",
             ["mono_wasm_set_main_args"] = "ii:",
-            ["stackAlloc"] = "i:i",
-            ["stackRestore"] = "i:",
-            ["stackSave"] = ":i",
         };
 
     public static string ModuleOf(string hostFunction) =>

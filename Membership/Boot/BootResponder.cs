@@ -23,8 +23,8 @@ public sealed class BootResponder : IDisposable
     private readonly PeerKey _key;
     private readonly IAdmission _admission;
     private readonly BootCodec _codec = new();
-    private readonly Dictionary<string, ulong> _advertised = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, byte[]> _sealed = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, ulong> _advertised = [with(StringComparer.Ordinal)];
+    private readonly Dictionary<string, byte[]> _sealed = [with(StringComparer.Ordinal)];
     private IReadOnlyList<Multiaddr> _addresses = [];
     private TokenBucket _limit;
 

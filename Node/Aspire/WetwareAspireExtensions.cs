@@ -1,5 +1,6 @@
 using System.Globalization;
 using Aspire.Hosting.ApplicationModel;
+using Aspire.Hosting.Dotnet;
 using Wetware.Aspire;
 
 namespace Aspire.Hosting;
@@ -14,21 +15,22 @@ public static class WetwareAspireExtensions
     /// Runs a project that embeds a node as a cluster on this computer, in the environment <c>Development</c>. The copies are the resources
     /// <c>NAME-1</c>, <c>NAME-2</c> and so on.
     /// </summary>
-    /// <typeparam name="TProject">The project.</typeparam>
     /// <param name="builder">The AppHost.</param>
     /// <param name="name">The name of the cluster's resource.</param>
-    /// <param name="copies">Their number. Each number has data of its own, because fewer copies would wait for the missing ones.</param>
+    /// <param name="path">The project's file or folder, relative to the AppHost's project, as for <c>AddDotnetProject</c>.</param>
+    /// <param name="copies">Each number of copies has data of its own, because fewer copies would wait for the missing ones.</param>
     /// <param name="options">How they run; null for the defaults.</param>
     /// <exception cref="InvalidOperationException">The AppHost is being published.</exception>
-    public static IResourceBuilder<WetwareClusterResource> AddWetwareCluster<TProject>(
+    public static IResourceBuilder<WetwareClusterResource> AddWetwareCluster(
         this IDistributedApplicationBuilder builder,
         [ResourceName] string name,
+        string path,
         int copies = 3,
         WetwareClusterOptions? options = null
     )
-        where TProject : IProjectMetadata, new()
     {
         ArgumentNullException.ThrowIfNull(builder);
+        ArgumentException.ThrowIfNullOrEmpty(path);
         ArgumentOutOfRangeException.ThrowIfLessThan(copies, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(copies, CopiesMax);
         if (builder.ExecutionContext.IsPublishMode)
@@ -56,7 +58,7 @@ public static class WetwareAspireExtensions
             var folder = Path.Combine(builder.AppHostDirectory, options.DataFolder, name, Invariant($"{number}-of-{copies}"));
 
             // The ports of a launch profile would be the same for all copies.
-            var copy = builder.AddProject<TProject>(Invariant($"{name}-{number}"), launchProfileName: null);
+            var copy = builder.AddDotnetProject(Invariant($"{name}-{number}"), path, static one => one.ExcludeLaunchProfile = true);
             cluster.Resource.Copies.Add(copy.Resource);
             copy.WithParentRelationship(cluster)
                 .WithEndpoint(name: WetwareClusterResource.Endpoint, scheme: "tcp", isProxied: false)
@@ -106,7 +108,7 @@ public static class WetwareAspireExtensions
             .WithEnvironment(context => context.EnvironmentVariables["Wetware__Join"] = cluster.Resource.Addresses());
     }
 
-    private static void AddRoutes(IResourceBuilder<ProjectResource> copy, WetwareClusterOptions options)
+    private static void AddRoutes(IResourceBuilder<DotnetProjectResource> copy, WetwareClusterOptions options)
     {
         if (options.ReadyPath is null)
         {

@@ -1,4 +1,5 @@
 using Aspire.Hosting.ApplicationModel;
+using Aspire.Hosting.Dotnet;
 
 namespace Wetware.Aspire;
 
@@ -17,5 +18,5 @@ public sealed record WetwareClusterOptions
     public string DataFolder { get; init; } = "wetware-data";
 
     /// <summary>Configures each copy, for example with a reference to a database.</summary>
-    public Action<IResourceBuilder<ProjectResource>>? ConfigureCopy { get; init; }
+    public Action<IResourceBuilder<DotnetProjectResource>>? ConfigureCopy { get; init; }
 }

@@ -1,4 +1,5 @@
 using Aspire.Hosting.ApplicationModel;
+using Aspire.Hosting.Dotnet;
 
 namespace Wetware.Aspire;
 
@@ -11,7 +12,7 @@ public sealed class WetwareClusterResource : Resource
     internal WetwareClusterResource(string name)
         : base(name) { }
 
-    internal List<ProjectResource> Copies { get; } = [];
+    internal List<DotnetProjectResource> Copies { get; } = [];
 
     /// <summary>The value of the setting <c>Join</c>.</summary>
     internal ReferenceExpression Addresses()
@@ -26,6 +27,6 @@ public sealed class WetwareClusterResource : Resource
         return addresses.Build();
     }
 
-    internal static ReferenceExpression AddressOf(ProjectResource copy) =>
+    internal static ReferenceExpression AddressOf(DotnetProjectResource copy) =>
         ReferenceExpression.Create($"127.0.0.1:{copy.GetEndpoint(Endpoint).Property(EndpointProperty.Port)}");
 }

@@ -31,9 +31,9 @@ internal sealed class MachineEffects : MachineContext
 
     // Invariant: each timer of _timers is in exactly one sorted set: _schedule if it is due at a time of the replicated clock, or _calendar
     // if it is due at a date.
-    private readonly Dictionary<string, ulong> _timers = new(StringComparer.Ordinal);
-    private readonly SortedSet<(ulong Due, string Name)> _schedule = new(s_order);
-    private readonly SortedSet<(ulong Due, string Name)> _calendar = new(s_order);
+    private readonly Dictionary<string, ulong> _timers = [with(StringComparer.Ordinal)];
+    private readonly SortedSet<(ulong Due, string Name)> _schedule = [with(s_order)];
+    private readonly SortedSet<(ulong Due, string Name)> _calendar = [with(s_order)];
     private readonly Queue<PublishedMessage> _messages = new();
     private LogIndex _index;
     private int _version;

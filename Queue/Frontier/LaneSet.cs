@@ -35,15 +35,19 @@ internal sealed class LaneSet(LaneOptions options, MessageStore messages, List<L
     private const uint SharedDelayMillisecondsMax = 30_000;
 
     private readonly Dictionary<ulong, Lane> _byGroup = [];
-    private readonly SortedSet<Lane> _due = new(
-        Comparer<Lane>.Create(
-            static (a, b) => (a.Leased, a.Record.LeaseSequence, a.Number).CompareTo((b.Leased, b.Record.LeaseSequence, b.Number))
-        )
-    );
+    private readonly SortedSet<Lane> _due =
+    [
+        with(
+            Comparer<Lane>.Create(
+                static (a, b) => (a.Leased, a.Record.LeaseSequence, a.Number).CompareTo((b.Leased, b.Record.LeaseSequence, b.Number))
+            )
+        ),
+    ];
 
-    private readonly SortedSet<Lane> _resting = new(
-        Comparer<Lane>.Create(static (a, b) => (a.Record.RestsUntil, a.Number).CompareTo((b.Record.RestsUntil, b.Number)))
-    );
+    private readonly SortedSet<Lane> _resting =
+    [
+        with(Comparer<Lane>.Create(static (a, b) => (a.Record.RestsUntil, a.Number).CompareTo((b.Record.RestsUntil, b.Number)))),
+    ];
 
     private ulong _clock;
     private ulong _leaseSequence;

@@ -30,7 +30,7 @@ internal sealed class KeyTree
         (_leaves, _large) = (leaves, large);
         _cursor.Leaf = leaves.Add([]);
         _byKey = new(leaves, _cursor.Leaf);
-        _byTime = new(Comparer<int>.Create(CompareTimes));
+        _byTime = [with(Comparer<int>.Create(CompareTimes))];
     }
 
     private enum Presence

@@ -62,7 +62,7 @@ internal sealed class IndexParts(int offsetsLog) : IDisposable
     public Frozen Freeze()
     {
         Invariant.Check(_frozen is null);
-        return _frozen = new Frozen(offsetsLog, new(_parts));
+        return _frozen = new Frozen(offsetsLog, [with(_parts)]);
     }
 
     /// <summary>

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Numerics;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
@@ -54,6 +55,7 @@ internal sealed class ReadyList(MessageStore messages, bool prefersReturned = fa
     /// Appends messages of one priority that are in consecutive slots, starting at <c>slot</c>. The list must have been created without
     /// <c>prefersReturned</c>, and none of them may go first.
     /// </summary>
+    [SuppressMessage("Maintainability", "CA1517", Justification = "It writes fields of the elements.")]
     public void Append(int slot, Span<Message> range)
     {
         Invariant.Check(!prefersReturned);

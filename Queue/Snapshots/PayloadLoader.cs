@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Wetware.Protocol.Queues;
 using Wetware.Queue.Storage;
@@ -88,6 +89,7 @@ internal sealed class PayloadLoader(QueueState state)
     /// </summary>
     /// <returns>The bytes of all these payloads.</returns>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    [SuppressMessage("Maintainability", "CA1517", Justification = "It writes fields of the elements.")]
     public ulong AddConsecutive(ReadOnlySpan<(RecordLocation Record, bool HasHeaders)> places, Span<Message> messages)
     {
         var payloadBytes = 0UL;

@@ -14,7 +14,7 @@ internal sealed class ErrorLog(string address, Action<Exception>? onError)
     private const int PeriodMilliseconds = 60_000;
 
     private readonly Lock _gate = new();
-    private readonly HashSet<string> _reported = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _reported = [with(StringComparer.Ordinal)];
     private long _periodEnd;
 
     public void Warn(Exception trouble)

@@ -28,8 +28,8 @@ public sealed class WriteAheadLog : IDisposable
     private readonly StateFile _state;
     private readonly LogMetadata _metadata;
     private readonly Dictionary<GroupId, GroupLog> _groups = [];
-    private List<GroupLog> _touched = new(16);
-    private List<GroupLog> _touchedFlushing = new(16);
+    private List<GroupLog> _touched = [with(16)];
+    private List<GroupLog> _touchedFlushing = [with(16)];
     private LogUpkeep? _upkeep;
 
     internal WriteAheadLog(

@@ -5,7 +5,7 @@ using System.Runtime.InteropServices;
 namespace Wetware.Capnp;
 
 /// <summary>
-/// Raw reads and writes at positions that the caller has checked. The format is little-endian, like all processors that .NET 10 supports in
+/// Raw reads and writes at positions that the caller has checked. The format is little-endian, like all processors that .NET supports in
 /// production.
 /// </summary>
 internal static class Wire

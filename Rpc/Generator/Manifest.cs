@@ -11,7 +11,7 @@ namespace Wetware.Generator;
 internal sealed class Manifest
 {
     private readonly string _root;
-    private readonly Dictionary<string, string> _namespaces = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _namespaces = [with(StringComparer.Ordinal)];
     private readonly List<Entry> _entries = [];
 
     private Manifest(string root) => _root = root;

@@ -11,7 +11,7 @@ namespace Wetware.Rpc;
 internal static class MethodNames
 {
     private static readonly Lock s_gate = new();
-    private static FrozenDictionary<ulong, KnownMethod[]> s_known = FrozenDictionary<ulong, KnownMethod[]>.Empty;
+    private static FrozenDictionary<ulong, KnownMethod[]> s_known = [];
 
     // s_loaded starts at 1, and increases whenever an assembly is loaded. s_read is its value when s_known was last built.
     private static int s_loaded = 1;

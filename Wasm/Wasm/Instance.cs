@@ -23,7 +23,7 @@ public sealed class Instance : IInstance
         Globals = globals;
         _functions = new FuncRef?[module.Definition.Functions.Count];
         _elements = new object?[]?[module.Definition.Elements.Count];
-        _exports = new Dictionary<string, object>(StringComparer.Ordinal);
+        _exports = [with(StringComparer.Ordinal)];
     }
 
     /// <summary>The store that contains it.</summary>

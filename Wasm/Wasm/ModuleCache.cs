@@ -14,7 +14,7 @@ public sealed class ModuleCache
     private readonly LruCache<string, IModule> _modules;
 
     // The compilations in progress, by key. A task's result is null if its compilation failed.
-    private readonly Dictionary<string, TaskCompletionSource<IModule?>> _compiling = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, TaskCompletionSource<IModule?>> _compiling = [with(StringComparer.Ordinal)];
     private long _compilations;
 
     /// <param name="bytesMax">The limit for the sum of <see cref="IModule.SizeBytes"/> in the cache.</param>

@@ -65,7 +65,7 @@ internal sealed unsafe class Signatures
 
     public List<Import> Imports { get; } = [];
 
-    public Dictionary<string, FunctionType> Functions { get; } = new(StringComparer.Ordinal);
+    public Dictionary<string, FunctionType> Functions { get; } = [with(StringComparer.Ordinal)];
 
     /// <summary>The name of the memory that the host sees; null if none is exported.</summary>
     public string? Memory { get; }

@@ -26,7 +26,7 @@ internal sealed unsafe class WasmtimeInstance : IInstance, IDisposable
     private readonly EngineSettings _settings;
     private readonly Signatures _signatures;
     private readonly List<HostFunction> _imports;
-    private readonly Dictionary<string, Export> _exports = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Export> _exports = [with(StringComparer.Ordinal)];
     private readonly Interrupter _interrupter;
     private readonly Owned _native;
     private readonly nint _context;

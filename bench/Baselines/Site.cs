@@ -76,7 +76,7 @@ internal sealed class Site(WwBuild build, int backlog) : IAsyncDisposable
 
     private async Task FillAsync(WwBroker nodes, CancellationToken stop)
     {
-        await Console.Error.WriteLineAsync($"{nodes.Name}: publishing {backlog:N0} idle messages");
+        await Console.Error.WriteLineAsync($"{nodes.Name}: publishing {backlog:N0} idle messages", CancellationToken.None);
         await using var client = await nodes.ConnectAsync(0, Queue, stop);
         ReadOnlyMemory<byte> payload = RandomNumberGenerator.GetBytes(MessageBytes);
         await Parallel.ForEachAsync(

@@ -176,7 +176,7 @@ internal static class BrokerBench
             {
                 if (checkpoint?.Find(load.Name) is { } finished)
                 {
-                    await Console.Error.WriteLineAsync($"{load.Name}: taken from the checkpoint");
+                    await Console.Error.WriteLineAsync($"{load.Name}: taken from the checkpoint", CancellationToken.None);
                     Array.ForEach(finished, one => comparison.Add(load.Name, one.System, one.Round));
                     continue;
                 }

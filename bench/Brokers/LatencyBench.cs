@@ -55,7 +55,10 @@ internal sealed class LatencyBench(Schedule schedule, int bytes, int[] offered)
             {
                 foreach (var (broker, client) in systems)
                 {
-                    await Console.Error.WriteLineAsync($"{rate:N0}/s: {broker.Name}: round {number} of {schedule.Rounds}");
+                    await Console.Error.WriteLineAsync(
+                        $"{rate:N0}/s: {broker.Name}: round {number} of {schedule.Rounds}",
+                        CancellationToken.None
+                    );
                     var result = await OpenLoop.RunAsync(() => new(client.PublishAsync(_payload)), rate, schedule.Time, stop);
                     await Load.EmptyAsync(broker, client, result.Round.Operations, schedule.Time, stop);
                     _rounds.Add((rate, broker.Name, result));
@@ -78,7 +81,7 @@ internal sealed class LatencyBench(Schedule schedule, int bytes, int[] offered)
         {
             var broker = owner.Add(await kind.StartAsync(folder, bytes, stop));
             await using var client = await broker.ConnectAsync(0, stop);
-            await Console.Error.WriteLineAsync($"{broker.Name}: warm-up");
+            await Console.Error.WriteLineAsync($"{broker.Name}: warm-up", CancellationToken.None);
             var warmUp = await ClosedLoop.RunAsync((Load.Standard with { Bytes = bytes }).Callers(client), schedule.WarmUp, stop);
             await Load.EmptyAsync(broker, client, warmUp.Operations, schedule.WarmUp, stop);
             brokers.Add(broker);

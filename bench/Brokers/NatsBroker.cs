@@ -150,7 +150,10 @@ internal sealed class NatsBroker : IBroker
             }
             catch (NatsException failure) when (mayGiveUp && clock.Elapsed > s_formingTimeMax)
             {
-                await Console.Error.WriteLineAsync($"NATS has not formed a cluster: {failure.Message}; starting new servers");
+                await Console.Error.WriteLineAsync(
+                    $"NATS has not formed a cluster: {failure.Message}; starting new servers",
+                    CancellationToken.None
+                );
                 return null;
             }
         }

@@ -80,7 +80,7 @@ internal static class WolverineBench
     }
 
     private static Child App(string[] arguments) =>
-        new("dotnet", [Path.Combine(s_project, "bin/Release/net10.0/wolverine-app.dll"), .. arguments]);
+        new("dotnet", [Path.Combine(s_project, "bin/Release/net11.0/wolverine-app.dll"), .. arguments]);
 
     private static async Task<Round> AskAsync(Child app, int callers, TimeSpan time, CancellationToken stop)
     {

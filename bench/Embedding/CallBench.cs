@@ -46,7 +46,10 @@ internal static class CallBench
             if (bytes > limit)
             {
                 isRight = false;
-                await Console.Error.WriteLineAsync(Invariant($"bench: {role}: a {name} allocates {bytes:N1} B; the limit is {limit}"));
+                await Console.Error.WriteLineAsync(
+                    Invariant($"bench: {role}: a {name} allocates {bytes:N1} B; the limit is {limit}"),
+                    CancellationToken.None
+                );
             }
         }
     }

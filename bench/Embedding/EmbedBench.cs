@@ -131,7 +131,8 @@ internal static class EmbedBench
             {
                 isRight = false;
                 await Console.Error.WriteLineAsync(
-                    Invariant($"bench: {role}: {row.Name} allocates {bytes:N1} B; the limit is {row.BytesMax}")
+                    Invariant($"bench: {role}: {row.Name} allocates {bytes:N1} B; the limit is {row.BytesMax}"),
+                    CancellationToken.None
                 );
             }
         }

@@ -56,7 +56,10 @@ internal static class LockBench
             return 0;
         }
 
-        await Console.Error.WriteLineAsync($"bench: among many waiters, an acquisition costs more than {RatioMax} times as much");
+        await Console.Error.WriteLineAsync(
+            $"bench: among many waiters, an acquisition costs more than {RatioMax} times as much",
+            CancellationToken.None
+        );
         return 1;
     }
 

@@ -15,7 +15,7 @@ internal sealed class WebApp : IDisposable
 
     /// <summary>The path of the application's assembly, as built in this checkout.</summary>
     public static string Built =>
-        Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "../../../Footprint/App/bin/Release/net10.0/footprint-app.dll"));
+        Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "../../../Footprint/App/bin/Release/net11.0/footprint-app.dll"));
 
     public Uri Url { get; }
 

@@ -56,7 +56,7 @@ internal static class GrainBench
         new(
             "dotnet",
             [
-                Path.Combine(AppContext.BaseDirectory, "../../../Grains/Silo/bin/Release/net10.0/grains-silo.dll"),
+                Path.Combine(AppContext.BaseDirectory, "../../../Grains/Silo/bin/Release/net11.0/grains-silo.dll"),
                 $"--SiloPort={Ports.Take()}",
                 storage,
             ]

@@ -37,7 +37,7 @@ internal static class ColdBench
             var (name, measured) = await MeasureAsync(kind, [first, schedule.WarmUp - first, schedule.Time], stop);
             rates.Add("after the warm-up", name, measured[^1]);
             rates.Add($"the first {first.TotalSeconds} s", name, measured[0]);
-            await Console.Error.WriteLineAsync($"{name}: {measured[0]:N0}/s, then {measured[^1]:N0}/s");
+            await Console.Error.WriteLineAsync($"{name}: {measured[0]:N0}/s, then {measured[^1]:N0}/s", CancellationToken.None);
         }
 
         schedule.Print();

@@ -36,7 +36,7 @@ internal static class FailoverBench
                     await using var broker = await kind.StartAsync(folder, Load.Standard.Bytes, stop);
                     var gap = await KillAsync(broker, TimeSpan.FromSeconds(parsed.GetValue(warmUp)), stop);
                     gaps.Add("after SIGKILL of the leader", broker.Name, gap.TotalSeconds);
-                    await Console.Error.WriteLineAsync($"{broker.Name}: {gap.TotalSeconds:0.00} s");
+                    await Console.Error.WriteLineAsync($"{broker.Name}: {gap.TotalSeconds:0.00} s", CancellationToken.None);
                 }
 
                 Console.WriteLine(

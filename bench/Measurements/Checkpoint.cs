@@ -16,7 +16,7 @@ internal sealed class Checkpoint
     public Checkpoint(string path, string conditions)
     {
         _path = Path.GetFullPath(path);
-        _content = File.Exists(_path) ? Read(_path) : new(conditions, new(StringComparer.Ordinal));
+        _content = File.Exists(_path) ? Read(_path) : new(conditions, [with(StringComparer.Ordinal)]);
         if (_content.Conditions != conditions)
         {
             throw new InvalidDataException($"{_path} is from another command, build or machine; delete it to start again");

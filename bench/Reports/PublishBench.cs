@@ -109,7 +109,7 @@ internal static class PublishBench
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or JsonException or InvalidDataException)
         {
-            await Console.Error.WriteLineAsync($"bench: {failure.Message}");
+            await Console.Error.WriteLineAsync($"bench: {failure.Message}", CancellationToken.None);
             return 1;
         }
     }

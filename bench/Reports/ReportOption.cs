@@ -32,13 +32,13 @@ internal static partial class ReportOption
                 catch (Exception failure)
                     when (failure is InvalidDataException or TimeoutException or IOException or UnauthorizedAccessException)
                 {
-                    await Console.Error.WriteLineAsync($"bench: {failure.Message}");
+                    await Console.Error.WriteLineAsync($"bench: {failure.Message}", CancellationToken.None);
                     return 1;
                 }
                 catch (Exception failure) when (!stop.IsCancellationRequested)
                 {
                     // The client of each rival has its own exceptions. Their stack trace shows which system has failed.
-                    await Console.Error.WriteLineAsync($"{failure}\nbench: {failure.Message}");
+                    await Console.Error.WriteLineAsync($"{failure}\nbench: {failure.Message}", CancellationToken.None);
                     return 1;
                 }
             }

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Net;
-using System.Net.Http.Json;
 using System.Net.Sockets;
 using Wetware.Bench.Brokers;
 using Wetware.Bench.Start;
@@ -26,7 +25,7 @@ internal sealed class Deployment(string system) : IAsyncDisposable
 
     private static readonly string s_app = Path.Combine(
         AppContext.BaseDirectory,
-        "../../../Service/App/bin/Release/net10.0/service-app.dll"
+        "../../../Service/App/bin/Release/net11.0/service-app.dll"
     );
     private static readonly TimeSpan s_drainMax = TimeSpan.FromMinutes(5);
 

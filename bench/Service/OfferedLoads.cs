@@ -23,7 +23,10 @@ internal sealed class OfferedLoads(int connections, int[] rates, TimeSpan longRu
             {
                 foreach (var deployment in cells.Select(static cell => cell.Deployment))
                 {
-                    await Console.Error.WriteLineAsync($"{deployment.Name}; {rate:N0}/s: round {number} of {schedule.Rounds}");
+                    await Console.Error.WriteLineAsync(
+                        $"{deployment.Name}; {rate:N0}/s: round {number} of {schedule.Rounds}",
+                        CancellationToken.None
+                    );
                     var round = await CountSyncsAsync(disks, () => deployment.OfferAsync(connections, rate, schedule.Time, stop));
                     if (number > 0)
                     {
@@ -36,7 +39,10 @@ internal sealed class OfferedLoads(int connections, int[] rates, TimeSpan longRu
         if (longRun > TimeSpan.Zero && cells.Find(static cell => cell.Deployment.IsOwn) is { } own)
         {
             var half = (int)(Spread.Of(own.Rounds.Select(static round => (double?)round.Rate))!.Value.Median / 2);
-            await Console.Error.WriteLineAsync($"{own.Deployment.Name}; {half:N0}/s for {longRun.TotalMinutes} minutes");
+            await Console.Error.WriteLineAsync(
+                $"{own.Deployment.Name}; {half:N0}/s for {longRun.TotalMinutes} minutes",
+                CancellationToken.None
+            );
             _long = (half, await own.Deployment.OfferAsync(connections, half, longRun, stop));
         }
     }

@@ -110,7 +110,7 @@ internal static class ServiceBench
         CancellationToken stop
     )
     {
-        await Console.Error.WriteLineAsync($"warming up {deployment.Name}");
+        await Console.Error.WriteLineAsync($"warming up {deployment.Name}", CancellationToken.None);
 
         // A Channel has little code to compile, and neither a disk nor a network.
         var half = (deployment.IsDurable ? time : time / 4) / 2;

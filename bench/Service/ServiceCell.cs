@@ -36,7 +36,7 @@ internal sealed class ServiceCell(Deployment deployment, Cloud? cloud, int conne
     public async Task MeasureAsync(TimeSpan time, CancellationToken stop)
     {
         Rounds.Add(await RunAsync(Prefetch, time, stop));
-        await Console.Error.WriteLineAsync($"{deployment.Name}; {Setting}: {Rounds[^1].Rate:N0}/s");
+        await Console.Error.WriteLineAsync($"{deployment.Name}; {Setting}: {Rounds[^1].Rate:N0}/s", CancellationToken.None);
     }
 
     private async Task<ServiceRound> RunAsync(int? prefetch, TimeSpan time, CancellationToken stop)

@@ -20,7 +20,7 @@ internal abstract record Change(int Number)
             0 => new Orders.Created(number, name, Money.Of(number % 1_000)),
             1 => new Bills.Created(number, name, Money.Of(number % 100)),
             2 => new Promoted(number, name, (Tier)(number % 3)),
-            _ => new Tagged(number, name, new(StringComparer.OrdinalIgnoreCase) { $"tag{number % 5}" }),
+            _ => new Tagged(number, name, [with(StringComparer.OrdinalIgnoreCase), $"tag{number % 5}"]),
         };
     }
 }
@@ -68,7 +68,7 @@ internal sealed class Account(string name)
 
     public IReadOnlyList<Money> Prices => _prices.AsReadOnly();
 
-    public HashSet<string> Tags { get; } = new(StringComparer.OrdinalIgnoreCase);
+    public HashSet<string> Tags { get; } = [with(StringComparer.OrdinalIgnoreCase)];
 
     public Stack<Tier> Former { get; } = [];
 
@@ -100,7 +100,7 @@ internal sealed class Shop
 {
     public List<int> History { get; } = [];
 
-    public Dictionary<string, Account> Accounts { get; } = new(StringComparer.OrdinalIgnoreCase);
+    public Dictionary<string, Account> Accounts { get; } = [with(StringComparer.OrdinalIgnoreCase)];
 
     public Account? Latest { get; private set; }
 

@@ -97,7 +97,10 @@ internal sealed class SpaceTrial(ulong seed, int sectors)
     private void Open(LogOptions options)
     {
         _mayBeSmall = options.StartsSmall && sectors % 16 == 0 && sectors >= 128 && _free >= 16L * _full;
-        _segments = new(_segments.Keys.ToDictionary(static number => number, number => _disk.Contents(FileNames.Segment(number)).Length));
+        _segments =
+        [
+            with(_segments.Keys.ToDictionary(static number => number, number => _disk.Contents(FileNames.Segment(number)).Length)),
+        ];
         var keepsSize = _format >= 4 && (_mayBeSmall || (_free < _full && _prepared < _full));
         if (_segments.Count == 0)
         {

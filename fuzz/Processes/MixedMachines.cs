@@ -51,7 +51,7 @@ internal sealed class MixedMachines(Cluster cluster, string[] old, ulong seed, C
     private static string[] CopyOn(string wetware) =>
         [
             "dotnet",
-            Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "../../../JsonCopy/bin/Release/net10.0/json-copy.dll")),
+            Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "../../../JsonCopy/bin/Release/net11.0/json-copy.dll")),
             wetware,
         ];
 

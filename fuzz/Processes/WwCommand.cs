@@ -16,7 +16,7 @@ internal static class WwCommand
         Path.GetFullPath(
             Environment.GetEnvironmentVariable("WETWARE_BIN") is { Length: > 0 } named
                 ? named
-                : Path.Combine(AppContext.BaseDirectory, "../../../../Cli/bin/Release/net10.0")
+                : Path.Combine(AppContext.BaseDirectory, "../../../../Cli/bin/Release/net11.0")
         );
 
     public static string[] Program { get; } = ["dotnet", Path.Combine(Folder, "ww.dll")];

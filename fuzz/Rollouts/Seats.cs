@@ -37,7 +37,7 @@ internal sealed class Seats(Build build) : ReplicatedMachine<Seats.Booking, int,
                 .Properties.SingleOrDefault(static one => one.Name == nameof(Booking.Feature))
                 ?.IsRequired = build.Bug == Bug.RequiresProperty;
 
-        JsonPayloadSerializer<T> Json<T>() => new((JsonTypeInfo<T>)options.GetTypeInfo(typeof(T)));
+        JsonPayloadSerializer<T> Json<T>() => new(options.GetTypeInfo<T>());
     }
 
     public override long Apply(MachineContext context, Booking command)

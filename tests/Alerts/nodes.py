@@ -16,8 +16,8 @@ from pathlib import Path
 from typing import Any
 
 ROOT = Path(__file__).resolve().parents[2]
-WW = ["dotnet", str(Path(os.environ.get("WETWARE_BIN", ROOT / "Cli/bin/Release/net10.0")) / "ww.dll")]
-APP = str(ROOT / "tests/Alerts/App/bin/Release/net10.0/app.dll")
+WW = ["dotnet", str(Path(os.environ.get("WETWARE_BIN", ROOT / "Cli/bin/Release/net11.0")) / "ww.dll")]
+APP = str(ROOT / "tests/Alerts/App/bin/Release/net11.0/app.dll")
 COLLECTOR = "127.0.0.1:9091"
 PUSHING = {
     "OTEL_EXPORTER_OTLP_ENDPOINT": f"http://{COLLECTOR}",

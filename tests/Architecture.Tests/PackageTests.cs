@@ -85,7 +85,7 @@ public class PackageTests
         var named = File.ReadLines(Path.Combine(Sources.Root, "THIRD-PARTY-NOTICES.txt"))
             .SelectMany(static line => line.Split(", "))
             .ToHashSet();
-        using var manifest = JsonDocument.Parse(File.ReadAllBytes(Path.Combine(Sources.Root, "Cli/bin/Release/net10.0/ww.deps.json")));
+        using var manifest = JsonDocument.Parse(File.ReadAllBytes(Path.Combine(Sources.Root, "Cli/bin/Release/net11.0/ww.deps.json")));
         var libraries = manifest
             .RootElement.GetProperty("libraries")
             .EnumerateObject()

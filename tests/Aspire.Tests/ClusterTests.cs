@@ -9,6 +9,7 @@ namespace Wetware.Aspire.Tests;
 public sealed class ClusterTests : IDisposable
 {
     private static readonly string s_data = Path.Combine(Projects.AppHost.ProjectPath, "wetware-data");
+    private static readonly string s_web = Path.Combine(Projects.AppHost.ProjectPath, "../../Web");
 
     private readonly CancellationTokenSource _limit = CancellationTokenSource.CreateLinkedTokenSource(
         TestContext.Current.CancellationToken
@@ -41,14 +42,17 @@ public sealed class ClusterTests : IDisposable
     public void What_cannot_work_is_refused()
     {
         var publishing = DistributedApplication.CreateBuilder(["--operation", "publish", "--output-path", "unused"]);
-        Assert.Contains("deploy.md", Refusal(() => publishing.AddWetwareCluster<Projects.Web>("shop")), StringComparison.Ordinal);
+        Assert.Contains("deploy.md", Refusal(() => publishing.AddWetwareCluster("shop", s_web)), StringComparison.Ordinal);
 
         var builder = DistributedApplication.CreateBuilder([]);
-        var (shop, other) = (builder.AddWetwareCluster<Projects.Web>("shop"), builder.AddWetwareCluster<Projects.Web>("other"));
-        var client = builder.AddProject<Projects.Importer>("importer").WithReference(shop).WithReference(shop);
+        var (shop, other) = (builder.AddWetwareCluster("shop", s_web), builder.AddWetwareCluster("other", s_web));
+        var client = builder
+            .AddDotnetProject("importer", Path.Combine(Projects.AppHost.ProjectPath, "../Client"))
+            .WithReference(shop)
+            .WithReference(shop);
         Assert.Contains("'other'", Refusal(() => client.WithReference(other)), StringComparison.Ordinal);
         Assert.Contains("loopback", Refusal(() => builder.AddContainer("box", "box").WithReference(shop)), StringComparison.Ordinal);
-        Assert.Throws<ArgumentOutOfRangeException>(() => builder.AddWetwareCluster<Projects.Web>("none", copies: 0));
+        Assert.Throws<ArgumentOutOfRangeException>(() => builder.AddWetwareCluster("none", s_web, copies: 0));
 
         static string Refusal(Action add) => Assert.Throws<InvalidOperationException>(add).Message;
     }

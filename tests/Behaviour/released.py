@@ -27,7 +27,8 @@ LEFT_OUT = {"Architecture.Tests", "Fuzz.Tests", "WolverineServers.Tests", "Outbo
 SELF_CONTAINED = {"Embed", "Machine"}
 # These helpers of many tests only read a node's internal state, so this build supplies them.
 ADAPTERS = ["Warnings.cs", "NodeNotes.cs"]
-OUTPUT = "bin/Release/net10.0"
+FRAMEWORK = "net11.0"
+OUTPUT = f"bin/Release/{FRAMEWORK}"
 ONLY_LOOPBACK = ["unshare", "--net", *(["--map-root-user"] if os.getuid() else []), "sh", "-ec", 'ip link set lo up; exec "$@"', "sh"]
 SECONDS_MAX = 1800
 
@@ -69,11 +70,15 @@ class Release:
         subprocess.run(
             ["tar", "-x"], cwd=self.tree, input=subprocess.check_output(["git", "archive", COMMITS[version]], cwd=ROOT), check=True
         )
+        # A user's program moves to the current .NET, and so do the paths of its output.
+        for file in self.tree.rglob("*"):
+            if file.is_file() and file.suffix != ".dll" and b"net10.0" in (content := file.read_bytes()):
+                file.write_bytes(content.replace(b"net10.0", FRAMEWORK.encode()))
         to_library = re.compile(r'(<ProjectReference Include=")(\$\(MSBuildThisFileDirectory\))?(\.\./){2,}(?=[A-Z])')
         for pattern in ("samples/**/*.csproj", "tests/**/*.csproj", "tests/**/*.targets"):
             for project in self.tree.glob(pattern):
                 project.write_text(to_library.sub(rf"\1{ROOT}/", project.read_text()))
-        for name in ("Directory.Packages.props", ".ci/page"):
+        for name in ("global.json", "Directory.Packages.props", ".ci/page"):
             shutil.copy2(ROOT / name, self.tree / name)
         for name in ADAPTERS:
             shutil.copy2(next(ROOT.glob(f"tests/Host.Tests/**/{name}")), next(self.tree.glob(f"tests/Host.Tests/**/{name}")))

@@ -25,7 +25,7 @@ public sealed partial class TrialTests
             .ToArray();
         Assert.NotEmpty(trials);
 
-        var program = Path.Combine(fuzz, "bin", "Release", "net10.0", "fuzz.dll");
+        var program = Path.Combine(fuzz, "bin", "Release", "net11.0", "fuzz.dll");
         string[] arguments = [program, "cluster", "--trials", "--runs", $"{SeedsPerTrial * trials.Length}", "--shrinks", "0"];
         var limit = TestContext.Current.CancellationToken;
         using var run = ChildProcess.Start("dotnet", arguments, Pipes.Output);

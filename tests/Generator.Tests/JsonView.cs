@@ -68,7 +68,7 @@ internal static class JsonView
         var type = list.GetType();
         var count = (int)type.GetProperty("Count")!.GetValue(list)!;
         var item = type.GetProperties().Single(p => p.GetIndexParameters().Length == 1);
-        return new JsonArray([.. Enumerable.Range(0, count).Select(i => Value(item.GetValue(list, [i])!))]);
+        return [.. Enumerable.Range(0, count).Select(i => Value(item.GetValue(list, [i])!))];
     }
 
     private static bool IsHas(Type type, PropertyInfo property) =>

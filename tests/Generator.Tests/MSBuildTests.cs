@@ -64,7 +64,7 @@ public sealed class MSBuildTests : IDisposable
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
                 <OutputType>Exe</OutputType>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
                 <RootNamespace>my-app</RootNamespace>
                 <CapnpSourceGenerator>{inCompiler}</CapnpSourceGenerator>
                 <Nullable>enable</Nullable>

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Net;
-using System.Net.Http.Json;
 using System.Text.Json;
 using Wetware.Testing;
 using Wetware.Tooling.Processes;
@@ -76,7 +75,7 @@ public sealed class OldProgramTests : IDisposable
 
     private Process Start(string sample, params string[] arguments)
     {
-        var folder = Path.Combine(Conformance.Root, "tests", "Released", "11057b5", sample, "bin", "Release", "net10.0");
+        var folder = Path.Combine(Conformance.Root, "tests", "Released", "11057b5", sample, "bin", "Release", "net11.0");
         var start = ChildProcess.Describe(
             "dotnet",
             [Path.Combine(folder, $"old-{sample.ToLowerInvariant()}.dll"), .. arguments],

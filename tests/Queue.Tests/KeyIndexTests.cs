@@ -139,7 +139,7 @@ public sealed class KeyIndexTests
                     ChunkBytes = leafBytes,
                 }
         );
-        private readonly SortedDictionary<string, Stored> _model = new(StringComparer.Ordinal);
+        private readonly SortedDictionary<string, Stored> _model = [with(StringComparer.Ordinal)];
         private (FrozenLeaves Leaves, Storage.ColdStore.Frozen Cold, (string, ulong)[] Expected)? _frozen;
 
         public KeyTable Keys => _state.Keys;

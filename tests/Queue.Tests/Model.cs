@@ -698,7 +698,7 @@ internal class Model
 
         public Dictionary<ulong, QueueReply> Replies { get; private init; } = [];
 
-        public ModelSession Copy() => new() { LastUsed = LastUsed, Replies = new(Replies) };
+        public ModelSession Copy() => new() { LastUsed = LastUsed, Replies = [with(Replies)] };
     }
 
     private void Due(ModelQueue queue, ModelMessage message)

@@ -197,7 +197,7 @@ public sealed class SchedulerTests : IDisposable
             Assert.Equal(attempt, taken.Messages[0].Attempts);
         }
 
-        while (!(await book.FindAsync("deadly", Limit))!.Runs.Any())
+        while ((await book.FindAsync("deadly", Limit))!.Runs.Count == 0)
         {
             Assert.Empty((await scheduler.Node.Session.Queues.Commands.ExecuteAsync(take, Limit)).Messages);
             await book.BuryAsync(Limit);

@@ -20,7 +20,7 @@ internal sealed class Batches : IDisposable
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("ww-types-");
     private readonly ulong _seed = Property.Seed();
-    private readonly Dictionary<string, int> _counts = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> _counts = [with(StringComparer.Ordinal)];
     private int _batch;
 
     public void Dispose() => _folder.Delete(recursive: true);

@@ -35,7 +35,7 @@ public sealed class PackageTypeTests
         var built = ChildProcess.Run("dotnet", ["build", project, "-c", "Release", "-v", "q", "--disable-build-servers"]);
         Assert.True(built.Code == 0, built.Output);
 
-        var build = Build.Current(Path.Combine(project, "bin", "Release", "net10.0", "cases.dll"));
+        var build = Build.Current(Path.Combine(project, "bin", "Release", "net11.0", "cases.dll"));
         Passage[] passages =
         [
             .. from name in s_cases

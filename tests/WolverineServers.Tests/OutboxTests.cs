@@ -61,7 +61,7 @@ public sealed class OutboxTests : IDisposable
     private Server Start(Postgres postgres) =>
         new([
             "dotnet",
-            Path.Combine(AppContext.BaseDirectory, "../../../../../samples/Outbox/bin/Release/net10.0/outbox.dll"),
+            Path.Combine(AppContext.BaseDirectory, "../../../../../samples/Outbox/bin/Release/net11.0/outbox.dll"),
             $"--urls={_http.BaseAddress}",
             $"--contentRoot={_data}",
             $"--ConnectionStrings:Shop={postgres.ConnectionString}",

@@ -31,16 +31,14 @@ internal sealed unsafe class FileSystem
             Syscall.Getdents64 => _descriptors.ReadFolder(descriptor, (byte*)arguments[1], (int)arguments[2]),
             Syscall.Fstat64 => Stat(descriptor, (byte*)arguments[1]),
             Syscall.Ftruncate64 => Result(Native.Call(NativeFunction.FdFilestatSetSize, descriptor, arguments[1])),
-            Syscall.Fadvise64 => Advise(descriptor, arguments[1], arguments[2], (int)arguments[3]),
             Syscall.Getcwd => GetDirectory(new((byte*)arguments[0], (int)arguments[1])),
             Syscall.Chmod or Syscall.Fchmod => Result(Errno.NotPermitted),
             Syscall.Ioctl => Result(Errno.NotTerminal),
-            Syscall.Fstatfs64 => Result(Errno.NotImplemented),
             Syscall.Chdir => SetDirectory(Absolute(arguments[0])),
             Syscall.Stat64 => Stat(Absolute(arguments[0]), Follow, (byte*)arguments[1]),
             Syscall.Lstat64 => Stat(Absolute(arguments[0]), 0, (byte*)arguments[1]),
             Syscall.Rmdir => CallAt(NativeFunction.PathRemoveDirectory, Absolute(arguments[0])),
-            Syscall.Symlink => Symlink((byte*)arguments[0], Absolute(arguments[1])),
+            Syscall.Symlinkat when (int)arguments[1] == WorkingDirectory => Symlink((byte*)arguments[0], Absolute(arguments[2])),
             Syscall.Utimensat when arguments[1] == 0 => SetTimes(descriptor, null, (byte*)arguments[2], 0),
             _ when descriptor == WorkingDirectory => AnswerAt(call, Absolute(arguments[1]), arguments + 2),
 
@@ -144,13 +142,6 @@ internal sealed unsafe class FileSystem
         var result = Result(Native.Call(NativeFunction.FdFilestatGet, descriptor, (long)&status));
         status.WriteStat(stat);
         return result;
-    }
-
-    private static int Advise(int descriptor, long offset, long length, int advice)
-    {
-        // WASI numbers the advice "random" and "sequential" the other way round.
-        var translated = advice is 1 or 2 ? 3 - advice : advice;
-        return Result(Native.Call(NativeFunction.FdAdvise, descriptor, offset, length, translated));
     }
 
     private int GetDirectory(Span<byte> buffer) =>

@@ -8,7 +8,6 @@ internal enum NativeFunction
 {
     ArgsGet,
     ArgsSizesGet,
-    FdAdvise,
     FdClose,
     FdFilestatGet,
     FdFilestatSetSize,

@@ -13,6 +13,9 @@ internal struct SharedBlock
     public const int HasJobsOffset = 12;
     public const int TimerDueOffset = 16;
 
+    /// <summary>Where the linker's code notes whether the host has refused the latest request for more memory.</summary>
+    public const int IsMemoryFullOffset = 24;
+
     /// <summary>The function pointer through which every <see cref="NativeFunction"/> is called.</summary>
     [FieldOffset(GateOffset)]
     public int Gate;

@@ -328,7 +328,7 @@ public sealed class QueueTransaction : IQueueTransaction
     {
         if (json is not null)
         {
-            (_typed ??= new(1)).Add((_operations.Count - 1, json));
+            (_typed ??= [with(1)]).Add((_operations.Count - 1, json));
         }
 
         return this;

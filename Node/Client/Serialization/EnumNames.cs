@@ -14,7 +14,7 @@ internal sealed class EnumNames
     /// <summary>The table in which a snapshot lists the subclasses of its writer. Release 0.8 takes it for an unknown enum.</summary>
     private const string Classes = "$type";
 
-    private readonly Dictionary<string, (string Name, decimal Number)[]> _written = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (string Name, decimal Number)[]> _written = [with(StringComparer.Ordinal)];
     private readonly Dictionary<(Type, decimal), decimal> _translated = [];
     private readonly HashSet<string> _known;
 

@@ -33,10 +33,10 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
         "keep the comparer of the member's initial value, because JSON does not have a comparer's fields. "
         + "Mark a field that is no setting with [JsonIgnore]";
 
-    private readonly Dictionary<object, object> _copies = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<object, object> _copies = [with(ReferenceEqualityComparer.Instance)];
 
     /// <summary>The further copies of each object that has several. Each pair is compared once, so a cycle ends.</summary>
-    private readonly Dictionary<object, HashSet<object>> _splits = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<object, HashSet<object>> _splits = [with(ReferenceEqualityComparer.Instance)];
 
     /// <summary>Returns the differences. They name each member that differs, and each that holds such a member.</summary>
     public Loss[] Compare(Shape declared, object? value, object? copy)
@@ -75,7 +75,7 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
 
         const string Problem = "is the same object as another member, and would come back as a copy";
         Loss split = new(LossKind.Identity, Problem, "keep it in one member, and compute the other");
-        _splits.TryAdd(identity, new(ReferenceEqualityComparer.Instance));
+        _splits.TryAdd(identity, [with(ReferenceEqualityComparer.Instance)]);
         return Join(_splits[identity].Add(Items.Unwrap(copy)!) ? CompareContent(declared, value, copy) : [], [split]);
     }
 

@@ -7,7 +7,7 @@ namespace Wetware.Client.Serialization;
 internal sealed class SharedReferences
 {
     private readonly Func<Shape, StoredMembers> _membersOf;
-    private readonly HashSet<object> _seen = new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<object> _seen = [with(ReferenceEqualityComparer.Instance)];
     private readonly Stack<(Shape Shape, object Value)> _open = new();
     private readonly Dictionary<Type, Parts> _parts = [];
 

@@ -15,7 +15,7 @@ internal sealed class UnsupportedMembers(
     private const int DepthMax = 64;
     private const string SetterKey = "Wetware.Setter";
 
-    private readonly HashSet<object> _seen = new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<object> _seen = [with(ReferenceEqualityComparer.Instance)];
 
     /// <summary>Whether an unregistered subclass is no cause. A message writes it as its base, and fails only when it is read.</summary>
     private bool SkipsSubclasses { get; init; }
@@ -42,7 +42,7 @@ internal sealed class UnsupportedMembers(
 
     /// <summary>Finds the member of a message that refers back to an object which contains it; null if there is none.</summary>
     public static Loss? CycleIn(Shape shape, object? value) =>
-        Declarations.Try(() => FindCycle(shape, value, [], new(ReferenceEqualityComparer.Instance)));
+        Declarations.Try(() => FindCycle(shape, value, [], [with(ReferenceEqualityComparer.Instance)]));
 
     /// <summary>The loss for any other exception.</summary>
     public static Loss Unreadable(Exception failure)

@@ -16,7 +16,7 @@ internal sealed class SessionSwitch : ISessionSource
     private readonly HeldSession _standIn;
 
     /// <summary>The placeholders for those services of the application that were asked for. Guarded by <c>_gate</c>.</summary>
-    private readonly Dictionary<string, Capability> _extras = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Capability> _extras = [with(StringComparer.Ordinal)];
 
     private volatile State _state;
 

@@ -18,7 +18,7 @@ internal sealed class ItemSchema
     private const int PartsMax = 5000;
     private static readonly TimeSpan s_matchingMax = TimeSpan.FromSeconds(1);
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, Regex> _patterns = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Regex> _patterns = [with(StringComparer.Ordinal)];
     private readonly EvaluationOptions _options = new() { OutputFormat = OutputFormat.List };
     private readonly JsonSchema _schema;
     private int _parts;

@@ -36,7 +36,7 @@ public static class QueryParser
 
     private sealed class Clauses(QueryScanner scanner)
     {
-        private readonly HashSet<string> _seen = new(StringComparer.Ordinal);
+        private readonly HashSet<string> _seen = [with(StringComparer.Ordinal)];
         private readonly List<Condition> _conditions = [];
         private Condition? _from;
         private Condition? _to;

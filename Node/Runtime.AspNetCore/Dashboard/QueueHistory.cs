@@ -58,7 +58,7 @@ internal sealed class QueueHistory
         lock (_gate)
         {
             var before = _queues;
-            _queues = new(StringComparer.Ordinal);
+            _queues = [with(StringComparer.Ordinal)];
             foreach (var queue in queues.Take(QueuesMax))
             {
                 var samples = _queues[queue.Name] = before.GetValueOrDefault(queue.Name) ?? [.. _unborn];

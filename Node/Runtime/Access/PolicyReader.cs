@@ -24,7 +24,7 @@ internal sealed class PolicyReader
 
     private readonly string _source;
     private readonly IReadOnlyCollection<string> _services;
-    private readonly Dictionary<string, List<string>> _sections = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, List<string>> _sections = [with(StringComparer.Ordinal)];
     private readonly bool _isStored;
 
     private PolicyReader(string source, IReadOnlyCollection<string> services, bool isStored)

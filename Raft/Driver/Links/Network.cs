@@ -20,7 +20,7 @@ internal sealed class Network(
 {
     // Guards the collections. The array of links is replaced at each change, so that it can be read without the lock.
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, Link> _byAddress = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Link> _byAddress = [with(StringComparer.Ordinal)];
     private readonly List<Connection> _incoming = [];
     private readonly List<Task> _running = [];
     private volatile Link[] _links = [];

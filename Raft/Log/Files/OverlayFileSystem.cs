@@ -11,7 +11,7 @@ namespace Wetware.Raft.Log.Files;
 public sealed class OverlayFileSystem : IFileSystem, IDisposable
 {
     private readonly string _folder;
-    private readonly Dictionary<string, OverlayFile> _files = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, OverlayFile> _files = [with(StringComparer.Ordinal)];
 
     /// <summary>Opens a folder, which must exist.</summary>
     public OverlayFileSystem(string folder)

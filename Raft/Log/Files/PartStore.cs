@@ -14,9 +14,9 @@ public sealed class PartStore
     private readonly Lock _gate = new();
 
     private readonly Dictionary<ulong, int> _users = [];
-    private readonly Dictionary<string, List<PartReference>> _snapshots = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, List<PartReference>> _snapshots = [with(StringComparer.Ordinal)];
     private readonly Dictionary<ulong, PartReference> _known = [];
-    private readonly Dictionary<string, DamagedFile> _damaged = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, DamagedFile> _damaged = [with(StringComparer.Ordinal)];
     private readonly Queue<ulong> _unused = new();
     private HashSet<ulong> _unverified = [];
     private ulong _last;

@@ -17,7 +17,7 @@ internal sealed class ReceivedParts(IFileSystem files, PartStore store)
     private const int ChecksumAt = RowBytes - sizeof(uint);
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, long> _usedAt = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, long> _usedAt = [with(StringComparer.Ordinal)];
     private long _looks;
 
     /// <summary>Reads a list when the log is opened. The files of some parts may be missing.</summary>

@@ -13,7 +13,7 @@ internal sealed class BatchBuffer(int sectorBytes)
 {
     private const int FirstSectors = 16;
 
-    private readonly List<Batch> _batches = new(4);
+    private readonly List<Batch> _batches = [with(4)];
     private AlignedBytes _bytes = new(FirstSectors * sectorBytes);
 
     // Invariant: _start <= _end <= _bytes.Length. The records of the open batch are in [_start, _end).

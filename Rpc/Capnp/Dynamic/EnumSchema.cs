@@ -3,7 +3,7 @@ namespace Wetware.Capnp.Dynamic;
 /// <summary>An enum.</summary>
 public sealed class EnumSchema : NodeSchema
 {
-    private readonly Dictionary<string, ushort> _byName = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, ushort> _byName = [with(StringComparer.Ordinal)];
 
     internal EnumSchema(SchemaRegistry registry, Schema.Node.Reader node)
         : base(registry, node)

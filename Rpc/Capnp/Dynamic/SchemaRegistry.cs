@@ -8,7 +8,7 @@ namespace Wetware.Capnp.Dynamic;
 public sealed class SchemaRegistry
 {
     private readonly Dictionary<ulong, NodeSchema> _byId = [];
-    private readonly Dictionary<string, NodeSchema> _byName = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, NodeSchema> _byName = [with(StringComparer.Ordinal)];
 
     private SchemaRegistry() { }
 

@@ -3,7 +3,7 @@ namespace Wetware.Capnp.Dynamic;
 /// <summary>A struct or group.</summary>
 public sealed class StructSchema : NodeSchema
 {
-    private readonly Dictionary<string, FieldSchema> _byName = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, FieldSchema> _byName = [with(StringComparer.Ordinal)];
     private readonly Dictionary<ushort, FieldSchema> _byTag = [];
 
     internal StructSchema(SchemaRegistry registry, Schema.Node.Reader node)

@@ -5,8 +5,9 @@ namespace Wetware.Compiler.Naming;
 /// <summary>Converts names of schemas and files to C# identifiers.</summary>
 internal static class Identifiers
 {
-    private static readonly HashSet<string> Keywords = new(StringComparer.Ordinal)
-    {
+    private static readonly HashSet<string> Keywords =
+    [
+        with(StringComparer.Ordinal),
         "abstract",
         "as",
         "base",
@@ -99,7 +100,7 @@ internal static class Identifiers
         "var",
         "where",
         "yield",
-    };
+    ];
 
     /// <summary>
     /// Converts a name to PascalCase, for a type or member. Any character that is not a letter or digit is dropped, and starts a new word.

@@ -30,7 +30,7 @@ internal struct Pipelined
 
     /// <summary>Keeps the capability at a path until <see cref="TakeAll"/>.</summary>
     public void Add(PipelinePath path, ClientHook hook, Capability capability) =>
-        (_entries ??= new List<Entry>(1)).Add(new Entry(path, hook as PromiseHook, capability));
+        (_entries ??= [with(1)]).Add(new Entry(path, hook as PromiseHook, capability));
 
     /// <summary>Returns a copy of the entries.</summary>
     public readonly Entry[] ToArray() => _entries is null ? [] : [.. _entries];
@@ -45,7 +45,7 @@ internal struct Pipelined
             return;
         }
 
-        taken ??= new List<Capability>(_entries.Count);
+        taken ??= [with(_entries.Count)];
         foreach (var entry in _entries)
         {
             taken.Add(entry.Capability);

@@ -9,7 +9,7 @@ namespace Wetware.Rpc.Link;
 /// <summary>Connects a transport to the protocol: it receives frames and provides messages to send.</summary>
 internal sealed class FrameSink(LinkCore core) : ITransportSink
 {
-    private readonly List<Effect> _effects = new(16);
+    private readonly List<Effect> _effects = [with(16)];
 
     public Guard Guard => core.Guard;
 

@@ -13,7 +13,7 @@ internal sealed class PipeTransport(IDuplexPipe pipe, string peer, bool isStream
 {
     private Task _pumping = Task.CompletedTask;
     private Task _closingOutput = Task.CompletedTask;
-    private List<FramedMessage> _batch = new(64);
+    private List<FramedMessage> _batch = [with(64)];
     private ITransportSink? _sink;
     private int _sending;
     private int _closing;

@@ -9,7 +9,7 @@ namespace Wetware.Rpc.Transport;
 internal sealed class SendBatch
 {
     private byte[] _copied = [];
-    private readonly List<ArraySegment<byte>> _buffers = new(Limits.SendBuffersMax);
+    private readonly List<ArraySegment<byte>> _buffers = [with(Limits.SendBuffersMax)];
     private List<FramedMessage> _messages = [];
     private int _next;
     private int _covered;

@@ -16,7 +16,7 @@ internal static class EffectLists
     private static Stack<List<Effect>>? t_spare;
 
     /// <summary>An empty list.</summary>
-    public static List<Effect> Rent() => t_spare is { } spare && spare.TryPop(out var list) ? list : new List<Effect>(8);
+    public static List<Effect> Rent() => t_spare is { } spare && spare.TryPop(out var list) ? list : [with(8)];
 
     /// <summary>Returns a list to the pool.</summary>
     public static void Return(List<Effect> effects)

@@ -6,7 +6,7 @@ namespace Wetware.Rpc.Vat;
 /// <summary>The queue of outgoing messages, and the memory that it takes.</summary>
 internal sealed class SendQueue
 {
-    private List<FramedMessage> _filling = new(64);
+    private List<FramedMessage> _filling = [with(64)];
     private int _count;
     private bool _isDue;
     private long _bytes;

@@ -42,7 +42,7 @@ internal sealed class Tables(IVatLink link)
     public SlotTable<Export> Exports { get; } = new();
 
     /// <summary>The ids of the exports by their hook (the target of a capability reference).</summary>
-    public Dictionary<ClientHook, uint> ExportIds { get; } = new(ReferenceEqualityComparer.Instance);
+    public Dictionary<ClientHook, uint> ExportIds { get; } = [with(ReferenceEqualityComparer.Instance)];
 
     /// <summary>Capabilities that the peer sent.</summary>
     public PeerTable<ImportHook> Imports { get; } = new();

@@ -13,7 +13,7 @@ internal sealed class ThreadView(int slot)
     private readonly object?[] _holders = new object?[HoldersMax];
 
     /// <summary>For each object that the current call has used, the time at which it first had a reference to it.</summary>
-    private readonly Dictionary<object, int> _reached = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<object, int> _reached = [with(ReferenceEqualityComparer.Instance)];
     private readonly Dictionary<Location, int> _reads = [];
     private VectorClock _clock;
     private int _latestHolder;

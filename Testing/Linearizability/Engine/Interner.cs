@@ -6,14 +6,17 @@ namespace Wetware.Linearizability.Engine;
 internal sealed class Interner<T>(IEqualityComparer<T>? comparer)
 {
     private readonly List<T> _values = [];
-    private readonly Dictionary<ValueTuple<T>, int> _ids = new(
-        comparer is null
-            ? null
-            : EqualityComparer<ValueTuple<T>>.Create(
-                (left, right) => comparer.Equals(left.Item1, right.Item1),
-                value => value.Item1 is null ? 0 : comparer.GetHashCode(value.Item1)
-            )
-    );
+    private readonly Dictionary<ValueTuple<T>, int> _ids =
+    [
+        with(
+            comparer is null
+                ? null
+                : EqualityComparer<ValueTuple<T>>.Create(
+                    (left, right) => comparer.Equals(left.Item1, right.Item1),
+                    value => value.Item1 is null ? 0 : comparer.GetHashCode(value.Item1)
+                )
+        ),
+    ];
 
     public int Count => _values.Count;
 

@@ -20,7 +20,7 @@ internal sealed class TraceWriter<TInput, TOutput>(Sandbox sandbox, Step[] steps
     /// <summary>The most memory accesses that one row lists.</summary>
     private const int ActionsMax = 6;
 
-    private readonly Dictionary<object, int> _objects = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<object, int> _objects = [with(ReferenceEqualityComparer.Instance)];
     private readonly Dictionary<string, string[]> _sources = [];
 
     public Interleaving Write()

@@ -12,7 +12,7 @@ internal sealed class EventPairing
     private readonly Structure _values = new();
     private readonly Dictionary<object, int> _inProgress = [];
     private readonly Dictionary<object, int> _clients = [];
-    private readonly HashSet<string> _functions = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _functions = [with(StringComparer.Ordinal)];
     private readonly HashSet<int> _numbers = [];
     private readonly List<(int Line, decimal? Time, long? Index)> _stamps = [];
     private readonly List<int> _drains = [];

@@ -21,7 +21,7 @@ internal sealed class ProgramSource<TState, TInput, TOutput>(
     /// <summary>The number of initial programs that are kept small, so that a simple bug needs little shrinking.</summary>
     private const int SmallPrograms = 40;
 
-    private readonly Dictionary<ValueTuple<object?>, TState> _states = new(new ValueComparer<ValueTuple<object?>>());
+    private readonly Dictionary<ValueTuple<object?>, TState> _states = [with(new ValueComparer<ValueTuple<object?>>())];
     private readonly Fingerprints _prints = new();
 
     /// <param name="random">The source of all random choices.</param>

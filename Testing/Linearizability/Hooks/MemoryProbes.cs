@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Wetware.Linearizability.Races;
@@ -11,8 +12,10 @@ namespace Wetware.Linearizability.Hooks;
 /// </summary>
 internal static class MemoryProbes
 {
+    [SuppressMessage("Maintainability", "CA1517", Justification = "Rewritten code calls it for the conversion.")]
     public static ReadOnlySpan<T> WidenSpan<T>(Span<T> span) => span;
 
+    [SuppressMessage("Maintainability", "CA1517", Justification = "Rewritten code calls it for the conversion.")]
     public static ReadOnlyMemory<T> WidenMemory<T>(Memory<T> memory) => memory;
 
     public static int LengthOfSpan<T>(ReadOnlySpan<T> span) => span.Length;

@@ -15,7 +15,7 @@ namespace Wetware.Linearizability.Monitors;
 internal sealed class QueueMonitor<T>(bool isOrdered) : IMonitor<QueueCall<T>, object?>
     where T : notnull
 {
-    private readonly Dictionary<object, int> _ids = new(new Structure());
+    private readonly Dictionary<object, int> _ids = [with(new Structure())];
 
     // Values that are an int or a long have a table of their own, so that they are not boxed.
     private readonly Dictionary<long, int> _numberIds = [];

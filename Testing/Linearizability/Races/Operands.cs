@@ -20,7 +20,7 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
     private readonly Dictionary<Type, Dictionary<string, Effect>> _effects = [];
 
     /// <summary>The visited parts of the current operand. Parts can form cycles, as a table and its rows do.</summary>
-    private readonly HashSet<object> _reached = new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<object> _reached = [with(ReferenceEqualityComparer.Instance)];
 
     /// <summary>The parts that wait for <see cref="VisitUncertain"/>.</summary>
     private readonly Queue<object?> _uncertain = [];
@@ -200,7 +200,7 @@ internal sealed class Operands(Predicate<Assembly> isRewritten)
     private Effect EffectOf(Type type, string member)
     {
         // Member names are interned string literals, so they can be compared by reference.
-        var members = _effects.GetValueOrDefault(type) ?? (_effects[type] = new(ReferenceEqualityComparer.Instance));
+        var members = _effects.GetValueOrDefault(type) ?? (_effects[type] = [with(ReferenceEqualityComparer.Instance)]);
         return members.GetValueOrDefault(member) ?? (members[member] = Describe(type, member));
     }
 

@@ -34,8 +34,8 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds acc
 
     private readonly Operands _operands = new(isRewritten);
     private readonly Dictionary<(SiteId, SiteId), (int Count, int Run)> _suspicions = [];
-    private readonly Dictionary<object, History> _histories = new(ReferenceEqualityComparer.Instance);
-    private readonly Dictionary<object, VectorClock> _released = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<object, History> _histories = [with(ReferenceEqualityComparer.Instance)];
+    private readonly Dictionary<object, VectorClock> _released = [with(ReferenceEqualityComparer.Instance)];
 
     /// <summary>
     /// The names of the files and native libraries that this run has used. The string in this set serves as the target object of their

@@ -12,13 +12,13 @@ internal sealed class FailedAssertions
 {
     private readonly List<Exception> _failed = [];
     private readonly List<Exception> _ofThrows = [];
-    private readonly HashSet<Exception> _expected = new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<Exception> _expected = [with(ReferenceEqualityComparer.Instance)];
 
     /// <summary>The failures that were probably polled, but by a loop that cannot be seen: in a retry library, or around a helper.</summary>
-    private readonly HashSet<Exception> _retried = new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<Exception> _retried = [with(ReferenceEqualityComparer.Instance)];
 
     /// <summary>For each failed attempt that no success has followed yet, the second argument of <see cref="OnAttemptFailed"/>.</summary>
-    private readonly Dictionary<Exception, object?> _attempts = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<Exception, object?> _attempts = [with(ReferenceEqualityComparer.Instance)];
 
     /// <param name="isStrict">Whether to include the failures that were only probably polled.</param>
     public Exception? FindUnexpected(bool isStrict) =>

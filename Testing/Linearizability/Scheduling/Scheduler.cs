@@ -142,7 +142,7 @@ internal sealed class Scheduler : IDisposable
     public List<Step> Trace { get; } = [];
 
     /// <summary>Per-run state that the hooks attach to objects, such as the timer of a cancellation source.</summary>
-    public Dictionary<object, object> Attached { get; } = new(ReferenceEqualityComparer.Instance);
+    public Dictionary<object, object> Attached { get; } = [with(ReferenceEqualityComparer.Instance)];
 
     /// <summary>The steps of all runs.</summary>
     public long Steps { get; private set; }

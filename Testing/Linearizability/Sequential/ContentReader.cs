@@ -95,7 +95,7 @@ internal sealed class ContentReader(ObjectParts parts)
     private sealed class Reading(ContentReader reader)
     {
         /// <summary>The objects that contain the current one.</summary>
-        private readonly HashSet<object> _enclosing = new(ReferenceEqualityComparer.Instance);
+        private readonly HashSet<object> _enclosing = [with(ReferenceEqualityComparer.Instance)];
         private int _objects;
         private int _privateObjects;
 

@@ -7,8 +7,8 @@ internal sealed class OperationTally(string name)
     private const int LeftOutMax = 8;
 
     private readonly HashSet<ulong> _results = [];
-    private readonly SortedSet<string> _leftOut = new(StringComparer.Ordinal);
-    private readonly SortedSet<string> _thrown = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _leftOut = [with(StringComparer.Ordinal)];
+    private readonly SortedSet<string> _thrown = [with(StringComparer.Ordinal)];
     private long _calls;
 
     public string Name => name;

@@ -208,7 +208,7 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
     {
         public SharedIds.Origin[] Ids { get; init; } = [];
 
-        public Dictionary<Invocation, Node> Next { get; } = new(ReferenceEqualityComparer.Instance);
+        public Dictionary<Invocation, Node> Next { get; } = [with(ReferenceEqualityComparer.Instance)];
     }
 
     /// <summary>A depth-first search of the orders that keep each call after those that had returned before it began (Wing and Gong, 1993).</summary>

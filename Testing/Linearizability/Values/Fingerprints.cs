@@ -11,7 +11,7 @@ namespace Wetware.Linearizability.Values;
 internal sealed class Fingerprints
 {
     private readonly Dictionary<Type, (Shape Shape, bool IsOpaque)> _types = [];
-    private readonly HashSet<object> _seen = new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<object> _seen = [with(ReferenceEqualityComparer.Instance)];
     private readonly Queue<object?> _pending = new();
 
     /// <summary>

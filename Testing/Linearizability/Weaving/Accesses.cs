@@ -149,8 +149,8 @@ internal static class Accesses
                 ("System.Collections.Immutable", "ImmutableInterlocked")
                 or
                 ("System.Runtime.CompilerServices", "ConditionalWeakTable`2")
-        // From .NET 11 on, this dictionary is in the core library, which is not rewritten.
-        || (Environment.Version.Major > 10 && callee.DeclaringType is { Name: "ConcurrentDictionary`2" })
+        // This dictionary is in the core library, which is not rewritten.
+        || callee.DeclaringType is { Name: "ConcurrentDictionary`2" }
             ? callee.Parameters.Where(static one => one.ParameterType.Name is "Func`1" or "Func`2" or "Func`3")
             : [];
 

@@ -14,7 +14,7 @@ namespace Wetware.Linearizability.Weaving;
 /// </summary>
 internal sealed class ObjectCopier(TypeMap types, Twins twins)
 {
-    private readonly Dictionary<object, object> _copies = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<object, object> _copies = [with(ReferenceEqualityComparer.Instance)];
 
     /// <exception cref="NotSupportedException">
     /// The value cannot be copied, as when it refers to code that was generated at run time.

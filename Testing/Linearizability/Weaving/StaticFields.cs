@@ -37,7 +37,7 @@ internal sealed class StaticFields(Predicate<Assembly> isUsers, Predicate<Assemb
     /// The names of the types and assemblies whose static fields have kept their values between at least two runs, or cannot be fully
     /// restored.
     /// </summary>
-    public SortedSet<string> Kept { get; } = new(StringComparer.Ordinal);
+    public SortedSet<string> Kept { get; } = [with(StringComparer.Ordinal)];
 
     /// <summary>The user's types whose static fields hold a thread-safe object that keeps its state.</summary>
     public IEnumerable<string> KeptInPart =>

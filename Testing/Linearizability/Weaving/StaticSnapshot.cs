@@ -23,7 +23,7 @@ internal sealed class StaticSnapshot
     private readonly List<(Array Array, Array Items)> _arrays = [];
     private readonly List<object> _unsetSignals = [];
     private readonly List<object> _ofLibraries = [];
-    private readonly HashSet<object> _seen = new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<object> _seen = [with(ReferenceEqualityComparer.Instance)];
     private readonly Queue<object> _unvisited = new();
 
     public StaticSnapshot(Type type, Predicate<Assembly> isRewritten, int objectsMax = ObjectsMax)

@@ -7,7 +7,7 @@ namespace Wetware.Linearizability.Weaving;
 /// <param name="outer">Longer-lived pairs, which are searched too.</param>
 internal sealed class Twins(Twins? outer = null)
 {
-    private readonly Dictionary<object, object> _others = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<object, object> _others = [with(ReferenceEqualityComparer.Instance)];
 
     public object? Of(object one) => _others.GetValueOrDefault(one) ?? outer?.Of(one);
 

@@ -11,8 +11,8 @@ internal sealed class SimulatedDisk : IFileSystem
 {
     private readonly int _sectorBytes;
     private readonly List<(string? From, string To, SimulatedInode? Inode)> _unsyncedNames = [];
-    private readonly SortedDictionary<string, SimulatedInode> _durableNames = new(StringComparer.Ordinal);
-    private SortedDictionary<string, SimulatedInode> _names = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, SimulatedInode> _durableNames = [with(StringComparer.Ordinal)];
+    private SortedDictionary<string, SimulatedInode> _names = [with(StringComparer.Ordinal)];
     private Prng _prng;
     private int _life;
     private int _locks;

@@ -22,7 +22,7 @@ internal sealed class RecoveryOracle : RuleOracle
     private const double ChanceMin = 0.001;
 
     private readonly Simulation _world;
-    private readonly Dictionary<string, int> _moments = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> _moments = [with(StringComparer.Ordinal)];
     private readonly (SimulatedDisk? Disk, int Life)[] _copies;
     private Prng _random;
 

@@ -11,7 +11,7 @@ internal sealed class ModuleEditor(ReadOnlyMemory<byte> original, int growthByte
     // A blank is a placeholder for a number. It has the longest LEB128 form of 32 bits, so that any value can be filled in later.
     private const int BlankBytes = 5;
 
-    private readonly List<byte> _bytes = new(original.Length + (original.Length / 8));
+    private readonly List<byte> _bytes = [with(original.Length + (original.Length / 8))];
 
     // The offset map: from offset Here in the output on, the bytes correspond to those from offset There in the original.
     private readonly List<(int Here, int There)> _pieces = [(0, 0)];

@@ -21,7 +21,7 @@ import html5lib
 from lxml import etree
 
 ROOT = Path(__file__).resolve().parents[3]
-WW = Path(os.environ.get("WETWARE_BIN", ROOT / "Cli/bin/Release/net10.0")) / "ww"
+WW = Path(os.environ.get("WETWARE_BIN", ROOT / "Cli/bin/Release/net11.0")) / "ww"
 CONFORMANCE = ROOT / os.environ.get("WW_CONFORMANCE", "../shared/conformance")
 MANUALS = {"python": Path("/usr/share/doc/python3-doc/html"), "sqlite": Path("/usr/share/doc/sqlite3")}
 # Larger pages of the manuals are indexes, whose values exceed the limit of an item.

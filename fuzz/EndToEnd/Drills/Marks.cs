@@ -6,7 +6,7 @@ namespace Wetware.Fuzz.EndToEnd.Drills;
 /// </summary>
 internal sealed class Marks
 {
-    private readonly HashSet<string> _reached = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _reached = [with(StringComparer.Ordinal)];
 
     public void Add(string? mark) => _reached.Add(mark ?? "");
 

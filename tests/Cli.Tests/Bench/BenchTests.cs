@@ -28,7 +28,7 @@ public sealed class BenchTests : IDisposable
         var report = _folder.File("report.html");
         var ended = await Ww.RunAsync([.. bench, "--rate", "20", "--rate", "10", "--duration", "1s", "--json", "--report", report]);
 
-        var first = JsonDocument.Parse(ended.Succeeded().OutputLines[0]).RootElement;
+        var first = JsonElement.Parse(ended.Succeeded().OutputLines[0]);
         Assert.Equal((load, 4096, 10), (first.GetProperty("load").GetString(), Number("bytes"), Number("offeredRate")));
         Assert.InRange(Number("operations"), 1, 10);
         Assert.Contains("<p class=verdict>", await File.ReadAllTextAsync(report, Stop), StringComparison.Ordinal);

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using System.Security.Cryptography;
 using Wetware.Cli.Tests.Disks;
 using Wetware.Cli.Tests.Programs;

@@ -28,7 +28,7 @@ public sealed class Entries : IAsyncLifetime
 
     internal WetwareNode Node { get; private set; } = null!;
 
-    internal Dictionary<string, Entry> All { get; } = new(StringComparer.Ordinal);
+    internal Dictionary<string, Entry> All { get; } = [with(StringComparer.Ordinal)];
 
     internal ProgramEntry Embedded => (ProgramEntry)All["embedded"];
 

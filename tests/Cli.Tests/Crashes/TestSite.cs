@@ -18,7 +18,7 @@ namespace Wetware.Cli.Tests.Crashes;
 internal sealed class TestSite : IAsyncDisposable
 {
     private const int Orphans = 5;
-    private readonly Dictionary<string, string> _html = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _html = [with(StringComparer.Ordinal)];
     private readonly WebApplication _app;
     private readonly TaskCompletionSource _struck = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _served;

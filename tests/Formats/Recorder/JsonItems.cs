@@ -97,7 +97,7 @@ internal static class JsonItems
     {
         private decimal _sum;
 
-        public Dictionary<string, Entry<TStatus>> ByPayer { get; } = new(StringComparer.OrdinalIgnoreCase);
+        public Dictionary<string, Entry<TStatus>> ByPayer { get; } = [with(StringComparer.OrdinalIgnoreCase)];
 
         public Stack<Entry<TStatus>> History { get; } = [];
 

@@ -54,12 +54,7 @@ internal sealed record Shop(int Version = 1)
     public RemoteMachine<Sale, long, long> At(WetwareSession session) => session.Machines.Get(Contract);
 
     private JsonPayloadSerializer<T> Json<T>() =>
-        new(
-            (JsonTypeInfo<T>)
-                new JsonSerializerOptions { TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { Modify } } }.GetTypeInfo(
-                    typeof(T)
-                )
-        );
+        new(new JsonSerializerOptions { TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { Modify } } }.GetTypeInfo<T>());
 
     private void Modify(JsonTypeInfo type)
     {

@@ -365,7 +365,7 @@ public sealed class StallTests : IAsyncDisposable
                     State.Index = null;
                     break;
                 case "comparer":
-                    State.Index = new(new SameLength());
+                    State.Index = [with(new SameLength())];
                     break;
             }
 

@@ -12,7 +12,7 @@ public sealed class EmbedTests
     {
         var start = ChildProcess.Describe(
             "dotnet",
-            [Path.Combine(Conformance.Root, "samples", "Embed", "bin", "Release", "net10.0", "embed.dll")]
+            [Path.Combine(Conformance.Root, "samples", "Embed", "bin", "Release", "net11.0", "embed.dll")]
         );
         using var process = ChildProcess.Start(start);
         var errors = process.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken);

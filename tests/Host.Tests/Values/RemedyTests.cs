@@ -190,7 +190,7 @@ public sealed class RemedyTests
     [Fact]
     public void A_property_in_the_place_of_a_parameter_for_a_descending_set()
     {
-        var complaint = Complaint(new Bids(new(Comparer<int>.Create(static (a, b) => b.CompareTo(a))) { 1, 2 }));
+        var complaint = Complaint(new Bids([with(Comparer<int>.Create(static (a, b) => b.CompareTo(a))), 1, 2]));
         Assert.StartsWith("Bids.Prices would come back in another order", complaint, StringComparison.Ordinal);
         Assert.EndsWith("the initial value of a property that is no constructor's parameter", complaint, StringComparison.Ordinal);
         Assert.Equal([2, 1], Whole(new DescendingBids { Prices = { 1, 2 } }).Prices);
@@ -245,7 +245,7 @@ public sealed class RemedyTests
         var descending = Comparer<int>.Create(static (a, b) => b.CompareTo(a));
         Assert.Contains(
             "give the comparer to the initial value",
-            Complaint(new Box<SortedSet<int>> { Value = new(descending) }),
+            Complaint(new Box<SortedSet<int>> { Value = [with(descending)] }),
             StringComparison.Ordinal
         );
         Assert.Equal(2, Whole(new Ranked { Best = { new(1, ""), new(2, "") } }).Best.First().N);
@@ -443,7 +443,7 @@ public sealed class RemedyTests
 
     private sealed record DescendingBids
     {
-        public SortedSet<int> Prices { get; init; } = new(Comparer<int>.Create(static (a, b) => b.CompareTo(a)));
+        public SortedSet<int> Prices { get; init; } = [with(Comparer<int>.Create(static (a, b) => b.CompareTo(a)))];
     }
 
     private sealed class Folder : IJsonOnDeserialized

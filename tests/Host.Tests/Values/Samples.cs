@@ -113,7 +113,7 @@ public sealed class KeptView
 
 public sealed class OverSet
 {
-    private readonly HashSet<string> _tags = new(StringComparer.OrdinalIgnoreCase);
+    private readonly HashSet<string> _tags = [with(StringComparer.OrdinalIgnoreCase)];
 
     public IReadOnlyCollection<string> Tags => _tags;
 
@@ -309,14 +309,14 @@ public sealed record ReadOnly(IReadOnlySet<int> Set, ReadOnlyDictionary<int, int
 
 public sealed class Credit
 {
-    public Dictionary<string, int> ByName { get; set; } = new(StringComparer.OrdinalIgnoreCase);
+    public Dictionary<string, int> ByName { get; set; } = [with(StringComparer.OrdinalIgnoreCase)];
 }
 
 public sealed record Headers(IReadOnlyDictionary<string, int> All);
 
 public sealed class Ranked
 {
-    public SortedSet<Plain> Best { get; } = new(Comparer<Plain>.Create(static (a, b) => b.N.CompareTo(a.N)));
+    public SortedSet<Plain> Best { get; } = [with(Comparer<Plain>.Create(static (a, b) => b.N.CompareTo(a.N)))];
 }
 
 public sealed record Counts(List<int> Lines)

@@ -113,7 +113,14 @@ public sealed class ShapeTableTests
             static v => v.All["a"]
         ),
         new Row<Box<List<HashSet<string>>>>(
-            static (_, s) => new() { Value = [new(StringComparer.OrdinalIgnoreCase) { "A", s }] },
+            static (_, s) =>
+                new()
+                {
+                    Value =
+                    [
+                        [with(StringComparer.OrdinalIgnoreCase), "A", s],
+                    ],
+                },
             static v => v.Value![0].Contains("a")
         ),
         new Row<Ranked>(static (n, s) => new() { Best = { new(n, s), new(n + 1, s) } }, static v => v.Best),

@@ -11,7 +11,7 @@ public sealed class StateCopyTests
     [Fact]
     public void A_copy_may_share_what_cannot_change()
     {
-        Accepts(new Dictionary<string, Line> { ["a"] = new("tea", 1) }, static all => new(all));
+        Accepts(new Dictionary<string, Line> { ["a"] = new("tea", 1) }, static all => [with(all)]);
         Accepts(new List<Counter> { new() { Count = 2 } }, static all => all.ConvertAll(static one => new Counter { Count = one.Count }));
         Accepts(ImmutableDictionary<int, Line>.Empty.Add(1, new("tea", 1)), static all => all);
         Accepts<IReadOnlyList<Line>>([new("tea", 1)], static all => all);
@@ -29,7 +29,7 @@ public sealed class StateCopyTests
     {
         Refuses(new List<int> { 1 }, static all => all, "Value can change");
         Refuses(new byte[] { 1 }, static bytes => bytes, "Value can change");
-        Refuses(new Dictionary<string, Counter> { ["a"] = new() }, static all => new(all), "Value[] can change");
+        Refuses(new Dictionary<string, Counter> { ["a"] = new() }, static all => [with(all)], "Value[] can change");
         Refuses(ImmutableList.Create(new Counter()), static all => all, "Value[] can change");
         Refuses(new List<Shelf> { new([1]) }, static all => [.. all], "Value[].Sizes can change");
         Refuses<IEnumerable<int>>([1], static all => all.Select(static one => one), "Value");
@@ -43,7 +43,7 @@ public sealed class StateCopyTests
         Refuses(new List<int> { 1, 2 }, static all => [all[0]], "another number of items");
         Refuses(new Stack<int>([1, 2]), static all => new(all), "Value[] has another value");
         Refuses(new Dictionary<string, int> { ["a"] = 1 }, static _ => new() { ["b"] = 1 }, "Value[] has another value");
-        Refuses(new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase), static all => new(all), "another comparer");
+        Refuses(new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase), static all => [with(all)], "another comparer");
         var twice = new Counter();
         Refuses(new List<Counter> { twice, twice }, static _ => [new(), new()], "the same object as another member");
     }

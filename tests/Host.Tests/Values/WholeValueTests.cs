@@ -144,13 +144,7 @@ public sealed class WholeValueTests
     [InlineData(99, 1, null, "Codes would come back with a comparer that has other values")]
     public void A_comparer_is_judged_by_its_fields(int length, int skipped, string? refusal, string? warning)
     {
-        var replica = Holding(
-            new Coupons
-            {
-                Codes = new(new Prefix(length) { Skipped = skipped }) { "abc1", "abc1" },
-            },
-            ClusterLevel.Tenth
-        );
+        var replica = Holding(new Coupons { Codes = [with(new Prefix(length) { Skipped = skipped }), "abc1", "abc1"] }, ClusterLevel.Tenth);
         var isHashEqual = replica.Codec.HashFields(int.MaxValue) == replica.Reload().Codec.HashFields(int.MaxValue);
         Assert.Equal(refusal is null && warning is null, isHashEqual);
         Assert.Equal(refusal is null, replica.Loss is null);
@@ -175,7 +169,7 @@ public sealed class WholeValueTests
     [Fact]
     public void A_comparer_does_not_make_a_setter_run_twice()
     {
-        var replica = Storing(new Versioned { Tags = new(StringComparer.OrdinalIgnoreCase) { "new" } });
+        var replica = Storing(new Versioned { Tags = [with(StringComparer.OrdinalIgnoreCase), "new"] });
         Assert.Null(replica.Loss);
         var loaded = ReloadAs<Versioned>(replica);
         Assert.Equal(1, loaded.Version);
@@ -199,7 +193,7 @@ public sealed class WholeValueTests
     [Fact]
     public void A_shared_collection_stays_one_although_it_needs_a_comparer()
     {
-        HashSet<string> tags = new(StringComparer.OrdinalIgnoreCase) { "new" };
+        HashSet<string> tags = [with(StringComparer.OrdinalIgnoreCase), "new"];
         Tagged[] both =
         [
             new() { Named = tags, Initial = tags },
@@ -608,7 +602,7 @@ public sealed class WholeValueTests
 
     private sealed class Coupons
     {
-        public HashSet<string> Codes { get; set; } = new(new Prefix(99));
+        public HashSet<string> Codes { get; set; } = [with(new Prefix(99))];
     }
 
     private sealed class Prefix(int length) : IEqualityComparer<string>
@@ -644,7 +638,7 @@ public sealed class WholeValueTests
     {
         public HashSet<string>? Named { get; set; }
 
-        public HashSet<string> Initial { get; set; } = new(StringComparer.OrdinalIgnoreCase);
+        public HashSet<string> Initial { get; set; } = [with(StringComparer.OrdinalIgnoreCase)];
 
         public List<HashSet<string>> Within { get; set; } = [];
     }

@@ -33,7 +33,7 @@ internal static class Catalog
             ["Thread"] = () => OfThread(new()),
             ["Task"] = () => OfTask(new(), new()),
             ["work queue"] = () => OfWorkQueue(new(false)),
-            ["BlockingCollection"] = () => OfBlockingCollection(new(1), new()),
+            ["BlockingCollection"] = () => OfBlockingCollection([with(1)], new()),
             ["Channel"] = () => OfChannel(Channel.CreateBounded<int>(1), new()),
             ["Timer"] = () => OfTimer(new(0), new()),
             ["Timers.Timer"] = () => OfComponentTimer(new(Short) { AutoReset = false }, new(0)),

@@ -5,7 +5,6 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Collections.ObjectModel;
 using System.Globalization;
-using System.Net.Http.Json;
 using System.Resources;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;

@@ -1,4 +1,3 @@
-using System.Threading.Channels;
 using Microsoft.Extensions.Caching.Memory;
 using Polly;
 using Polly.CircuitBreaker;
@@ -23,16 +22,6 @@ public static class RealBugs
         cache.Set("a", 1, options);
         await InParallelAsync(() => cache.Set("a", 2, options), () => cache.Remove("a"));
         Check(cache.GetCurrentStatistics()!.CurrentEstimatedSize == cache.Count, "the size has drifted");
-    }
-
-    public static async Task BoundedChannelLosesItem()
-    {
-        var channel = Channel.CreateBounded<int>(1);
-        using var stop = new CancellationTokenSource();
-        var read = Task.Run(() => channel.Reader.ReadAsync(stop.Token).AsTask());
-        await InParallelAsync(stop.Cancel, () => channel.Writer.TryWrite(1));
-        await Task.WhenAny(read);
-        Check(read.IsCompletedSuccessfully != channel.Reader.TryRead(out _), "the item is lost");
     }
 
     /// <summary>All serializers of a contract resolver share this table. It grows at its 32nd name.</summary>

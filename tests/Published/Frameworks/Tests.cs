@@ -16,10 +16,6 @@ public class Tests
     };
 
     [Test]
-    public void The_runtime_is_the_one_that_the_script_chose() =>
-        Check($"{Environment.Version.Major}" == Environment.GetEnvironmentVariable("EXPECTED_RUNTIME"), $".NET {Environment.Version}");
-
-    [Test]
     public void Explore_passes_a_correct_counter() => Explorer.ExploreScenario(() => CountAsync(isAtomic: true), s_few);
 
     [Test]

@@ -47,9 +47,7 @@ public static class Uses
     }
 
     public static Task CsvHelper() =>
-        AgreeAsync(() =>
-            new CsvHelper.CsvReader(new StringReader("Id\n1\n"), CultureInfo.InvariantCulture).GetRecords<Order>().Single().Id
-        );
+        AgreeAsync(() => global::CsvHelper.CsvReader.Create(new StringReader("Id\n1\n")).GetRecords<Order>().Single().Id);
 
     public static async Task Disruptor()
     {

@@ -66,7 +66,7 @@ public sealed class CounterSampleTests : IDisposable
 
     private async Task StartAllAsync()
     {
-        var program = Path.Combine(Testing.Conformance.Root, "samples", "Counter", "bin", "Release", "net10.0", "counter.dll");
+        var program = Path.Combine(Testing.Conformance.Root, "samples", "Counter", "bin", "Release", "net11.0", "counter.dll");
         for (var member = 0; member < 3; member++)
         {
             string[] arguments =

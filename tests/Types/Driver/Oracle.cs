@@ -11,7 +11,7 @@ internal sealed class Oracle(Dictionary<string, string> seen)
 {
     private const BindingFlags Own = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
-    private readonly HashSet<object> _open = new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<object> _open = [with(ReferenceEqualityComparer.Instance)];
 
     public void Add(string path, object? value)
     {

@@ -19,7 +19,7 @@ internal sealed class QueueLabels
     private const string Others = "_OTHER";
 
     private readonly ConcurrentDictionary<string, string> _remembered = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _labels = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _labels = [with(StringComparer.Ordinal)];
     private readonly Lock _gate = new();
 
     /// <summary>The label of a queue or partition; <paramref name="name"/> is null if it is unknown.</summary>

@@ -18,7 +18,7 @@ internal sealed class ConsumerGroup : IAsyncDisposable
     private readonly string _prefix;
     private readonly string _own;
     private readonly Lock _gate = new();
-    private readonly SortedSet<string> _members = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _members = [with(StringComparer.Ordinal)];
     private readonly CancellationTokenSource _stop = new();
     private readonly SemaphoreSlim _expired = new(0);
     private readonly Task _work;

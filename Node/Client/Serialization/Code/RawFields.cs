@@ -6,7 +6,7 @@ namespace Wetware.Client.Serialization.Code;
 /// <summary>Compares all fields of objects whose JSON is not ours to understand: those of .NET's classes, and those with converters.</summary>
 internal static class RawFields
 {
-    public static bool AreEqual(object? one, object? other) => AreEqual(one, other, new(ReferenceEqualityComparer.Instance));
+    public static bool AreEqual(object? one, object? other) => AreEqual(one, other, [with(ReferenceEqualityComparer.Instance)]);
 
     private static bool AreEqual(object? one, object? other, HashSet<object> seen)
     {

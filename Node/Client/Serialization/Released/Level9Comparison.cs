@@ -11,7 +11,7 @@ namespace Wetware.Client.Serialization.Released;
 /// </summary>
 internal sealed class Level9Comparison(Level9Messages all)
 {
-    private readonly HashSet<object> _seen = new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<object> _seen = [with(ReferenceEqualityComparer.Instance)];
 
     /// <summary>Returns the path of the first difference; null if there is none.</summary>
     public string? Compare(Shape declared, object? value, object? copy)

@@ -50,7 +50,7 @@ internal sealed class Level9Messages
     /// <inheritdoc cref="MessageJson.Read" path="/exception"/>
     public T? Read<T>(ReadOnlySpan<byte> json)
     {
-        var value = JsonSerializer.Deserialize(json, (JsonTypeInfo<T>)_options.GetTypeInfo(typeof(T)));
+        var value = JsonSerializer.Deserialize(json, _options.GetTypeInfo<T>());
         foreach (var rename in UnplacedData.Find(json, _shapes.Of(typeof(T))).Renames ?? [])
         {
             if (IsOwnForm(json, rename) && !HasDefault(rename))

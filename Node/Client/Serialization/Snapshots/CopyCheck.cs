@@ -22,7 +22,7 @@ internal sealed class CopyCheck
     private readonly Shape _root;
     private readonly Dictionary<Type, RawType> _types = [];
     private readonly Dictionary<Type, bool> _immutable = [];
-    private readonly Dictionary<object, object> _copies = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<object, object> _copies = [with(ReferenceEqualityComparer.Instance)];
 
     private CopyCheck(Shape root) => _root = root;
 

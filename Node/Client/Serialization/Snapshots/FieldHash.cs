@@ -20,7 +20,7 @@ internal sealed class FieldHash
     private readonly Dictionary<Type, RawType> _types = [];
 
     // Numbers the objects in the order in which they are met.
-    private readonly Dictionary<object, int> _seen = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<object, int> _seen = [with(ReferenceEqualityComparer.Instance)];
     private long _bytesLeft;
     private ulong _hash;
 

@@ -18,8 +18,8 @@ namespace Wetware.Client.Serialization.Snapshots;
 /// <param name="hasComputed">Whether the JSON has the computed properties too, as it does below cluster level 9.</param>
 internal sealed class SnapshotMigration(EnumNames enums, JsonSerializerOptions options, bool hasComputed) : Migration(enums)
 {
-    private readonly Dictionary<string, JsonElement> _definitions = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _defined = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, JsonElement> _definitions = [with(StringComparer.Ordinal)];
+    private readonly HashSet<string> _defined = [with(StringComparer.Ordinal)];
     private readonly Dictionary<(Shape, string), string> _unplaced = [];
 
     /// <summary>The paths of the values that are dropped, with one for each member.</summary>

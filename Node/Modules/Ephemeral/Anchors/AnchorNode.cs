@@ -23,7 +23,7 @@ internal sealed class AnchorNode(string name, AnchorNode? parent, PeerId account
     /// <summary>The memory of the name and the path, in bytes.</summary>
     public long NameBytes => (Name.Length + Path.Length) * sizeof(char);
 
-    public SortedDictionary<string, AnchorNode> Children { get; } = new(StringComparer.Ordinal);
+    public SortedDictionary<string, AnchorNode> Children { get; } = [with(StringComparer.Ordinal)];
 
     /// <summary>The number of references to the register.</summary>
     public int Holders { get; set; }

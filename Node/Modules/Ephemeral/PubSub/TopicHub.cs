@@ -16,7 +16,7 @@ namespace Wetware.Host.Services.PubSub;
 internal sealed class TopicHub(Func<string, ReadOnlyMemory<byte>, Task> publish, long bytesMax = long.MaxValue)
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, List<TopicQueue>> _queues = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, List<TopicQueue>> _queues = [with(StringComparer.Ordinal)];
     private readonly SemaphoreSlim _permits = new(Limits.PublicationsPendingMax);
     private readonly SharedQuota _count = new(
         ExceededLimit.Of(Limits.SubscriptionsMax).AtMost(bytesMax / 2 / Limits.SubscriptionBytes),

@@ -34,8 +34,7 @@ internal sealed class TopicQueue : IDisposable
     /// <summary>Waits for the next message. Also returns how many messages were dropped since the previous call returned.</summary>
     public async ValueTask<(ReadOnlyMemory<byte> Message, ulong Lost)> TakeAsync(CancellationToken cancellationToken)
     {
-        // A ReadAsync that is cancelled during a write can lose the item in .NET 10 (dotnet/runtime#132094). WaitToReadAsync takes no item,
-        // so it cannot lose one.
+        // WaitToReadAsync takes no item, so a cancellation cannot lose one.
         ReadOnlyMemory<byte> message;
         do
         {

@@ -13,7 +13,7 @@ internal sealed class ProviderTable<T>(int entriesMax)
     /// <summary>The expiry time of entries that never expire.</summary>
     public const long Never = long.MaxValue;
 
-    private readonly Dictionary<string, SortedDictionary<ulong, Entry>> _services = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, SortedDictionary<ulong, Entry>> _services = [with(StringComparer.Ordinal)];
     private readonly Dictionary<ulong, string> _names = [];
     private ulong _last;
 

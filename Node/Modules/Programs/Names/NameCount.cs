@@ -9,7 +9,7 @@ namespace Wetware.Host.Services.Names;
 internal sealed class NameCount
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, int> _counts = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> _counts = [with(StringComparer.Ordinal)];
     private readonly List<Put> _puts = [];
     private int _total;
 

@@ -19,7 +19,7 @@ internal sealed class ProgramQueuesServer : ProgramQueues.IServer
 {
     private readonly SemaphoreSlim _gate = new(1);
     private readonly CancellationTokenSource _ended = new();
-    private readonly Dictionary<string, MessageQueue> _known = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, MessageQueue> _known = [with(StringComparer.Ordinal)];
     private readonly ProgramLeases _leases = new();
     private readonly HeldSession _held;
     private readonly WetwareSession _session;

@@ -37,7 +37,7 @@ internal sealed class Planner
     private const long HighWatermarkBytes = 2 * LowWatermarkBytes;
 
     private readonly Dictionary<NodeId, Load> _nodes = [];
-    private readonly Dictionary<string, Zone> _zones = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Zone> _zones = [with(StringComparer.Ordinal)];
     private readonly IReadOnlyCollection<GroupPlace> _places;
 
     public Planner(IEnumerable<Site> sites, IReadOnlyCollection<GroupPlace> places)
@@ -455,7 +455,7 @@ internal sealed class Planner
 
     private sealed class Zone
     {
-        public SortedSet<Load> Open { get; } = new(Comparer<Load>.Create(static (one, other) => one.Rank.CompareTo(other.Rank)));
+        public SortedSet<Load> Open { get; } = [with(Comparer<Load>.Create(static (one, other) => one.Rank.CompareTo(other.Rank)))];
 
         /// <summary>The number of replicas on the zone's nodes that accept new replicas.</summary>
         public long Replicas { get; set; }

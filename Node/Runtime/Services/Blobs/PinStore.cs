@@ -67,7 +67,7 @@ internal sealed class PinStore(ReservedKeys keys, ReservedKeys version, long nod
     public async Task<(Pin? Pin, bool Stays)> CheckRemoveAsync(Cid root, SessionRights rights)
     {
         var pin = await FindAsync(root).ConfigureAwait(false);
-        return (pin, Unpin(pin is null ? null : pin with { Owners = new(pin.Owners) }, rights) is { Owners.Count: > 0 });
+        return (pin, Unpin(pin is null ? null : pin with { Owners = [with(pin.Owners)] }, rights) is { Owners.Count: > 0 });
     }
 
     /// <summary>

@@ -28,7 +28,7 @@ internal static unsafe class ProcessHooks
     [Hook("libc.sem_init")]
     public static long RefuseSemaphore() => -1;
 
-    [Hook("Buffer::MemmoveInternal(Byte&,Byte&,UIntPtr)", IsOptional = true)]
+    [Hook("SpanHelpers::MemmoveNative(Byte&,Byte&,UIntPtr)", IsOptional = true)]
     public static void CountCopy(object? _, object? __, nint bytes) =>
         OsProcess.Current.Computer.Counts += new IoCounts(BytesCopied: bytes);
 

@@ -10,9 +10,9 @@ internal sealed class FileNode(long number, SimulatedInode? content)
     /// <summary>The content of a file; null for a folder.</summary>
     public SimulatedInode? Content => content;
 
-    public SortedDictionary<string, FileNode> Names { get; set; } = new(StringComparer.Ordinal);
+    public SortedDictionary<string, FileNode> Names { get; set; } = [with(StringComparer.Ordinal)];
 
-    public SortedDictionary<string, FileNode> DurableNames { get; } = new(StringComparer.Ordinal);
+    public SortedDictionary<string, FileNode> DurableNames { get; } = [with(StringComparer.Ordinal)];
 
     public int Permissions { get; set; }
 

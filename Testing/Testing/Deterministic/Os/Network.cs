@@ -11,7 +11,7 @@ internal sealed class Network(Kernel kernel)
     public List<Computer> Computers { get; } = [];
 
     /// <summary>DNS names that lead to a changing computer, or to none.</summary>
-    public Dictionary<string, Func<Computer?>> Aliases { get; } = new(StringComparer.OrdinalIgnoreCase);
+    public Dictionary<string, Func<Computer?>> Aliases { get; } = [with(StringComparer.OrdinalIgnoreCase)];
 
     /// <summary>The directions in which nothing passes. Faults can overlap, so one may be listed twice.</summary>
     public List<(Computer From, Computer To)> Cuts { get; } = [];

@@ -36,5 +36,5 @@ internal sealed class RuntimeState
     public HashSet<(string Host, string Type)> FailedRequests { get; } = [];
 
     /// <summary>The native libraries that the run has called, which bypass the simulation and see the real host.</summary>
-    public SortedSet<string> NativeLibraries { get; } = new(StringComparer.Ordinal);
+    public SortedSet<string> NativeLibraries { get; } = [with(StringComparer.Ordinal)];
 }

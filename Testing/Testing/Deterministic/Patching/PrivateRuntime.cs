@@ -50,7 +50,7 @@ internal sealed record PrivateRuntime(string Host, string Program, string[] Stat
     public static string? Obstacle =>
         !OperatingSystem.IsLinux() || RuntimeInformation.ProcessArchitecture != Architecture.X64
             ? $"the cluster simulator needs Linux on x64, not {RuntimeInformation.RuntimeIdentifier}; use WSL or a container"
-        : Environment.Version.Major is not (10 or 11) ? $"the cluster simulator needs .NET 10 or 11, not {Environment.Version}"
+        : Environment.Version.Major != 11 ? $"the cluster simulator needs .NET 11, not {Environment.Version}"
         : !File.Exists(Path.Combine(Installation, "dotnet"))
             ? "the cluster simulator needs an installed .NET, not a self-contained application"
         : null;

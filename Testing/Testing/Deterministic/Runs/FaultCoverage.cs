@@ -13,7 +13,7 @@ internal sealed class FaultCoverage
     /// </summary>
     private const int RunsMin = 10;
 
-    private readonly SortedDictionary<string, int> _missed = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, int> _missed = [with(StringComparer.Ordinal)];
     private readonly HashSet<string> _reached = [];
 
     public void Add(RunResult result)

@@ -9,7 +9,7 @@ namespace Wetware.Host.Services.Machines.Runner;
 internal sealed class Stalls(string machine, TimeProvider clock, ILogger logger)
 {
     private readonly long _created = clock.GetTimestamp();
-    private readonly Dictionary<string, TimeSpan> _warnedAt = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, TimeSpan> _warnedAt = [with(StringComparer.Ordinal)];
 
     // When the digests so far will have been paid for, in ticks of Now.
     private long _paidAt = long.MinValue;
