@@ -80,11 +80,11 @@ public sealed class PrimitiveTests
         Assert.SkipUnless(OperatingSystem.IsLinux(), "it asks Linux whether a thread sleeps");
         Step[] program = [new(0, "enter"), new(1, pulse), new(0, "wait + briefly")];
 
-        // On .NET 11, the late pulse still counts.
-        string[] transcript = ["done", "done -", $"done done {Environment.Version.Major > 10}"];
+        // The late pulse still counts.
+        string[] transcript = ["done", "done -", "done done True"];
         Comparison.RequireWitnesses("Monitor", program, [transcript], TimeSpan.FromSeconds(30));
         var explored = Comparison.Explore([("Monitor", program)])[0];
-        Assert.Equal(Environment.Version.Major == 10, explored.Exists(static one => one[^1] == "done done False"));
+        Assert.DoesNotContain(explored, static one => one[^1] == "done done False");
     }
 
     /// <summary>Each wrong transcript lets the right number of waiters pass, but has a wrong waiter or a wrong result.</summary>

@@ -69,8 +69,8 @@ internal static class MonitorHooks
             interruption = failure;
         }
 
-        // From .NET 11 on, a wait that has timed out can still be pulsed until it has the lock again (System.Threading.Condition).
-        thread.EndingWait = Environment.Version.Major > 10 ? pulse : null;
+        // A wait that has timed out can still be pulsed until it has the lock again (System.Threading.Condition).
+        thread.EndingWait = pulse;
         for (; depth > 0; depth--)
         {
             Enter(gate);

@@ -16,7 +16,7 @@ internal sealed class PoolCapture(Func<object?> pop, Action<Task, Thread?> runTa
     private static readonly FieldInfo? s_action = typeof(Task).GetField("m_action", Any);
 
     /// <summary>The method by which the thread pool runs a task.</summary>
-    public static string ExecuteName => Environment.Version.Major > 10 ? "ExecuteDirectly" : "ExecuteFromThreadPool";
+    public const string ExecuteName = "ExecuteDirectly";
 
     /// <summary>
     /// Installs the queue on the calling thread. Returns null if this .NET runtime does not have the private members that are needed. Such

@@ -9,8 +9,7 @@ namespace Wetware.Testing.Deterministic.Hooks;
 /// <summary>Hooks that redirect the native functions on file descriptors to the simulated disk.</summary>
 internal static unsafe class FileHooks
 {
-    // EXT4_SUPER_MAGIC, LOCK_EX, LOCK_UN, FALLOC_FL_PUNCH_HOLE, F_SETLEASE, DT_DIR and DT_REG.
-    private const int Ext4 = 0xEF53;
+    // LOCK_EX, LOCK_UN, FALLOC_FL_PUNCH_HOLE, F_SETLEASE, DT_DIR and DT_REG.
     private const int LockExclusive = 2;
     private const int Unlock = 8;
     private const int PunchesHole = 2;
@@ -45,11 +44,8 @@ internal static unsafe class FileHooks
             ? Result(command == SetLease && Kernel.Current.Descriptors.CountOpen(file.Node) > 1 ? Errno.Again : Errno.None)
             : Hook.Real;
 
-    [Hook("FileSystemSupportsLocking", Runtime = 11)]
+    [Hook("FileSystemSupportsLocking")]
     public static long SupportsLocking(int descriptor) => Find(descriptor) is OpenFile ? 1 : Hook.Real;
-
-    [Hook("GetFileSystemType", Runtime = 10)]
-    public static long FileSystemType(int descriptor) => Find(descriptor) is OpenFile ? Ext4 : Hook.Real;
 
     [Hook("FLock", "libc.flock")]
     public static long Lock(int descriptor, int operation) =>

@@ -25,8 +25,6 @@ internal static unsafe class FileStatus
         status[ModifiedSeconds] = node.Modified.Ticks / TimeSpan.TicksPerSecond;
         status[ModifiedNanoseconds] = node.Modified.Ticks % TimeSpan.TicksPerSecond * TimeSpan.NanosecondsPerTick;
         status[Inode] = node.Number;
-
-        // Set the count of hard links. Before .NET 11 these bytes are padding, so writing them is harmless.
         status[FlagsAndLinks] = (node.IsDeleted ? 0L : 1L) << 32;
     }
 }

@@ -108,7 +108,7 @@ internal static unsafe class SocketHooks
     public static long SetNonBlocking(int descriptor, int isNonBlocking) =>
         With<OsSocket>(descriptor, socket => socket.IsNonBlocking = isNonBlocking != 0);
 
-    [Hook("FcntlGetIsNonBlocking", Runtime = 11)]
+    [Hook("FcntlGetIsNonBlocking")]
     public static long GetNonBlocking(int descriptor, int* isNonBlocking)
     {
         var found = Find(descriptor);

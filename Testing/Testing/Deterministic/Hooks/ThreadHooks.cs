@@ -90,7 +90,10 @@ internal static class ThreadHooks
     }
 
     internal static void Queue(OsProcess process, object item) =>
-        process.Queue(item.GetType().ToString(), item is Task task ? () => Execute(task) : ((IThreadPoolWorkItem)item).Execute);
+        process.Queue(
+            item.GetType().ToString(),
+            item is Task task ? () => ExecuteDirectly(task, Thread.CurrentThread) : ((IThreadPoolWorkItem)item).Execute
+        );
 
     private static OsProcess? OwnerOf(Task task)
     {
@@ -107,21 +110,6 @@ internal static class ThreadHooks
         current = before;
         return owner;
     }
-
-    private static void Execute(Task task)
-    {
-        if (Environment.Version.Major > 10)
-        {
-            ExecuteDirectly(task, Thread.CurrentThread);
-        }
-        else
-        {
-            ExecuteFromThreadPool(task, Thread.CurrentThread);
-        }
-    }
-
-    [UnsafeAccessor(UnsafeAccessorKind.Method)]
-    private static extern void ExecuteFromThreadPool(Task task, Thread thread);
 
     [UnsafeAccessor(UnsafeAccessorKind.Method)]
     private static extern void ExecuteDirectly(Task task, Thread thread);

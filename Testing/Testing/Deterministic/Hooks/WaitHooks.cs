@@ -6,48 +6,15 @@ namespace Wetware.Testing.Deterministic.Hooks;
 
 /// <summary>
 /// Hooks for locks, monitors and wait handles. These objects stay the runtime's own, but a thread waits for them in the simulator's
-/// scheduler instead of blocking in the real kernel. In .NET 11, the runtime implements a monitor that a thread waits for as a
-/// <see cref="Lock"/>.
+/// scheduler instead of blocking in the real kernel. The runtime implements a monitor that a thread waits for as a <see cref="Lock"/>.
 /// </summary>
 internal static class WaitHooks
 {
-    [Hook("Monitor::Enter_Slowpath(Object)", Runtime = 10)]
-    public static void Enter(object monitor) => TryEnter(monitor, Timeout.Infinite);
-
-    [Hook("Monitor::TryEnter_Slowpath(Object,Int32)", Runtime = 10)]
-    public static long TryEnter(object monitor, int milliseconds) =>
-        Monitor.IsEntered(monitor) || Kernel.Current.Wait(() => IsFree(monitor), milliseconds) ? Hook.Real : 0;
-
-    [Hook("Lock::TryEnterSlow(Int32,ThreadId)", Runtime = 10)]
-    [Hook("Lock::TryEnterSlow(Int32,Int32)", Runtime = 11)]
+    [Hook("Lock::TryEnterSlow(Int32,Int32)")]
     public static long TryEnterLock(Lock gate, int milliseconds) =>
-        gate.IsHeldByCurrentThread || Kernel.Current.Wait(() => !HasOwner(gate), milliseconds) ? Hook.Real : 0;
+        gate.IsHeldByCurrentThread || Kernel.Current.Wait(() => OwnerOf(gate) == 0, milliseconds) ? Hook.Real : 0;
 
-    [Hook("Monitor::Wait(Object,Int32)", Runtime = 10)]
-    public static long Wait(object? monitor, int milliseconds)
-    {
-        if (monitor is null || !Monitor.IsEntered(monitor))
-        {
-            return Hook.Real;
-        }
-
-        var depth = 0;
-        for (; Monitor.IsEntered(monitor); depth++)
-        {
-            Monitor.Exit(monitor);
-        }
-
-        var isPulsed = WaitFor(monitor, milliseconds);
-        Enter(monitor);
-        for (; depth > 0; depth--)
-        {
-            Monitor.Enter(monitor);
-        }
-
-        return Convert.ToInt64(isPulsed);
-    }
-
-    [Hook("Lock::Wait(Int32,Object)", Runtime = 11)]
+    [Hook("Lock::Wait(Int32,Object)")]
     public static long WaitInLock(object monitor, int milliseconds)
     {
         var gate = (Lock)monitor;
@@ -72,21 +39,13 @@ internal static class WaitHooks
         return Convert.ToInt64(isPulsed);
     }
 
-    [Hook("EventWaitHandle::Set()", "Semaphore::ReleaseCore(Int32)", "Mutex::ReleaseMutex()", Runtime = 11)]
+    [Hook("EventWaitHandle::Set()", "Semaphore::ReleaseCore(Int32)", "Mutex::ReleaseMutex()")]
     public static void Signal(WaitHandle handle) => WakeAll(handle.SafeWaitHandle);
 
-    [Hook("Monitor::Pulse(Object)", Runtime = 10)]
-    [Hook("Lock::Pulse()", Runtime = 11)]
+    [Hook("Lock::Pulse()")]
     public static void WakeOne(object monitor) => Kernel.Current.Runtime.Waiters.Find(waiter => waiter.Value == monitor)?.Value = null;
 
-    [Hook(
-        "Monitor::PulseAll(Object)",
-        "Kernel32::SetEvent(SafeWaitHandle)",
-        "Kernel32::ReleaseSemaphore(SafeWaitHandle,Int32,Int32&)",
-        "Kernel32::ReleaseMutex(SafeWaitHandle)",
-        Runtime = 10
-    )]
-    [Hook("Lock::PulseAll()", "EventWaitHandle::Set(SafeWaitHandle)", Runtime = 11)]
+    [Hook("Lock::PulseAll()", "EventWaitHandle::Set(SafeWaitHandle)")]
     public static void WakeAll(object signal)
     {
         foreach (var waiter in Kernel.Current.Runtime.Waiters)
@@ -149,23 +108,6 @@ internal static class WaitHooks
         return isWoken;
     }
 
-    /// <summary>Whether no thread holds the monitor. Any thread may call this, including the monitor's owner.</summary>
-    private static bool IsFree(object monitor)
-    {
-        if (Monitor.IsEntered(monitor) || !Monitor.TryEnter(monitor))
-        {
-            return false;
-        }
-
-        Monitor.Exit(monitor);
-        return true;
-    }
-
-    private static bool HasOwner(Lock gate) => Environment.Version.Major > 10 ? SignedOwnerOf(gate) != 0 : OwnerOf(gate) != 0;
-
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_owningThreadId")]
-    private static extern ref uint OwnerOf(Lock gate);
-
-    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_owningThreadId")]
-    private static extern ref int SignedOwnerOf(Lock gate);
+    private static extern ref int OwnerOf(Lock gate);
 }

@@ -55,7 +55,6 @@ internal sealed record Hook(string Target, MethodInfo Handler, bool TakesName, b
             where type.Name.EndsWith("Hooks", StringComparison.Ordinal)
             from method in type.GetMethods(BindingFlags.Public | BindingFlags.Static)
             from attribute in method.GetCustomAttributes<HookAttribute>()
-            where attribute.Runtime == 0 || attribute.Runtime == Environment.Version.Major
             from target in attribute.Targets
             select new Hook(target, method, attribute.TakesName, attribute.IsOptional),
         ];

@@ -14,9 +14,6 @@ internal sealed class HookAttribute(params string[] targets) : Attribute
 {
     public string[] Targets => targets;
 
-    /// <summary>The only major version of .NET that has these targets; zero if all have them.</summary>
-    public int Runtime { get; init; }
-
     /// <summary>Whether a simulation also works on a runtime that lacks these targets.</summary>
     public bool IsOptional { get; init; }
 
