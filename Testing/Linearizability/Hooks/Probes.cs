@@ -59,11 +59,16 @@ internal static class Probes
 
     public static void EndAtomic() => ControlledThread.Current?.AtomicDepth -= 1;
 
+    /// <summary>Notes the concurrent dictionary that receives the next call.</summary>
+    public static void Dictionary(object? receiver) => ControlledThread.Current?.Dictionary = receiver;
+
     /// <summary>Notes the receiver or an argument of the next call, which might run code that is not rewritten.</summary>
     public static void Operand(object? operand, string member)
     {
         if (operand is not null && ControlledThread.Current is { } thread)
         {
+            // A concurrent dictionary can also be called through an interface.
+            thread.Dictionary = DictionaryLocks.TablesOf(operand) is null ? thread.Dictionary : operand;
             RaceDetector.Of(thread)?.Prepare(thread, operand, member);
         }
     }
@@ -159,13 +164,14 @@ internal static class Probes
     /// <summary>
     /// Wraps a factory delegate so that threads can switch after it returns, just before the library that called it stores the result.
     /// </summary>
-    public static Func<TResult>? Factory<TResult>(Func<TResult>? create, int site) => create is null ? null : () => Publish(create(), site);
+    public static Func<TResult>? Factory<TResult>(Func<TResult>? create, int site) =>
+        create is null ? null : () => Publish(ControlledThread.Current?.Dictionary, create(), site);
 
     public static Func<T, TResult>? Factory<T, TResult>(Func<T, TResult>? create, int site) =>
-        create is null ? null : key => Publish(create(key), site);
+        create is null ? null : key => Publish(ControlledThread.Current?.Dictionary, create(key), site);
 
     public static Func<T1, T2, TResult>? Factory<T1, T2, TResult>(Func<T1, T2, TResult>? create, int site) =>
-        create is null ? null : (key, argument) => Publish(create(key, argument), site);
+        create is null ? null : (key, argument) => Publish(ControlledThread.Current?.Dictionary, create(key, argument), site);
 
     /// <summary>
     /// Wraps the selector of a LINQ query, so that the race detector sees each collection that the selector returns for enumeration.
@@ -192,8 +198,10 @@ internal static class Probes
         return items;
     }
 
-    private static T Publish<T>(T result, int site)
+    private static T Publish<T>(object? dictionary, T result, int site)
     {
+        // The factory may have called other dictionaries.
+        Dictionary(dictionary);
         Point(site);
         return result;
     }

@@ -71,6 +71,9 @@ internal sealed class ControlledThread(Scheduler scheduler, int id, string name,
     /// <summary>Above zero while it must not be preempted, as in a static constructor, for which the runtime holds a lock.</summary>
     public int AtomicDepth { get; set; }
 
+    /// <summary>The concurrent dictionary that it has called last. See <see cref="DictionaryLocks"/>.</summary>
+    public object? Dictionary { get; set; }
+
     /// <summary>How often it has spun within atomic sections.</summary>
     public int AtomicSpins { get; set; }
 

@@ -315,7 +315,7 @@ internal sealed class Scheduler : IDisposable
         _idleRounds = site.IsWrite ? 0 : _idleRounds;
         var atWork = (site.Traits & SiteTraits.Awaits) == 0 ? 1 : 0;
         HasOverlap |= atWork > 0 && _stoppedAtWork > 0;
-        if (Threads.Count + Timers.Count > 1 && !_isRescuing && _strategy.Preempts(thread))
+        if (Threads.Count + Timers.Count > 1 && !_isRescuing && _strategy.Preempts(thread) && !DictionaryLocks.IsAnyHeld(thread.Dictionary))
         {
             _stoppedAtWork += atWork;
             HandOver(thread, Reason.Preempted);
@@ -351,7 +351,10 @@ internal sealed class Scheduler : IDisposable
         if (slice >= (Stall - QuantumSteps) / 8 && (isCertain || ++_idleRounds >= SpinRounds || slice >= QuantumSteps))
         {
             ThrowIfAborting(thread);
-            HandOver(thread, Reason.Yielded);
+            if (!DictionaryLocks.IsAnyHeld(thread.Dictionary))
+            {
+                HandOver(thread, Reason.Yielded);
+            }
         }
     }
 

@@ -276,6 +276,11 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
             Beneath(callee, options.Index + 1, () => _code.AddRange([Create(OpCodes.Ldc_I4, ~Escaping), Create(OpCodes.And)]));
         }
 
+        if (constraint is null && callee is { HasThis: true, Name: not ".ctor", DeclaringType.Name: "ConcurrentDictionary`2" })
+        {
+            Beneath(callee, 0, () => _code.AddRange([Create(OpCodes.Dup), hooks.Call(Probes.Dictionary)]));
+        }
+
         foreach (var factory in Accesses.FactoriesOf(callee))
         {
             Wrap(
