@@ -12,6 +12,8 @@ namespace Wetware.Linearizability.Weaving;
 /// <param name="register">Assigns an id to a site: an instruction before which threads can switch.</param>
 internal sealed class ModuleWeaver(ModuleDefinition module, Func<Site, SiteTraits, SiteId> register)
 {
+    public const string ModuleType = "<Module>";
+
     private readonly HookTable _hooks = new(module);
 
     /// <param name="inheritsStatics">
@@ -26,7 +28,8 @@ internal sealed class ModuleWeaver(ModuleDefinition module, Func<Site, SiteTrait
         var mayPoll = isUsers || module.GetTypeReferences().Any(static type => FailedAssertions.IsFramework(type.Namespace));
         foreach (var type in module.GetTypes().Where(static type => !CountsCoverage(type) && type.Name != "<PrivateImplementationDetails>"))
         {
-            var tracks = inheritsStatics && EnsureStaticConstructor(type);
+            // The static constructor of the module calls its initializers. What they register belongs to the initial state too.
+            var tracks = inheritsStatics && (type.Name == ModuleType || EnsureStaticConstructor(type));
             foreach (var method in type.Methods.Where(static method => method.HasBody))
             {
                 if (mayPoll)

@@ -97,7 +97,11 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
     {
         var type = Type.GetTypeFromHandle(handle)!;
         var sandbox = (Sandbox)GetLoadContext(type.Assembly)!;
-        InheritStatics(sandbox, type);
+        if (type.Name != ModuleWeaver.ModuleType)
+        {
+            InheritStatics(sandbox, type);
+        }
+
         sandbox.Statics?.EndConstructor(type);
     }
 
