@@ -47,7 +47,7 @@ public static class Uses
     }
 
     public static Task CsvHelper() =>
-        AgreeAsync(() => global::CsvHelper.CsvReader.Create(new StringReader("Id\n1\n")).GetRecords<Order>().Single().Id);
+        AgreeAsync(() => global::CsvHelper.CsvReader.Create(new StringReader("Id\n1\n")).GetRecords<Row>().Single().Id);
 
     public static async Task Disruptor()
     {
@@ -283,4 +283,10 @@ public sealed class Sum : Disruptor.IEventHandler<Order>, IRequestHandler<Order,
     public Task<int> Handle(Order request, CancellationToken cancellationToken) => Task.FromResult(request.Id);
 
     public void Emit(Serilog.Events.LogEvent logEvent) => Lines.Enqueue(logEvent.RenderMessage(CultureInfo.InvariantCulture));
+}
+
+[CsvHelper.CsvRecord]
+public sealed partial class Row
+{
+    public int Id { get; set; }
 }
