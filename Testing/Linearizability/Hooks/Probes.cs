@@ -59,6 +59,10 @@ internal static class Probes
 
     public static void EndAtomic() => ControlledThread.Current?.AtomicDepth -= 1;
 
+    public static AsyncFlowControl SuppressFlow() => ExecutionContext.SuppressFlow();
+
+    public static void RestoreFlow(AsyncFlowControl flow) => flow.Undo();
+
     /// <summary>Notes the concurrent dictionary that receives the next call.</summary>
     public static void Dictionary(object? receiver) => ControlledThread.Current?.Dictionary = receiver;
 

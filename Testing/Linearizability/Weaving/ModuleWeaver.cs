@@ -41,6 +41,14 @@ internal sealed class ModuleWeaver(ModuleDefinition module, Func<Site, SiteTrait
             }
         }
 
+        foreach (var initializer in module.GetTypes().Where(CountsCoverage).Select(static type => type.GetStaticConstructor()))
+        {
+            if (initializer is not null)
+            {
+                Detach(initializer.Body);
+            }
+        }
+
         foreach (
             var type in module
                 .GetTypeReferences()
@@ -85,4 +93,27 @@ internal sealed class ModuleWeaver(ModuleDefinition module, Func<Site, SiteTrait
     /// </summary>
     private static bool CountsCoverage(TypeDefinition type) =>
         HookTable.NamespaceOf(type).Split('.') is ["Coverlet", ..] or ["Microsoft", "CodeCoverage", ..] or ["AltCover", ..];
+
+    /// <summary>
+    /// Keeps the execution context from the threads and timers that a collector starts to flush its counters. With the context of a
+    /// controlled thread, they would look like work that has escaped from the scheduler.
+    /// </summary>
+    private void Detach(MethodBody body)
+    {
+        body.SimplifyMacros();
+        var suppress = _hooks.Call(Probes.SuppressFlow);
+        var flow = new VariableDefinition(((MethodReference)suppress.Operand).ReturnType);
+        body.Variables.Add(flow);
+        var code = body.GetILProcessor();
+        foreach (var exit in body.Instructions.Where(static one => one.OpCode == OpCodes.Ret).ToArray())
+        {
+            // Branches lead to this instruction, so it becomes the first of the new ones.
+            (exit.OpCode, exit.Operand) = (OpCodes.Ldloc, flow);
+            code.InsertAfter(exit, Instruction.Create(OpCodes.Ret));
+            code.InsertAfter(exit, _hooks.Call(Probes.RestoreFlow));
+        }
+
+        body.Instructions.Insert(0, suppress);
+        body.Instructions.Insert(1, Instruction.Create(OpCodes.Stloc, flow));
+    }
 }
