@@ -170,7 +170,10 @@ internal sealed class UnsupportedMembers(
             return null;
         }
 
+        // As the first half of a pair, a key is written with its members.
+        var keys = surrogate is null ? [] : Items.EntriesOf(value).Select(static one => one.Key);
         return OfKeys(shape, surrogate)
+            ?? keys.Select(key => Visit(shape.Key!, key, depth + 1)).FirstOrDefault(static loss => loss is not null)?.In("[]")
             ?? VisitItems(shape, Items.EntriesOf(value).Select(static one => one.Value), depth)
             ?? (surrogate is null && shape.Key!.HasConverter && shape.TextOf(value) is null ? Unwritable(shape.Key) : null);
     }
