@@ -3,7 +3,7 @@ using Wetware.Types.Driver;
 
 namespace Wetware.Types.Tests;
 
-/// <summary>The types of widely used packages, and of F#, work at each entrance, or are refused with a remedy that works.</summary>
+/// <summary>The types of widely used packages and of F#, and unions, work at each entrance or are refused with a working remedy.</summary>
 [Long]
 public sealed class PackageTypeTests
 {
@@ -26,6 +26,12 @@ public sealed class PackageTypeTests
         "FSharpStruct",
         "FSharpUnion",
         "FSharpClass",
+        "UnionOfValues",
+        "UnionWithList",
+        "UnionOfRecords",
+        "UnionWithHiddenField",
+        "FSharpUnionWithHiddenField",
+        "ClosedHierarchy",
     ];
 
     [Fact]

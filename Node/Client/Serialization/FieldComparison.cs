@@ -97,6 +97,7 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
             ShapeKind.Object => CompareObjects(shape, value, copy),
             ShapeKind.Leaf => CompareLeaves(shape, value, copy),
             _ when shape.HasItems => CompareCollections(shape, value, copy),
+            _ when shape.IsUnion => CompareUnions(declared.IsUnion ? declared : shape, value, copy),
             _ => CompareOpaque(shape, value, copy),
         };
     }
@@ -193,6 +194,16 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
         var problem = $"is the static instance {Declarations.PathOf(field)}, and would come back as an unequal copy";
         var remedy = $"make {shape.Name} a record, or {Loss.AddConverter} that returns the instance";
         return [new(isSingleton ? LossKind.Damage : LossKind.Doubt, problem, remedy)];
+    }
+
+    /// <summary>Compares the values of one case. A loss among them is that of the union, which needs a converter.</summary>
+    private Loss[] CompareUnions(Shape shape, object value, object copy)
+    {
+        var losses = Declarations
+            .FieldsOf(value.GetType())
+            .SelectMany(field => Compare(shape.Of(field.FieldType), field.GetValue(value), field.GetValue(copy)))
+            .ToArray();
+        return Array.TrueForAll(losses, IsSplit) ? losses : [Loss.OfValue(shape)];
     }
 
     /// <summary>Compares what .NET declares without a converter, such as a <see cref="Random"/>, a delegate or a lock.</summary>

@@ -57,6 +57,9 @@ internal sealed class Shape
     /// <summary>The shape of the value in an option of F#, which JSON has in the place of the option; null for other types.</summary>
     public Shape? Optional => IsOption ? Of(Type.GenericTypeArguments[0]) : null;
 
+    /// <summary>Whether it is a union of C# or F#, which System.Text.Json writes by rules of its own.</summary>
+    public bool IsUnion => Info?.Kind == JsonTypeInfoKind.Union || IsFSharpUnion;
+
     public PropertyInfo? ComparerProperty { get; }
 
     public Member[] Members => _members.Value;
@@ -134,7 +137,10 @@ internal sealed class Shape
 
     private bool IsOption => Type is { Namespace: "Microsoft.FSharp.Core", Name: "FSharpOption`1" or "FSharpValueOption`1" };
 
-    private bool HasMembers => (Info?.Kind == JsonTypeInfoKind.Object && !IsOption) || (HasItems && Type.Name[0] != '<');
+    /// <summary>Its contract lists properties, but its converter does not follow that contract.</summary>
+    private bool IsFSharpUnion => Info?.Converter.GetType().Name == "FSharpUnionConverter`1";
+
+    private bool HasMembers => (Info?.Kind == JsonTypeInfoKind.Object && !IsOption && !IsFSharpUnion) || (HasItems && Type.Name[0] != '<');
 
     private HashSet<string> IgnoredNames =>
         field ??= Declarations
@@ -230,6 +236,7 @@ internal sealed class Shape
         {
             _ when Type == typeof(object) => ShapeKind.Any,
             not null when IsOption => ShapeKind.Leaf,
+            JsonTypeInfoKind.Object when IsFSharpUnion => ShapeKind.Opaque,
             JsonTypeInfoKind.Object when Declarations.IsOfApplication(Type) || IsTuple() => ShapeKind.Object,
             JsonTypeInfoKind.Enumerable => Type.IsAssignableTo(typeof(IEnumerable)) ? ShapeKind.Collection : ShapeKind.Leaf,
             JsonTypeInfoKind.Dictionary => ShapeKind.Dictionary,

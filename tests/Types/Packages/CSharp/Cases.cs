@@ -183,6 +183,113 @@ public static class FSharpUnion
     public static Probes Probe(Bill v, int n, string s) => [("Payment", () => Values.show(v))];
 }
 
+public union NumberOrText(int, string);
+
+public static class UnionOfValues
+{
+    public static JsonConverter[] Converters =>
+        [
+            Via.Of<NumberOrText, string>(
+                static one => one.Value is int number ? $"{number}" : $"'{one.Value}",
+                static text => text is ['\'', .. var rest] ? new NumberOrText(rest) : new NumberOrText(int.Parse(text))
+            ),
+        ];
+
+    public static NumberOrText[] Make(int n, string s) => [n, s];
+
+    public static Probes Probe(NumberOrText[] v, int n, string s) => [("Value", () => (v[0].Value, v[1].Value))];
+}
+
+public union ListOrFlag(List<int>, bool);
+
+public static class UnionWithList
+{
+    public static JsonConverter[] Converters =>
+        [Via.Of<ListOrFlag, List<int>>(static one => one.Value as List<int> ?? [], static list => list is [] ? new(true) : new(list))];
+
+    public static ListOrFlag[] Make(int n, string s) => [new List<int>(capacity: 50) { n }, true];
+
+    public static Probes Probe(ListOrFlag[] v, int n, string s) => [("Value", () => (((List<int>)v[0].Value!).Single(), v[1].Value))];
+}
+
+public sealed record Cat(string Name);
+
+public sealed record Dog(string Name, int Legs);
+
+public union Pet(Cat, Dog);
+
+public sealed record Home(Pet Pet, Pet? Guest);
+
+/// <summary>JSON writes both cases as objects, and cannot tell them apart.</summary>
+public static class UnionOfRecords
+{
+    public static JsonConverter[] Converters =>
+        [
+            Via.Of<Pet, Dog>(
+                static pet => pet.Value as Dog ?? new(((Cat)pet.Value!).Name, -1),
+                static dog => dog.Legs < 0 ? new Pet(new Cat(dog.Name)) : new Pet(dog)
+            ),
+        ];
+
+    public static Home Make(int n, string s) => n % 2 == 0 ? new(new Cat(s), null) : new(new Dog(s, n), new Pet(new Cat(s)));
+
+    public static Probes Probe(Home v, int n, string s) => [("Pet", () => $"{v.Pet.Value}"), ("Guest", () => $"{v.Guest?.Value}")];
+}
+
+public sealed class Tally
+{
+    private int _count;
+
+    public string Show() => $"{_count}";
+
+    public Tally Add(int count)
+    {
+        _count += count;
+        return this;
+    }
+}
+
+public union TallyOrText(Tally, string);
+
+/// <summary>The loss is within a case.</summary>
+public static class UnionWithHiddenField
+{
+    public static JsonConverter[] Converters =>
+        [
+            Via.Of<TallyOrText, string>(
+                static one => one.Value is Tally tally ? tally.Show() : $"'{one.Value}",
+                static text => text is ['\'', .. var rest] ? new TallyOrText(rest) : new TallyOrText(new Tally().Add(int.Parse(text)))
+            ),
+        ];
+
+    public static TallyOrText[] Make(int n, string s) => [new Tally().Add(n), s];
+
+    public static Probes Probe(TallyOrText[] v, int n, string s) => [("Value", () => (((Tally)v[0].Value!).Show(), v[1].Value))];
+}
+
+public static class FSharpUnionWithHiddenField
+{
+    public static JsonConverter[] Converters =>
+        [Via.Of<Slot, int>(static one => int.Parse(((Slot.Full)one).secret.Show()), static count => Values.slot(count))];
+
+    public static Shelf Make(int n, string s) => new(Values.slot(n));
+
+    public static Probes Probe(Shelf v, int n, string s) => [("Slot", () => ((Slot.Full)v.Slot).secret.Show())];
+}
+
+public closed record Gate;
+
+public sealed record Opened(int Percent) : Gate;
+
+public sealed record Shut : Gate;
+
+public static class ClosedHierarchy
+{
+    public static Gate[] Make(int n, string s) => [new Opened(n), new Shut()];
+
+    public static Probes Probe(Gate[] v, int n, string s) => [("Gate", () => $"{v[0]} {v[1]}")];
+}
+
 public static class FSharpClass
 {
     public static Counter Make(int n, string s) => new(n);

@@ -24,7 +24,23 @@ type Counter(start: int) =
     member _.Count = count
     member _.Add() = count <- count + 1
 
+type Secret() =
+    let mutable count = 0
+    member _.Show() = string count
+    member _.Add(n: int) = count <- count + n
+
+type Slot =
+    | Vacant
+    | Full of secret: Secret
+
+type Shelf = { Slot: Slot }
+
 module Values =
+    let slot (n: int) =
+        let secret = Secret()
+        secret.Add n
+        Full secret
+
     let order (n: int) (s: string) =
         let line = { Product = s; Count = n }
 
