@@ -19,10 +19,15 @@ internal static class DirectCalls
         }
     }
 
-    /// <summary>Converts the exceptions of an in-process call to those that an RPC call would throw.</summary>
+    /// <summary>Gives an in-process call the exceptions of an RPC call, and resumes its caller on the thread pool.</summary>
+    /// <remarks>
+    /// The answer of another node arrives on the receiving thread of a connection. A caller that blocked there would stall that connection,
+    /// and one that disposed its host would wait for ever for that very thread.
+    /// </remarks>
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
     public static async ValueTask<T> AsCallAsync<T>(ValueTask<T> work)
     {
+        var waits = !work.IsCompleted;
         try
         {
             return await work.ConfigureAwait(false);
@@ -30,6 +35,13 @@ internal static class DirectCalls
         catch (Exception failure) when (failure is not (RpcException or OperationCanceledException))
         {
             throw RpcException.From(failure);
+        }
+        finally
+        {
+            if (waits && !Thread.CurrentThread.IsThreadPoolThread)
+            {
+                await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            }
         }
     }
 }
