@@ -48,12 +48,13 @@ internal sealed class MixedMachines(Cluster cluster, string[] old, ulong seed, C
         return command;
     }
 
-    private static string[] CopyOn(string wetware) =>
-        [
-            "dotnet",
-            Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "../../../JsonCopy/bin/Release/net11.0/json-copy.dll")),
-            wetware,
-        ];
+    /// <summary>The folder of a release for an earlier .NET can have a build of the application for that .NET.</summary>
+    private static string[] CopyOn(string wetware)
+    {
+        var own = Path.Combine(wetware, "json-copy.dll");
+        var current = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "../../../JsonCopy/bin/Release/net11.0/json-copy.dll"));
+        return ["dotnet", File.Exists(own) ? own : current, wetware];
+    }
 
     /// <summary>The commands that a copy has compared, its replies and messages, and the commands that it has from snapshots.</summary>
     private static (int Commands, int Receipts, int Loaded) ProgressOf(RealHost host)
