@@ -72,7 +72,11 @@ internal static class Probes
         if (operand is not null && ControlledThread.Current is { } thread)
         {
             // A concurrent dictionary can also be called through an interface.
-            thread.Dictionary = DictionaryLocks.TablesOf(operand) is null ? thread.Dictionary : operand;
+            if (DictionaryLocks.TablesOf(operand) is not null)
+            {
+                thread.Dictionary = operand;
+            }
+
             RaceDetector.Of(thread)?.Prepare(thread, operand, member);
         }
     }
