@@ -46,7 +46,7 @@ public sealed class EditedTypeTests
             )
         ),
         new("and a converter for the member", static (type, one) =>
-            one.Form == MemberForm.Automatic && one.Value == ValueForm.Enum && one.Nested is null && !type.IsGeneric
+            one.Form == MemberForm.Automatic && one.Value == ValueForm.Enum && one is { Nested: null, IsInUnion: false } && !type.IsGeneric
                 ? Change(
                     type,
                     one,
@@ -137,6 +137,11 @@ public sealed class EditedTypeTests
             from member in type.Members
             let edited = edit.Apply(type, member)
             where new SourceWriter(edited).Write() != source
+
+            // System.Text.Json takes no value at all for such a union.
+            where
+                edited.Ancestry == type.Ancestry
+                || edited is not { Container: Container.ClassifiedUnion, Ancestry: Ancestry.Listed or Ancestry.SiblingListed }
             select (edit, edited);
         return batches.Draw(Gen.Elements(effective), type.Members[^1].Id);
     }

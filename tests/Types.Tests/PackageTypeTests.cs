@@ -37,11 +37,7 @@ public sealed class PackageTypeTests
     [Fact]
     public void Each_works_or_is_refused_with_a_converter_as_its_remedy()
     {
-        var project = Path.Combine(Build.Folder, "Packages", "CSharp");
-        var built = ChildProcess.Run("dotnet", ["build", project, "-c", "Release", "-v", "q", "--disable-build-servers"]);
-        Assert.True(built.Code == 0, built.Output);
-
-        var build = Build.Current(Path.Combine(project, "bin", "Release", "net11.0", "cases.dll"));
+        var build = BuildCases();
         Passage[] passages =
         [
             .. from name in s_cases
@@ -73,5 +69,37 @@ public sealed class PackageTypeTests
             .. wrong.Concat(left).DistinctBy(static one => (one.Sent.Case, one.Said)).Select(static one => $"{one.Sent.Case}: {one}"),
         ];
         Assert.True(problems.Length == 0, string.Join('\n', problems));
+    }
+
+    [Fact]
+    public void A_later_build_looks_into_the_options_and_unions_of_FSharp()
+    {
+        var build = BuildCases();
+        Assert.All(Pass("EnumsInFSharp"), static one => Assert.True(one.IsEqual && one.Said.Length == 0, $"{one}"));
+        Assert.All(Pass("RenameInOption"), static one => AssertNamed(one, "Count"));
+        Assert.All(Pass("RenameInUnion"), static one => AssertNamed(one, "cents"));
+        Assert.All(Pass("DropInUnion"), static one =>
+            Assert.True(one.IsEqual && one.Said.Contains(".cents", StringComparison.Ordinal), $"{one}")
+        );
+
+        List<Outcome> Pass(string name)
+        {
+            var sent = build.Send(Enum.GetValues<Entrance>().Select(entrance => new Passage(name, 42, "é", entrance)));
+            return Outcome.Of(sent.ConvertAll(one => one with { Case = $"{name}Later" }), build);
+        }
+
+        static void AssertNamed(Outcome outcome, string member)
+        {
+            Assert.True(outcome.Said.Contains(member, StringComparison.Ordinal), $"{outcome}");
+            Assert.True(outcome.Sent.Entrance < Entrance.Snapshot || outcome.Received.Refusal is not null, $"{outcome}");
+        }
+    }
+
+    private static Build BuildCases()
+    {
+        var project = Path.Combine(Build.Folder, "Packages", "CSharp");
+        var built = ChildProcess.Run("dotnet", ["build", project, "-c", "Release", "-v", "q", "--disable-build-servers"]);
+        Assert.True(built.Code == 0, built.Output);
+        return Build.Current(Path.Combine(project, "bin", "Release", "net11.0", "cases.dll"));
     }
 }

@@ -19,6 +19,7 @@ internal sealed class SourceWriter(TypeSpec spec)
         namespace Generated;
         public sealed class NoDataAttribute : Attribute;
         public sealed record Envelope<T>(string To, T Content);
+        public sealed class Other { public required int Own { get; init; } }
         public interface ISized { int Size { get; set; } }
         public sealed class Explicit : ISized { int ISized.Size { get; set; } }
         public sealed class Observed
@@ -82,7 +83,15 @@ internal sealed class SourceWriter(TypeSpec spec)
             ),
             Container.Record => ($"Envelope<{Declared}>", "new(\"a\", v)", "c.Content"),
             Container.Twice => ($"List<{Declared}>", "[v, v]", "c[1]"),
+            Container.Union or Container.ClassifiedUnion => ("Either", "new(v)", "c.Value"),
             _ => (Declared, "v", "c"),
+        };
+        var union = spec.Container switch
+        {
+            Container.Union => $"public union Either({Declared}, string);",
+            Container.ClassifiedUnion =>
+                $"[JsonUnion(TypeClassifier = typeof(JsonUnionTypeStructuralClassifier))] public union Either(Other, {Declared});",
+            _ => "",
         };
         var finds = spec.Container switch
         {
@@ -93,6 +102,7 @@ internal sealed class SourceWriter(TypeSpec spec)
         return $$"""
             namespace Generated.Of{{spec.Id}};
             {{WriteTypes()}}
+            {{union}}
             public static class {{spec.Case}}
             {
                 public static {{container}} Make(int n, string s) { {{Declared}} v = {{Closed}}.Create(n, s); return {{wrap}}; }
@@ -101,7 +111,10 @@ internal sealed class SourceWriter(TypeSpec spec)
             """;
     }
 
-    private static string TypeOf(MemberSpec member) =>
+    private static string TypeOf(MemberSpec member) => member.IsInUnion ? $"Union{member.Id}" : CaseOf(member);
+
+    /// <summary>The type of a member, or of the case that its union holds.</summary>
+    private static string CaseOf(MemberSpec member) =>
         Edit(
             member,
             member.Nested is { } inner
@@ -109,10 +122,13 @@ internal sealed class SourceWriter(TypeSpec spec)
                 : member.Value.Type.Replace("#", $"{member.Id}", StringComparison.Ordinal)
         );
 
-    private static string ValueOf(MemberSpec member) =>
-        member.Nested is { } inner
+    private static string ValueOf(MemberSpec member)
+    {
+        var value = member.Nested is { } inner
             ? $"{new SourceWriter(inner).Closed}.Create(n, s)"
             : member.Value.Make.Replace("#", $"{member.Id}", StringComparison.Ordinal);
+        return member.IsInUnion ? $"new {TypeOf(member)}(({CaseOf(member)})({value}))" : value;
+    }
 
     private static string Edit(MemberSpec member, string source) =>
         member.Edits.Aggregate(source, static (text, edit) => text.Replace(edit.Old, edit.New, StringComparison.Ordinal));
@@ -134,7 +150,8 @@ internal sealed class SourceWriter(TypeSpec spec)
         var nested =
             from one in spec.Members
             where one is { Nested: not null, Form.Probe: "v.P#" or "v.Get#(0)", Form.IsCollection: false }
-            select new SourceWriter(one.Nested!).WriteProbes(typed + Fill(one, one.Form.Probe)[1..], $"{one.Id} ");
+            let held = typed + Fill(one, one.Form.Probe)[1..] + (one.IsInUnion ? ".Value" : "")
+            select new SourceWriter(one.Nested!).WriteProbes(held, $"{one.Id} ");
         return string.Join(' ', [hash, index, .. own, .. nested]);
     }
 
@@ -151,6 +168,10 @@ internal sealed class SourceWriter(TypeSpec spec)
                     ? Edit(member, $"public enum Enum{member.Id} {{ {member.EnumMembers} }}")
                     : ""
             );
+            if (member.IsInUnion)
+            {
+                source.AppendLine($"public union {TypeOf(member)}({CaseOf(member)}, {(CaseOf(member) == "bool" ? "string" : "bool")});");
+            }
         }
 
         var keyword = spec.Kind switch
@@ -217,7 +238,7 @@ internal sealed class SourceWriter(TypeSpec spec)
         [
             .. from one in Arguments
             let name = Edit(one, $"{prefix}{one.Id}")
-            let audit = one.Value == ValueForm.Text && one.Nested is null ? Audit(name) : ""
+            let audit = one.Value == ValueForm.Text && one is { Nested: null, IsInUnion: false } ? Audit(name) : ""
             select ($"{OwnTypeOf(one)} {name}", Cast(one), audit + Fill(one, one.Form.Assignment, "", name)),
         ];
         if (HasKey)

@@ -71,6 +71,10 @@ internal enum Container
     DictionaryKey,
     Record,
     Twice,
+    Union,
+
+    /// <summary>A union with another class, which a classifier tells apart by their members.</summary>
+    ClassifiedUnion,
 }
 
 /// <summary>A generated member.</summary>
@@ -85,7 +89,10 @@ internal sealed record MemberSpec(int Id, MemberForm Form, ValueForm Value, Type
 
     public string EnumMembers { get; init; } = "A, B";
 
-    public override string ToString() => $"{Form.Name} {Nested?.ToString() ?? Value.Type}";
+    /// <summary>Whether its value is a case of a union.</summary>
+    public bool IsInUnion { get; init; }
+
+    public override string ToString() => $"{Form.Name} {(IsInUnion ? "union of " : "")}{Nested?.ToString() ?? Value.Type}";
 }
 
 /// <summary>A type that the grammar has made. Each combination compiles, because <see cref="SourceWriter"/> drops what C# forbids.</summary>
@@ -123,7 +130,7 @@ internal sealed record TypeSpec(
     /// <summary>Whether no entrance may refuse it.</summary>
     public bool IsWhole =>
         Container != Container.DictionaryKey
-        && !(IsGeneric && Ancestry > Ancestry.Inherits)
+        && !((IsGeneric || Container == Container.ClassifiedUnion) && Ancestry > Ancestry.Inherits)
         && Hashing != Hashing.InConstructor
         && !SkipsInitializers
         && !(Container == Container.Twice && CopiesShareLazy)
@@ -159,6 +166,12 @@ internal sealed record TypeSpec(
         [
             .. Members.Where(_ => Members.Length > 1).Select(gone => this with { Members = [.. Members.Where(one => one != gone)] }),
             .. Members.Select(static one => one.Nested).OfType<TypeSpec>().Select(inner => inner with { Id = Id }),
+            .. from wrapped in Members
+            where wrapped.IsInUnion
+            select this with
+            {
+                Members = [.. Members.Select(one => one == wrapped ? one with { IsInUnion = false } : one)],
+            },
             this with
             {
                 Container = Container.None,
@@ -194,9 +207,13 @@ internal sealed record TypeSpec(
     public override string ToString() =>
         $"{Kind} {Creation} {Ancestry} {Hashing} {Container}{(IsGeneric ? " generic" : "")}{(HasCallback ? " callback" : "")} [{string.Join<MemberSpec>(", ", Members)}]";
 
-    /// <summary>JSON has no name for a comparer of an item, and cannot make a read-only set that is one.</summary>
+    /// <summary>
+    /// JSON cannot make a read-only set that is an item or a case. It has no name for the comparer of a case, and takes a NaN for a string.
+    /// </summary>
     private static bool IsSupported(MemberSpec member) =>
-        member.Value.IsSupported && !(member.Form.IsCollection && member.Value.Type.StartsWith("IReadOnlySet", StringComparison.Ordinal));
+        member.Value.IsSupported
+        && !((member.Form.IsCollection || member.IsInUnion) && member.Value.Type.StartsWith("IReadOnlySet", StringComparison.Ordinal))
+        && !(member.IsInUnion && (member.Value.Type == "double" || member.Value.Make.Contains("Comparer", StringComparison.Ordinal)));
 
     /// <summary>Whether the default of a member's type has an unassigned array, which JSON cannot write.</summary>
     private static bool HasArrayInDefault(MemberSpec member) =>
@@ -215,5 +232,6 @@ internal sealed record TypeSpec(
         from value in Gen.Elements(ValueForm.All)
         from nests in Often(false, [!isNested && form.Only is null], 4)
         from nested in nests ? Generate(id + 1, isNested: true).Select(static one => (TypeSpec?)one) : Gen.Constant<TypeSpec?>(null)
-        select new MemberSpec(id, form, form.Only ?? value, nested);
+        from isInUnion in Often(false, [form.Only is null], 4)
+        select new MemberSpec(id, form, form.Only ?? value, nested) { IsInUnion = isInUnion };
 }

@@ -50,6 +50,7 @@ internal sealed record ValueForm(string Type, string Make, bool IsSupported = tr
         new("Dictionary<(int, int), string>", "new Dictionary<(int, int), string> { [(n, 1)] = s }", IsSupported: false),
         new("(int, string)", "(n, s)"),
         new("KeyValuePair<string, int>", "KeyValuePair.Create(s, n)"),
+        new("ReadOnlyMemory<Enum#>", "new ReadOnlyMemory<Enum#>([Enum#.B])"),
         new("Uri", "new Uri($\"urn:{n}\")"),
         new("BigInteger", "new BigInteger(n | 1)", IsSupported: false),
         new("StringBuilder", "new StringBuilder(\"b\" + s)", IsSupported: false),

@@ -137,7 +137,7 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
 
         try
         {
-            context.HashesBytes = !TryHash("message", value, context.CommandNumber);
+            context.HashesBytes = !TryHash("message", value, context);
             context.Enums = serializer.Json.Whole?.Enums.Header;
             context.Publish(queue, payload.WrittenSpan, options);
         }
@@ -229,15 +229,16 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
     /// <summary>
     /// Hashes a result by its members, and returns true, unless its bytes are the same in every build, like those of a number.
     /// </summary>
-    private bool TryHash<T>(string root, T value, ulong place)
+    private bool TryHash<T>(string root, T value, MachineContext context)
     {
         var shape = Types.Lossless.Whole!.Shapes.Of(typeof(T) == typeof(object) && value is not null ? value.GetType() : typeof(T));
-        if (shape is { Kind: ShapeKind.Leaf or ShapeKind.Opaque, Type.IsEnum: false })
+        var hasMembers = shape.IsUnion && context.EntryLevel >= FeatureLevel.JudgedFields;
+        if (!hasMembers && shape is { Kind: ShapeKind.Leaf or ShapeKind.Opaque, Type.IsEnum: false })
         {
             return false;
         }
 
-        _hasAllResults &= _results.TryAdd(root, shape, value, place);
+        _hasAllResults &= _results.TryAdd(root, shape, value, context.CommandNumber);
         return true;
     }
 
@@ -261,7 +262,7 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
             var reply = _codec._machine.Apply(context, command);
             if (_codec.IsWhole)
             {
-                context.HashesBytes = !_codec.TryHash("reply", reply, context.CommandNumber);
+                context.HashesBytes = !_codec.TryHash("reply", reply, context);
             }
 
             return reply;

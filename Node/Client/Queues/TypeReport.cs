@@ -16,15 +16,22 @@ internal sealed record TypeReport(string[] Risks, string[] Warnings, string[] No
             from one in messages.SelectMany(static shape => new MessageEnums(shape).Unnamed)
             where !EnumNames.Describe(one).Contains('=', StringComparison.Ordinal)
             select $"{one.Name} has too many names to send, so a new member would change the later ones; add JsonStringEnumConverter";
-        var risks = messages
-            .SelectMany(TypeReview.FindMessageRisks)
-            .Concat(unnamed)
-            .Concat(state is null ? [] : TypeReview.FindStateRisks(state));
+
+        // Release 0.8 has started a strict host without looking into unions and options, so a risk in there only warns.
+        var risks = FindRisks(messages, state, static shape => shape.Cases.Parts.Length == 0)
+            .Union(unnamed, StringComparer.Ordinal)
+            .ToArray();
+        var inCases = FindRisks(messages, state, static _ => true).Except(risks, StringComparer.Ordinal);
         var all = messages.SelectMany(static one => one.InMessages()).Union(state?.InSnapshots() ?? []).ToArray();
         return new(
-            [.. risks.Distinct(StringComparer.Ordinal)],
-            [.. TypeReview.FindNamesakes(all).Distinct(StringComparer.Ordinal)],
+            risks,
+            [.. TypeReview.FindNamesakes(all).Union(inCases, StringComparer.Ordinal)],
             [.. all.Where(static one => !TypeReview.IsPlain(one)).Select(static one => one.Name).Distinct(StringComparer.Ordinal)]
         );
     }
+
+    private static IEnumerable<string> FindRisks(Shape[] messages, Shape? state, Predicate<Shape> looksInto) =>
+        messages
+            .SelectMany(root => TypeReview.FindMessageRisks(root.Reach(shape => looksInto(shape) ? shape.MessageParts() : [])))
+            .Concat(state is null ? [] : TypeReview.FindStateRisks(state.Reach(shape => looksInto(shape) ? shape.SnapshotParts() : [])));
 }

@@ -86,6 +86,12 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
             return CompareCollections(declared, value, copy);
         }
 
+        // A case of F# is a subclass of its union.
+        if (declared.IsUnion)
+        {
+            return CompareUnions(declared, value, copy);
+        }
+
         var shape = declared.Of(copy.GetType());
         if (value.GetType() != shape.Type)
         {
@@ -97,7 +103,7 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
             ShapeKind.Object => CompareObjects(shape, value, copy),
             ShapeKind.Leaf => CompareLeaves(shape, value, copy),
             _ when shape.HasItems => CompareCollections(shape, value, copy),
-            _ when shape.IsUnion => CompareUnions(declared.IsUnion ? declared : shape, value, copy),
+            _ when shape.IsUnion => CompareUnions(shape, value, copy),
             _ => CompareOpaque(shape, value, copy),
         };
     }
@@ -135,13 +141,9 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
 
     private Loss[] CompareLeaves(Shape shape, object value, object copy)
     {
-        if (shape is { Optional: { } inner, HasConverter: false })
+        if (shape.Cases.Parts is [var inner])
         {
-            return Compare(
-                inner,
-                Declarations.Try(() => Items.PartOf(value, "Value")),
-                Declarations.Try(() => Items.PartOf(copy, "Value"))
-            );
+            return Compare(inner.Shape, inner.Get(value), inner.Get(copy));
         }
 
         if (value.Equals(copy))
@@ -196,14 +198,29 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
         return [new(isSingleton ? LossKind.Damage : LossKind.Doubt, problem, remedy)];
     }
 
-    /// <summary>Compares the values of one case. A loss among them is that of the union, which needs a converter.</summary>
     private Loss[] CompareUnions(Shape shape, object value, object copy)
     {
-        var losses = Declarations
-            .FieldsOf(value.GetType())
-            .SelectMany(field => Compare(shape.Of(field.FieldType), field.GetValue(value), field.GetValue(copy)))
-            .ToArray();
-        return Array.TrueForAll(losses, IsSplit) ? losses : [Loss.OfValue(shape)];
+        Loss[] losses = [];
+        foreach (var part in shape.Cases.Parts)
+        {
+            var (held, copied) = (part.Get(value), part.Get(copy));
+            if (held is null != copied is null)
+            {
+                return [Loss.OfValue(shape)];
+            }
+
+            losses = Join(losses, In(part.Step, Compare(part.Shape, held, copied)));
+        }
+
+        // A union that is written by hand can have further fields, for which JSON has no place.
+        var others = Declarations
+            .FieldsOf(shape.IsFSharpUnion ? null : value.GetType())
+            .Where(field =>
+                field.FieldType != typeof(object) && !Array.Exists(shape.Cases.Parts, one => one.Shape == shape.Of(field.FieldType))
+            )
+            .Where(static field => !Declarations.IsIgnored(Declarations.DeclarationOf(field)))
+            .SelectMany(field => Compare(shape.Of(field.FieldType), field.GetValue(value), field.GetValue(copy)));
+        return others.Any(IsDamage) ? [Loss.OfValue(shape)] : losses;
     }
 
     /// <summary>Compares what .NET declares without a converter, such as a <see cref="Random"/>, a delegate or a lock.</summary>

@@ -202,6 +202,9 @@ internal static class Items
         Fill(stack, items);
     }
 
+    /// <summary>Copies the items of a <see cref="Memory{T}"/> or a <see cref="ReadOnlyMemory{T}"/>.</summary>
+    public static object? ArrayOf(object memory) => memory.GetType().GetMethod(nameof(Memory<>.ToArray))?.Invoke(memory, null);
+
     public static object? PartOf(object pair, string name) => pair.GetType().GetProperty(name)!.GetValue(pair);
 
     private static MethodInfo MethodOf(Type type, params string[] names) =>

@@ -125,7 +125,7 @@ internal sealed class Layout(Shape shape)
         /// <summary>Names how single values are written. The members of objects have ids of their own.</summary>
         public static string Describe(Shape type)
         {
-            var parts = type.HasItems ? type.InMessages().TakeWhile(static one => one.Kind != ShapeKind.Object) : [type];
+            var parts = type.HasItems || type.IsUnion ? type.InMessages().TakeWhile(static one => one.Kind != ShapeKind.Object) : [type];
             return string.Join(
                 ' ',
                 from part in parts

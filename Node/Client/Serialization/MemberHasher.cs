@@ -112,6 +112,13 @@ internal sealed class MemberHasher(bool isResult)
                 Add(child, ValueOf(member, value), place);
             }
         }
+        else if (value is not null && shape.IsUnion && !node.IsNested)
+        {
+            foreach (var (part, child) in node.Cases)
+            {
+                Add(child, part.Get(value), place);
+            }
+        }
     }
 
     private void AddItems(Node node, object items, ulong place)
@@ -166,6 +173,9 @@ internal sealed class MemberHasher(bool isResult)
 
         public Node Item => field ??= new(this, "[]", Shape.Item, "");
 
+        public (CasePart, Node)[] Cases =>
+            field ??= Array.ConvertAll(Shape.Cases.Parts, part => (part, new Node(this, $".{part.Case}{part.Step}", part.Shape, "")));
+
         public (Member, Node)[] MembersOf(Shape actual) =>
             _members.TryGetValue(actual, out var members) ? members : _members[actual] = List(actual);
 
@@ -175,7 +185,9 @@ internal sealed class MemberHasher(bool isResult)
                 null => "",
                 { Type.IsEnum: true } => EnumNames.Describe(shape.Type),
                 { Kind: ShapeKind.Leaf } when shape.Type == typeof(int) => nameof(Int64),
-                { Kind: ShapeKind.Leaf } => shape.Name,
+
+                // An option or a memory is hashed as its JSON, which has the numbers of its enums.
+                { Kind: ShapeKind.Leaf } => shape.Name + EnumNames.Describe(EnumNames.Among(shape.InMessages())),
                 _ => $"{(int)shape.Kind}",
             };
 

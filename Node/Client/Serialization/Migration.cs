@@ -34,6 +34,7 @@ internal abstract class Migration(EnumNames enums)
 
     protected void Write(JsonElement json, Shape? shape)
     {
+        shape = shape?.Cases.Find(json);
         if (shape is { Type.IsEnum: true } && json.ValueKind == JsonValueKind.Number)
         {
             Output.WriteNumberValue(enums.Translate(shape.Type, json.GetDecimal()));
@@ -51,7 +52,10 @@ internal abstract class Migration(EnumNames enums)
             Output.WriteEndArray();
             _steps.RemoveAt(_steps.Count - 1);
         }
-        else if (shape is { HasItems: true } or { Kind: ShapeKind.Object } && json.ValueKind == JsonValueKind.Object)
+        else if (
+            shape is { HasItems: true } or { Kind: ShapeKind.Object } or { Cases.Union: not null }
+            && json.ValueKind == JsonValueKind.Object
+        )
         {
             WriteObject(json, shape);
         }
@@ -74,6 +78,10 @@ internal abstract class Migration(EnumNames enums)
                 WriteProperty(property.Name, property.Value, isList ? declared : declared.Item, isList ? "" : "[]");
             }
         }
+        else if (declared.Cases.Union is { } union)
+        {
+            WriteFields(json, declared, union.FieldsOf(json) ?? []);
+        }
         else
         {
             WriteMembers(json, declared);
@@ -83,6 +91,16 @@ internal abstract class Migration(EnumNames enums)
     }
 
     protected abstract void WriteMembers(JsonElement json, Shape declared);
+
+    /// <summary>Writes a case of a union of F#, given the fields that this build has for it.</summary>
+    protected virtual void WriteFields(JsonElement json, Shape union, CasePart[] fields)
+    {
+        foreach (var property in json.EnumerateObject())
+        {
+            var field = FSharpUnion.Find(fields, property.Name);
+            WriteProperty(property.Name, property.Value, field?.Shape, field?.Step ?? "");
+        }
+    }
 
     /// <summary>Writes the name that this build has for an object's subclass, if it has one. Returns the type of the object.</summary>
     /// <exception cref="JsonException">This build does not have the subclass.</exception>

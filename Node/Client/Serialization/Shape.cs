@@ -54,8 +54,13 @@ internal sealed class Shape
 
     public Shape? Key => Info?.KeyType is { } key ? Of(key) : null;
 
-    /// <summary>The shape of the value in an option of F#, which JSON has in the place of the option; null for other types.</summary>
-    public Shape? Optional => IsOption ? Of(Type.GenericTypeArguments[0]) : null;
+    public Cases Cases => field ??= new(this);
+
+    /// <summary>Whether it is an option of F#, in whose place JSON has its value.</summary>
+    public bool IsOption => Type is { Namespace: "Microsoft.FSharp.Core", Name: "FSharpOption`1" or "FSharpValueOption`1" };
+
+    /// <summary>Its contract lists properties, but its converter does not follow that contract.</summary>
+    public bool IsFSharpUnion => Info?.Converter.GetType().Name == "FSharpUnionConverter`1";
 
     /// <summary>Whether it is a union of C# or F#, which System.Text.Json writes by rules of its own.</summary>
     public bool IsUnion => Info?.Kind == JsonTypeInfoKind.Union || IsFSharpUnion;
@@ -114,6 +119,7 @@ internal sealed class Shape
         {
             ShapeKind.Object => !Type.IsAbstract || Derived.Length > 0,
             ShapeKind.Collection or ShapeKind.Dictionary => IsCreatable || Items.SurrogateOf(this) is not null,
+            ShapeKind.Opaque when IsUnion => !Cases.AreAmbiguous,
             ShapeKind.Opaque => Type.IsValueType && Info?.Kind == JsonTypeInfoKind.Object,
             _ => Kind == ShapeKind.Leaf,
         };
@@ -134,11 +140,6 @@ internal sealed class Shape
     public bool IsApplicationObject => Kind == ShapeKind.Object && Declarations.IsOfApplication(Type);
 
     public bool HasExtensionData => Array.Exists(Members, static one => one.Property is { IsExtensionData: true });
-
-    private bool IsOption => Type is { Namespace: "Microsoft.FSharp.Core", Name: "FSharpOption`1" or "FSharpValueOption`1" };
-
-    /// <summary>Its contract lists properties, but its converter does not follow that contract.</summary>
-    private bool IsFSharpUnion => Info?.Converter.GetType().Name == "FSharpUnionConverter`1";
 
     private bool HasMembers => (Info?.Kind == JsonTypeInfoKind.Object && !IsOption && !IsFSharpUnion) || (HasItems && Type.Name[0] != '<');
 
@@ -216,11 +217,11 @@ internal sealed class Shape
             ShapeKind.Collection => [Item],
             ShapeKind.Dictionary => [Key!, Item],
             ShapeKind.Object => members.Concat(Derived.Select(static one => one.DerivedType)).Select(Of),
-            _ => [],
+            _ => Cases.Parts.Select(static one => one.Shape),
         };
 
     /// <summary>Whether a hidden field is of a kind that a snapshot can store, all the way down to the items of its collections.</summary>
-    private bool IsStorable() => IsReadable && Kind != ShapeKind.Opaque && (!HasItems || Item == this || Item.IsStorable());
+    private bool IsStorable() => IsReadable && (Kind != ShapeKind.Opaque || IsUnion) && (!HasItems || Item == this || Item.IsStorable());
 
     private bool CanRestore(Member member, Type type) =>
         member.Role switch

@@ -16,6 +16,6 @@ internal enum ShapeKind
     /// <summary>The type <see cref="object"/>, which is read as a <c>JsonElement</c>.</summary>
     Any,
 
-    /// <summary>A type of .NET that has no converter, such as <see cref="Random"/>, or a type without metadata.</summary>
+    /// <summary>A union, a type of .NET that has no converter, such as <see cref="Random"/>, or a type without metadata.</summary>
     Opaque,
 }

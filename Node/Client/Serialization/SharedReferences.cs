@@ -39,6 +39,10 @@ internal sealed class SharedReferences
             {
                 walk.VisitItems(next.Shape, next.Value);
             }
+            else if (next.Shape.Cases.Parts is [_, ..] parts)
+            {
+                Array.ForEach(parts, part => walk.Visit(part.Shape, part.Get(next.Value)));
+            }
             else
             {
                 walk.VisitMembers(next.Shape, next.Value);
@@ -48,14 +52,14 @@ internal sealed class SharedReferences
         return walk._itemsLeft < 0 ? null : walk._isFound;
     }
 
-    private static bool IsPlain(Shape shape) => shape is { Kind: ShapeKind.Leaf, Optional: null };
+    private static bool IsPlain(Shape shape) => shape is { Kind: ShapeKind.Leaf, Cases.Parts: [] };
 
     private void Visit(Shape shape, object? value)
     {
-        if (value is not null && shape is { Kind: ShapeKind.Leaf, Optional: { } inner, HasConverter: false })
+        if (value is not null && shape.Cases.Parts.Length > 0)
         {
-            shape = inner;
-            value = ValueOf(value);
+            _open.Push((shape, value));
+            return;
         }
 
         if (value is null || !(shape.HasItems || shape.Kind == ShapeKind.Object) || Items.IsUnassigned(value))
@@ -72,8 +76,6 @@ internal sealed class SharedReferences
         {
             _open.Push((shape, value));
         }
-
-        static object? ValueOf(object option) => Declarations.Try(() => Items.PartOf(option, "Value"));
     }
 
     /// <summary>A hand-written property and its field are both stored, so they count as two references.</summary>

@@ -19,7 +19,7 @@ internal static class TypeReview
     public static bool IsPlain(Shape shape) =>
         shape.Kind switch
         {
-            ShapeKind.Leaf => shape.Optional is null or { Kind: ShapeKind.Leaf },
+            ShapeKind.Leaf => Array.TrueForAll(shape.Cases.Parts, static one => one.Shape.Kind == ShapeKind.Leaf),
             ShapeKind.Any => true,
             ShapeKind.Opaque => false,
             ShapeKind.Object when shape.Type.IsAbstract => shape.IsReadable,
@@ -62,21 +62,23 @@ internal static class TypeReview
     /// <summary>A hash that changes with the names and types of some members, and with the numbers of the enums.</summary>
     public static ulong SchemaOf(List<Shape> all, Func<Shape, IEnumerable<(string Name, Type Type)>> membersOf)
     {
-        var members = from shape in all from member in membersOf(shape) select $"{shape.Name}.{member.Name}:{member.Type}";
+        var members =
+            from shape in all
+            let cases = shape.IsUnion ? shape.Cases.Parts : []
+            from member in membersOf(shape).Concat(cases.Select(static one => (Name: one.Case + one.Step, one.Shape.Type)))
+            select $"{shape.Name}.{member.Name}:{member.Type}";
         return JsonDigest.Hash(string.Join(' ', members.Order(StringComparer.Ordinal).Append(EnumNames.Describe(EnumNames.Among(all)))));
     }
 
     /// <summary>Describes the members of a message whose types JSON does not bring back.</summary>
-    public static IEnumerable<string> FindMessageRisks(Shape root) =>
-        FindRisks(root.InMessages(), static (owner, member) =>
+    public static IEnumerable<string> FindMessageRisks(List<Shape> parts) =>
+        FindRisks(parts, static (owner, member) =>
             member.Property is null || member.IsOneWay ? null : FindRisk(owner, member, Items.SurrogateOf)
         );
 
     /// <summary>Describes the members of a state whose types JSON does not bring back.</summary>
-    public static IEnumerable<string> FindStateRisks(Shape root) =>
-        FindRisks(root.InSnapshots(), static (owner, member) =>
-            member.Property is null ? null : FindRisk(owner, member, Items.StoredSurrogateOf)
-        );
+    public static IEnumerable<string> FindStateRisks(List<Shape> parts) =>
+        FindRisks(parts, static (owner, member) => member.Property is null ? null : FindRisk(owner, member, Items.StoredSurrogateOf));
 
     /// <summary>Describes the subclasses whose stored names depend on one another.</summary>
     public static IEnumerable<string> FindNamesakes(IEnumerable<Shape> all) =>

@@ -95,7 +95,7 @@ internal sealed class UnsupportedMembers(
 
     private static Loss? FindCycle(Shape declared, object? value, List<object> path, HashSet<object> seen)
     {
-        if (value is null || path.Count > DepthMax || declared.Kind == ShapeKind.Leaf)
+        if (value is null || path.Count > DepthMax || declared is { Kind: ShapeKind.Leaf, Cases.Parts: [] })
         {
             return null;
         }
@@ -109,7 +109,7 @@ internal sealed class UnsupportedMembers(
                 : null;
         }
 
-        var shape = declared.HasItems ? declared : declared.Of(value.GetType());
+        var shape = declared.HasItems || declared.IsUnion ? declared : declared.Of(value.GetType());
         path = [.. path, value];
         var found = shape.Kind switch
         {
@@ -118,12 +118,13 @@ internal sealed class UnsupportedMembers(
             select FindCycle(shape.Of(one.Type), Declarations.Try(() => one.Get(value)), path, seen)?.In(one),
             ShapeKind.Dictionary => Items.EntriesOf(value).Select(one => FindCycle(shape.Item, one.Value, path, seen)?.In("[]")),
             ShapeKind.Collection => ((IEnumerable)value).Cast<object?>().Select(one => FindCycle(shape.Item, one, path, seen)?.In("[]")),
-            _ => [],
+            _ => shape.Cases.Parts.Select(one => FindCycle(one.Shape, one.Get(value), path, seen)?.In(one.Step)),
         };
         return found.FirstOrDefault(static loss => loss is not null);
     }
 
-    private Loss? Find(Shape shape, object? value) => Declarations.Try(() => Visit(shape, value, depth: 0));
+    /// <summary>A type has no contract if one of its parts has an invalid one. Only the exception says which.</summary>
+    private Loss? Find(Shape shape, object? value) => shape.Info is null ? null : Declarations.Try(() => Visit(shape, value, depth: 0));
 
     private Loss? Visit(Shape declared, object? value, int depth, bool isMember = false)
     {
@@ -155,6 +156,9 @@ internal sealed class UnsupportedMembers(
             ShapeKind.Dictionary => VisitEntries(shape, value, depth, isMember ? surrogateOf(shape) : null),
             ShapeKind.Collection when !(isMember ? shape.IsReadable : shape.IsCreatable) => OfType(shape),
             ShapeKind.Collection => VisitItems(shape, ((IEnumerable)value).Cast<object?>(), depth),
+            _ when shape.Cases.Parts is [_, ..] parts => parts
+                .Select(one => Visit(one.Shape, one.Get(value), depth + 1)?.In(one.Step))
+                .FirstOrDefault(static loss => loss is not null),
             ShapeKind.Opaque when shape.TextOf(value) is null || !shape.IsCreatable => OfType(shape),
             _ => null,
         };

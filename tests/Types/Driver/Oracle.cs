@@ -63,6 +63,12 @@ internal sealed class Oracle(Dictionary<string, string> seen)
     private void AddParts(string path, object value)
     {
         var type = value.GetType();
+        if (type.Name == "ReadOnlyMemory`1")
+        {
+            AddItems(path, (IEnumerable)type.GetMethod("ToArray")!.Invoke(value, null)!);
+            return;
+        }
+
         if (value is IEnumerable items && (type.IsArray || type.Namespace?.StartsWith("System", StringComparison.Ordinal) != false))
         {
             AddItems(path, items);

@@ -47,6 +47,15 @@ internal sealed class MessageDigest
     {
         id = JsonDigest.Mix(id);
         place = JsonDigest.Mix(place + 1);
+        if (shape is { IsUnion: true } && shape.Cases.Find(reader) is var held && held != shape)
+        {
+            // The case counts as a subclass does.
+            var name = JsonDigest.Hash(held.Name);
+            summary.Add((ushort)id, (ushort)JsonDigest.Mix(place + name));
+            Add(ref summary, ref reader, held, id + name, place);
+            return;
+        }
+
         switch (reader.TokenType, shape?.Kind)
         {
             case (JsonTokenType.StartObject, ShapeKind.Object):

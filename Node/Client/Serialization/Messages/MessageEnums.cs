@@ -39,8 +39,8 @@ internal sealed class MessageEnums
         _names = Encoding.UTF8.GetBytes(names);
         Unnamed = all[count..];
         Header = count > 0 ? new(names) : null;
-        Ending =
-            count > 0 && shape.SkipsUnknownMembers ? [.. EndingStart, .. JsonEncodedText.Encode(names).EncodedUtf8Bytes, .. "\"}"u8] : [];
+        var takesNames = shape.SkipsUnknownMembers || shape.Cases.SkipUnknownMembers;
+        Ending = count > 0 && takesNames ? [.. EndingStart, .. JsonEncodedText.Encode(names).EncodedUtf8Bytes, .. "\"}"u8] : [];
     }
 
     /// <summary>Null if there are no names.</summary>

@@ -17,8 +17,10 @@ internal static class ShownData
             return [];
         }
 
+        declared = declared.Cases.Find(stored);
         return (stored.ValueKind, declared.Kind) switch
         {
+            (JsonValueKind.Object, _) when declared.Cases.Union is { } union => InFields(stored, again, union.FieldsOf(stored) ?? []),
             (JsonValueKind.Array, ShapeKind.Collection) => stored
                 .EnumerateArray()
                 .Zip(again.EnumerateArray())
@@ -34,6 +36,13 @@ internal static class ShownData
         IEnumerable<string> InItem(JsonElement one, JsonElement other) =>
             Find(one, other, declared.Item).Select(static path => $"[]{path}");
     }
+
+    private static IEnumerable<string> InFields(JsonElement stored, JsonElement again, CasePart[] fields) =>
+        fields.SelectMany(field =>
+            stored.TryGetProperty(field.Name, out var one) && again.TryGetProperty(field.Name, out var other)
+                ? Find(one, other, field.Shape).Select(path => field.Step + path)
+                : []
+        );
 
     private static IEnumerable<string> InMembers(JsonElement stored, JsonElement again, Shape declared)
     {

@@ -51,8 +51,12 @@ internal struct UnplacedData
     private void Visit(ref Utf8JsonReader reader, Shape? shape, string step)
     {
         var first = Paths?.Count ?? 0;
+        shape = shape?.Cases.Find(reader);
         switch (reader.TokenType, shape?.Kind)
         {
+            case (JsonTokenType.StartObject, _) when shape?.Cases.Union is { } union:
+                VisitFields(ref reader, union);
+                break;
             case (JsonTokenType.StartObject, ShapeKind.Object):
                 VisitObject(ref reader, shape!.Layout.FindType(reader));
                 break;
@@ -125,6 +129,23 @@ internal struct UnplacedData
         if (isInOrder && rename is not null && AreOptional(slots.AsSpan(next)))
         {
             (Renames ??= []).Add(rename);
+        }
+    }
+
+    private void VisitFields(ref Utf8JsonReader reader, FSharpUnion union)
+    {
+        var fields = union.FieldsOf(reader) ?? [];
+        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+        {
+            var name = reader.GetString()!;
+            reader.Read();
+            var field = FSharpUnion.Find(fields, name);
+            if (field is null && reader.TokenType != JsonTokenType.Null && !union.IsMetadata(name))
+            {
+                Add(name);
+            }
+
+            Visit(ref reader, field?.Shape, field?.Name ?? "");
         }
     }
 

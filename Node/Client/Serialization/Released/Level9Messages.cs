@@ -121,7 +121,8 @@ internal sealed class Level9Messages
             }
         }
 
-        enums.Write(json, output, isCall);
+        // Replicas compare the bytes of a union, to which release 0.8 adds no names.
+        enums.Write(json, output, isCall && !shape.IsUnion);
         buffer.Return();
     }
 }

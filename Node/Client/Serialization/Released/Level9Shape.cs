@@ -23,7 +23,8 @@ internal sealed class Level9Shape(Shape shape, Level9Messages all)
 
     public Func<object> Create => field ??= shape.Info!.CreateObject ?? EmptyArguments.FactoryOf(shape.Type);
 
-    public bool IsReadable => shape.Kind == ShapeKind.Object ? !shape.Type.IsAbstract || Derived.Length > 0 : shape.IsReadable;
+    public bool IsReadable =>
+        shape.Kind == ShapeKind.Object ? !shape.Type.IsAbstract || Derived.Length > 0 : shape.IsReadable && !shape.IsUnion;
 
     public bool SkipsUnknownMembers =>
         Derived
@@ -108,12 +109,15 @@ internal sealed class Level9Shape(Shape shape, Level9Messages all)
         };
 
     private IEnumerable<Shape> Parts() =>
-        shape.Kind == ShapeKind.Object
-            ? Sent.Where(static one => !one.HasConverter)
+        shape.Kind switch
+        {
+            ShapeKind.Object => Sent.Where(static one => !one.HasConverter)
                 .Select(static one => one.Type)
                 .Concat(Derived.Select(static one => one.DerivedType))
-                .Select(shape.Of)
-            : shape.MessageParts();
+                .Select(shape.Of),
+            ShapeKind.Collection or ShapeKind.Dictionary => shape.MessageParts(),
+            _ => [],
+        };
 
     private bool IsSent(Member member) => member.Role != MemberRole.Hidden && CanRestore(member, member.Type);
 

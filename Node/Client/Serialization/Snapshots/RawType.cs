@@ -19,7 +19,7 @@ internal sealed class RawType
         var lineage = BasesOf(type);
         Shape = shape;
         IsTool = Declarations.IsTool(type) || type.IsAssignableTo(typeof(StringComparer));
-        IsLeaf = type.IsPrimitive || type.IsEnum || (!isOwn && shape is { Kind: ShapeKind.Leaf, HasConverter: false, Optional: null });
+        IsLeaf = type.IsPrimitive || type.IsEnum || (!isOwn && shape is { Kind: ShapeKind.Leaf, HasConverter: false, IsOption: false });
         HasItems = !IsLeaf && Array.Exists(lineage, static one => !Declarations.IsOfApplication(one) && IsSequence(one));
         IsView = Items.IsView(type);
         HasIdentity = !type.IsValueType && !type.IsArray && !IsLeaf && !IsTool && !Items.IsImmutable(type);

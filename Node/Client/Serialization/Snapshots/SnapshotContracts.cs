@@ -77,13 +77,18 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
     private void Modify(JsonTypeInfo type)
     {
         ContractEditor.KeepOrder(type);
+        if (type.Kind == JsonTypeInfoKind.Union && shapes.Of(type.Type) is { IsUnion: true, IsReadable: true } union)
+        {
+            type.TypeClassifier = union.Cases.ClassifyStored;
+        }
+
         if (Nullable.GetUnderlyingType(type.Type) is not null || shapes.Of(type.Type) is not { Kind: ShapeKind.Object } shape)
         {
             return;
         }
 
         // System.Text.Json takes no ids within arguments, and a cycle refers to an object before its constructor could run.
-        var hasIdsWithin = type.Options.ReferenceHandler is not null && shape.SnapshotParts().Any(static one => one.Kind != ShapeKind.Leaf);
+        var hasIdsWithin = type.Options.ReferenceHandler is not null && shape.SnapshotParts().Any(CanHaveIds);
         if (!shape.IsApplicationObject)
         {
             if (hasIdsWithin)
@@ -105,6 +110,8 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
             ModifyMembers(type, shape, hasIdsWithin);
         }
     }
+
+    private static bool CanHaveIds(Shape shape) => shape.Kind != ShapeKind.Leaf || shape.SnapshotParts().Any(CanHaveIds);
 
     /// <summary>Refuses an object that would be stored as its base class. A proxy stands for its base.</summary>
     private static void RefuseUnlisted(object value, Shape shape)

@@ -99,6 +99,31 @@ internal sealed class SnapshotMigration(EnumNames enums, JsonSerializerOptions o
         }
     }
 
+    protected override void WriteFields(JsonElement json, Shape union, CasePart[] fields)
+    {
+        foreach (var gone in json.EnumerateObject())
+        {
+            if (union.Cases.Union!.IsMetadata(gone.Name) || FSharpUnion.Find(fields, gone.Name) is not null)
+            {
+                continue;
+            }
+
+            if (Array.Find(fields, one => !Has(json, one.Name)) is { } added)
+            {
+                throw new JsonException(
+                    $"in {union.Name}.{added.Case}, the field {gone.Name} is gone and {added.Name} is new; keep the name {gone.Name}"
+                );
+            }
+
+            if (!IsEmpty(gone.Value))
+            {
+                _unplaced.TryAdd((union, gone.Name), $"{Path}.{gone.Name}");
+            }
+        }
+
+        base.WriteFields(json, union, fields);
+    }
+
     private static bool IsSame(string name, string other) => name.Equals(other, StringComparison.OrdinalIgnoreCase);
 
     private static bool Has(JsonElement json, string name) => json.EnumerateObject().Any(one => IsSame(one.Name, name));
@@ -125,6 +150,10 @@ internal sealed class SnapshotMigration(EnumNames enums, JsonSerializerOptions o
             JsonValueKind.Array => json.GetArrayLength() == 0,
             _ => json.GetRawText() is "null" or "false" or "0" or "\"\"",
         };
+
+    /// <summary>The default of a union or an option is null in JSON, even if it is a struct.</summary>
+    private static bool StartsAsNull(Shape owner, Member member) =>
+        Declarations.DefaultOf(member.StoredType) is null || owner.Of(member.StoredType) is { IsUnion: true } or { IsOption: true };
 
     private void FindDefinitions(JsonElement json)
     {
@@ -215,10 +244,7 @@ internal sealed class SnapshotMigration(EnumNames enums, JsonSerializerOptions o
 
         // An empty value is data too if a new member starts with something else, as with null in the place of 0 or of an empty list.
         var startsOtherwise =
-            added is not null
-            && (
-                shape.Initial.Has(added) || (gone.Value.ValueKind != JsonValueKind.Null && Declarations.DefaultOf(added.StoredType) is null)
-            );
+            added is not null && (shape.Initial.Has(added) || (gone.Value.ValueKind != JsonValueKind.Null && StartsAsNull(shape, added)));
         if (!isEmpty || startsOtherwise)
         {
             _unplaced.TryAdd((shape, gone.Name), $"{Path}.{gone.Name}");
@@ -238,7 +264,7 @@ internal sealed class SnapshotMigration(EnumNames enums, JsonSerializerOptions o
     }
 
     private bool CanHold(Shape shape, JsonElement json) =>
-        shape.Kind == ShapeKind.Leaf || _definitions.Count == 0
+        shape.Kind == ShapeKind.Leaf || _definitions.Count == 0 || (shape.IsUnion && json.ValueKind != JsonValueKind.Object)
             ? Declarations.Try(() => json.Deserialize(options.GetTypeInfo(Items.StoredSurrogateOf(shape) ?? shape.Type))) is not null
             : json.ValueKind is JsonValueKind.Object or JsonValueKind.Array;
 }

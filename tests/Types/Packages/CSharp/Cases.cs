@@ -242,6 +242,8 @@ public sealed class Tally
 
     public string Show() => $"{_count}";
 
+    public override string ToString() => Show();
+
     public Tally Add(int count)
     {
         _count += count;

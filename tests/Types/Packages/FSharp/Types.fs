@@ -27,6 +27,7 @@ type Counter(start: int) =
 type Secret() =
     let mutable count = 0
     member _.Show() = string count
+    override _.ToString() = string count
     member _.Add(n: int) = count <- count + n
 
 type Slot =
