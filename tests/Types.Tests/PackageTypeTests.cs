@@ -30,6 +30,7 @@ public sealed class PackageTypeTests
         "UnionWithList",
         "UnionOfRecords",
         "UnionWithHiddenField",
+        "UnionWithFurtherField",
         "FSharpUnionWithHiddenField",
         "ClosedHierarchy",
     ];

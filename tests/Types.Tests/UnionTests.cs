@@ -43,6 +43,24 @@ public sealed class UnionTests
         Assert.All(outcomes, static one => Assert.Contains("P1010", one.Said, StringComparison.Ordinal));
     }
 
+    /// <summary>A replica of release 0.8 applies the same entries, and neither translates nor refuses what is in a union.</summary>
+    [Theory]
+    [InlineData(9, "Z")]
+    [InlineData(10, "B")]
+    public void A_command_is_read_by_the_rules_of_its_cluster_level(int level, string expected)
+    {
+        using var batches = new Batches();
+        var member = s_number with { Value = ValueForm.Enum, IsInUnion = true };
+        var type = s_type with { Container = Container.None, Members = [member] };
+        var later = batches.Compile([type with { Members = [member with { EnumMembers = "A, Z, B" }] }]) with { Level = level };
+        var outcome = Outcome.Of(batches.Compile([type]), later, [new(type.Case, 1, "", Entrance.Command)])[0];
+        Assert.Equal(expected, outcome.Received.Seen["probe 1010/<Value>k__BackingField"]);
+
+        var renamed = batches.Compile([s_type with { Members = [s_number with { Edits = [("P1010", "Q1010")] }] }]) with { Level = level };
+        outcome = Outcome.Of(batches.Compile([s_type]), renamed, [new(type.Case, 1, "", Entrance.Command)])[0];
+        Assert.True(level == 9 ? outcome.Refusal is null : outcome.Said.Contains("P1010", StringComparison.Ordinal), $"{outcome}");
+    }
+
     [Theory]
     [InlineData(nameof(Entrance.Reply))]
     [InlineData(nameof(Entrance.Snapshot))]

@@ -83,7 +83,8 @@ internal sealed class Cases
             return typeof(string);
         }
 
-        return info.UnionDeconstructor!(JsonSerializer.Deserialize(ref reader, info)!).Item1;
+        var (type, _) = info.UnionDeconstructor!(JsonSerializer.Deserialize(ref reader, info)!);
+        return type;
     }
 
     [UnconditionalSuppressMessage("AOT", "IL3050", Justification = "It makes an array type only with dynamic code.")]

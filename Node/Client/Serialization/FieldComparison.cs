@@ -201,10 +201,12 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
     private Loss[] CompareUnions(Shape shape, object value, object copy)
     {
         Loss[] losses = [];
+        object? sent = null;
         foreach (var part in shape.Cases.Parts)
         {
             var (held, copied) = (part.Get(value), part.Get(copy));
-            if (held is null != copied is null)
+            sent ??= held;
+            if ((held is null) != (copied is null))
             {
                 return [Loss.OfValue(shape)];
             }
@@ -215,10 +217,7 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
         // A union that is written by hand can have further fields, for which JSON has no place.
         var others = Declarations
             .FieldsOf(shape.IsFSharpUnion ? null : value.GetType())
-            .Where(field =>
-                field.FieldType != typeof(object) && !Array.Exists(shape.Cases.Parts, one => one.Shape == shape.Of(field.FieldType))
-            )
-            .Where(static field => !Declarations.IsIgnored(Declarations.DeclarationOf(field)))
+            .Where(field => !Equals(field.GetValue(value), sent) && !Declarations.IsIgnored(Declarations.DeclarationOf(field)))
             .SelectMany(field => Compare(shape.Of(field.FieldType), field.GetValue(value), field.GetValue(copy)));
         return others.Any(IsDamage) ? [Loss.OfValue(shape)] : losses;
     }

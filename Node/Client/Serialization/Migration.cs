@@ -17,6 +17,9 @@ internal abstract class Migration(EnumNames enums)
     /// <summary>The place that is being written, such as <c>.Lines[]</c>.</summary>
     protected string Path => string.Concat(_steps);
 
+    /// <summary>Whether unions and options stay as they are, as in release 0.8.</summary>
+    protected virtual bool SkipsCases => false;
+
     protected static string? TextOf(JsonElement json, string name) =>
         json.ValueKind == JsonValueKind.Object && json.TryGetProperty(name, out var value) ? value.ToString() : null;
 
@@ -34,7 +37,11 @@ internal abstract class Migration(EnumNames enums)
 
     protected void Write(JsonElement json, Shape? shape)
     {
-        shape = shape?.Cases.Find(json);
+        if (shape is { Cases.Parts.Length: > 0 })
+        {
+            shape = SkipsCases ? null : shape.Cases.Find(json);
+        }
+
         if (shape is { Type.IsEnum: true } && json.ValueKind == JsonValueKind.Number)
         {
             Output.WriteNumberValue(enums.Translate(shape.Type, json.GetDecimal()));

@@ -4,9 +4,11 @@ namespace Wetware.Client.Serialization.Messages;
 
 /// <summary>Rewrites a message of another build or program. It also drops the metadata that a class with subclasses does not take.</summary>
 /// <param name="enums">The enums of the other build.</param>
-/// <param name="keepsMetadata">Whether the names of subclasses and other metadata stay as they are, as in release 0.8.</param>
+/// <param name="keepsMetadata">Whether the names of subclasses, other metadata, unions and options stay as they are, as in release 0.8.</param>
 internal sealed class MessageMigration(EnumNames enums, bool keepsMetadata) : Migration(enums)
 {
+    protected override bool SkipsCases => keepsMetadata;
+
     /// <exception cref="JsonException">This build would misread a value.</exception>
     public static ReadOnlySpan<byte> Rewrite(ReadOnlySpan<byte> json, Shape root, EnumNames enums, bool keepsMetadata = false)
     {

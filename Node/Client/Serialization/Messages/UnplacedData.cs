@@ -16,16 +16,21 @@ internal struct UnplacedData
     /// <summary>The most paths of one message.</summary>
     private const int PathsMax = 64;
 
+    private bool _skipsCases;
+
     /// <summary>Paths like <c>.Lines[].Amount</c>; null if there are none.</summary>
     public List<string>? Paths { get; private set; }
 
     /// <summary>Null if nothing looks renamed.</summary>
     public List<Rename>? Renames { get; private set; }
 
+    /// <param name="json">The message.</param>
+    /// <param name="type">Its type.</param>
+    /// <param name="skipsCases">Whether unions and options are not looked into, as in release 0.8.</param>
     /// <exception cref="JsonException">The JSON is malformed.</exception>
-    public static UnplacedData Find(ReadOnlySpan<byte> json, Shape type)
+    public static UnplacedData Find(ReadOnlySpan<byte> json, Shape type, bool skipsCases = false)
     {
-        var found = default(UnplacedData);
+        var found = new UnplacedData { _skipsCases = skipsCases };
         var reader = Layout.Open(json);
         found.Visit(ref reader, type, step: "");
         return found;
@@ -51,7 +56,11 @@ internal struct UnplacedData
     private void Visit(ref Utf8JsonReader reader, Shape? shape, string step)
     {
         var first = Paths?.Count ?? 0;
-        shape = shape?.Cases.Find(reader);
+        if (shape is { Cases.Parts.Length: > 0 })
+        {
+            shape = _skipsCases ? null : shape.Cases.Find(reader);
+        }
+
         switch (reader.TokenType, shape?.Kind)
         {
             case (JsonTokenType.StartObject, _) when shape?.Cases.Union is { } union:

@@ -51,7 +51,7 @@ internal sealed class Level9Messages
     public T? Read<T>(ReadOnlySpan<byte> json)
     {
         var value = JsonSerializer.Deserialize(json, _options.GetTypeInfo<T>());
-        foreach (var rename in UnplacedData.Find(json, _shapes.Of(typeof(T))).Renames ?? [])
+        foreach (var rename in UnplacedData.Find(json, _shapes.Of(typeof(T)), skipsCases: true).Renames ?? [])
         {
             if (IsOwnForm(json, rename) && !HasDefault(rename))
             {

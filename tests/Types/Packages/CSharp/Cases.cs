@@ -269,6 +269,29 @@ public static class UnionWithHiddenField
     public static Probes Probe(TallyOrText[] v, int n, string s) => [("Value", () => (((Tally)v[0].Value!).Show(), v[1].Value))];
 }
 
+/// <summary>JSON has only its value.</summary>
+[System.Runtime.CompilerServices.Union]
+public sealed class Reading : System.Runtime.CompilerServices.IUnion
+{
+    public Reading(int value) => Value = value;
+
+    public Reading(string value) => Value = value;
+
+    public object? Value { get; }
+
+    public int Sensor { get; init; }
+}
+
+public static class UnionWithFurtherField
+{
+    public static JsonConverter[] Converters =>
+        [Via.Of<Reading, int[]>(static one => [(int)one.Value!, one.Sensor], static both => new(both[0]) { Sensor = both[1] })];
+
+    public static Holds<Reading> Make(int n, string s) => new(new Reading(n) { Sensor = 3 });
+
+    public static Probes Probe(Holds<Reading> v, int n, string s) => [("Value", () => (v.Value.Value, v.Value.Sensor))];
+}
+
 public static class FSharpUnionWithHiddenField
 {
     public static JsonConverter[] Converters =>
