@@ -22,9 +22,13 @@ public sealed record FuzzSummary(ulong Seed, long Runs, long OverlappingRuns, Ca
     /// <summary>The lines of your code that were reached, but never while another thread was in the middle of its work.</summary>
     public IReadOnlyList<string> NeverOverlapped { get; init; } = ValueList<string>.None;
 
+    /// <summary>Says that the budget of steps has allowed only a few runs, and how to get more; null if it has allowed enough.</summary>
+    internal string? ShortSearch { get; init; }
+
     /// <inheritdoc/>
     public override string ToString() =>
         $"seed {Seed}: {Runs} runs, {OverlappingRuns} of them with overlap; calls: {Calls}"
+        + (ShortSearch is null ? "" : $"\nshort search: {ShortSearch}")
         + string.Concat(Operations.Select(static one => $"\ncompared: {one}"))
         + string.Concat(Unchecked.Select(static gap => $"\n{gap.Line}"))
         + string.Concat(Unreached.Select(static lines => $"\nnever reached: {lines}"))

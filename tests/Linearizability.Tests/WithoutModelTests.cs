@@ -142,6 +142,15 @@ public sealed class WithoutModelTests
         Assert.InRange(summary.Runs, 20, 1_499);
         Assert.Equal(summary, slow.Explore(new() { Seed = 1 }, Stop));
         Assert.Equal(150, AccountOf(isAtomic: true).Explore(s_brief, Stop).Runs);
+
+        // Only a search that its budget has cut short says so, and its advice ends that.
+        Assert.Contains("set Programs = 1500", summary.ToString(), StringComparison.Ordinal);
+        Assert.DoesNotContain("short search", slow.Explore(new() { Seed = 1, Programs = 2 }, Stop).ToString(), StringComparison.Ordinal);
+        Assert.DoesNotContain(
+            "short search",
+            AccountOf(isAtomic: true).Explore(new() { Seed = 1 }, Stop).ToString(),
+            StringComparison.Ordinal
+        );
     }
 
     private static string Fails<T>(Linearizable<T> test) =>

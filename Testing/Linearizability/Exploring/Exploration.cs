@@ -270,6 +270,7 @@ internal sealed class Exploration<TInput, TOutput>(ProgramRunner<TInput, TOutput
             Unchecked = runner.Coverage.Gaps,
             Unreached = runner.Coverage.Lines.Unreached,
             NeverOverlapped = runner.Coverage.Lines.NeverOverlapped,
+            ShortSearch = _budget?.DescribeShortSearch(runner.Steps, runner.Summary.Runs, options.Programs),
         };
         if (summary.Unchecked.FirstOrDefault(gap => options.Rejects.HasFlag(gap.Kind)) is { } rejected)
         {
@@ -278,6 +279,7 @@ internal sealed class Exploration<TInput, TOutput>(ProgramRunner<TInput, TOutput
 
         var hasNews =
             summary.Unchecked.Any(gap => !options.Accepts.HasFlag(gap.Kind))
+            || summary.ShortSearch is not null
             || summary.Operations.Count + summary.Unreached.Count + summary.NeverOverlapped.Count > 0;
         if (hasNews && !IsSilent)
         {

@@ -29,6 +29,9 @@ internal sealed class StepBudget
     /// <summary>The steps that the calls which fill an object may take in one run.</summary>
     private const long FillStepsMax = 100_000;
 
+    /// <summary>A class of ordinary size gets several thousand runs. A test that gets fewer than this says so.</summary>
+    private const long UsualRunsMin = 1_000;
+
     private long _progressAt;
     private int _progress;
 
@@ -39,6 +42,13 @@ internal sealed class StepBudget
     public static int CallsOfRunMax(long calls, long steps) => (int)Math.Min(FillStepsMax, FillStepsMax * (calls + 1) / (steps + 1));
 
     public bool IsSpent(long steps) => steps >= Math.Min(StepsMax, _progressAt + QuietStepsMax);
+
+    /// <summary>Returns the advice for a test that has spent its budget on a few runs; null for any other test.</summary>
+    public string? DescribeShortSearch(long steps, long runs, int programs) =>
+        IsSpent(steps) && runs < UsualRunsMin
+            ? $"the budget was used up after {runs} runs, at {steps / Math.Max(runs, 1)} steps each, so a race is easily missed; "
+                + $"set Programs = {programs} to search without a budget, or replace costly parts such as a real logger"
+            : null;
 
     /// <summary>Returns whether the coverage has grown since the last call.</summary>
     public bool Note(long steps, int progress)
