@@ -24,7 +24,14 @@ internal sealed class BenchPage
         );
         _run = AreaRun.Begin(line, WetwareOptions.Version);
         var options = File.Exists(path) ? FileOptions.None : FileOptions.DeleteOnClose;
-        new FileStream(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None, bufferSize: 0, options).Dispose();
+        try
+        {
+            new FileStream(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None, bufferSize: 0, options).Dispose();
+        }
+        catch (DirectoryNotFoundException failure)
+        {
+            throw new DirectoryNotFoundException($"the folder for --report {path} does not exist", failure);
+        }
     }
 
     /// <param name="results">The rounds.</param>

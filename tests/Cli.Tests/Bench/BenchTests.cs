@@ -158,6 +158,10 @@ public sealed class BenchTests : IDisposable
     public async Task A_bad_value_is_refused_before_any_connection(string arguments, string error) =>
         (await Ww.RunAsync(["bench", .. arguments.Split(' '), "--join", "127.0.0.1:1"])).Refused(2, error);
 
+    [Fact]
+    public async Task A_report_that_cannot_be_written_is_refused_before_any_connection() =>
+        (await Ww.RunAsync(["bench", "--report", _folder.File("absent/report.html"), "--join", "127.0.0.1:1"])).Refused(4, "--report");
+
     /// <summary>The names of all queues and keys.</summary>
     private static async Task<string[]> DataAsync(WwNode node)
     {
