@@ -51,7 +51,7 @@ internal sealed class FounderElection(PeerId self, int expected, Func<ulong> new
             _members.Count > 0 ? $"the node at {_members.First()} had a cluster, and does not answer"
             : survey.Refusal is { } refusal ? $"a node that may have a cluster does not let this one in: {refusal}"
             : 1 + voters.Count < quorum ? ExplainShortage(1 + voters.Count, quorum, others.Count - voters.Count, survey.Silence)
-            : !mayVote ? "members of an earlier cluster have time to find this node"
+            : !mayVote ? "the nodes wait a moment in case a cluster already exists, and then found a new one"
             : null;
         var lower = voters.Where(other => other.Peer < self).OrderBy(static other => other.Peer).ToList();
         if (_candidate is null && (obstacle is not null || lower.Count > 0))
