@@ -59,7 +59,8 @@ internal static class ServiceBench
         using var cloud = Cloud.IsAvailable ? await Cloud.StartAsync(folder.Take(), disks!, stop) : null;
         var network = cloud is null
             ? "The cloud setting was not measured: it needs root on Linux, a C compiler, IPv6 and /dev/net/tun."
-            : $"Without a load, the delayed round trip took {Spread.Format((await cloud.MeasureRoundTripAsync(stop)).TotalMilliseconds, " ms")}.";
+            : "The second row adds a network delay, with which a round trip took "
+                + $"{Spread.Format((await cloud.MeasureRoundTripAsync(stop)).TotalMilliseconds, " ms")} without a load.";
         var deployments = Array.ConvertAll(systems, static system => new Deployment(system));
         try
         {
@@ -86,7 +87,8 @@ internal static class ServiceBench
             await offered.MeasureAsync(cells.FindAll(static cell => cell.IsLocal), disks, schedule, stop);
             Console.WriteLine(
                 $"Three copies, {connections} connections. Each system has a warm-up of {schedule.WarmUp.TotalSeconds} s (the `Channel` a quarter of that), "
-                    + $"and {schedule.Rounds} x {schedule.Time.TotalSeconds} s of rounds in turns. Cells have the median of the rounds and their range. {network}"
+                    + $"and then the systems take turns for {schedule.Rounds} rounds of {schedule.Time.TotalSeconds} s. "
+                    + $"Cells have the median of the rounds and their range. {network}"
                     + (schedule.Time < Schedule.Default.Time ? " Rounds this short can miss snapshots and other periodic work.\n" : "\n")
             );
             Print(deployments, cells);
