@@ -18,6 +18,7 @@ internal sealed class QueueInMemory : IDisposable
     private readonly QueueId _id;
     private readonly HeldSession _session;
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private bool _isDisposed;
 
     public QueueInMemory()
     {
@@ -42,10 +43,15 @@ internal sealed class QueueInMemory : IDisposable
         }
     }
 
+    /// <summary>The renewal of a lease can still be on its way when a scenario ends.</summary>
     public void Dispose()
     {
         _session.Dispose();
-        _machine.Dispose();
+        lock (_gate)
+        {
+            _isDisposed = true;
+            _machine.Dispose();
+        }
     }
 
     private QueueReply Execute(QueueCommand command)
@@ -60,6 +66,7 @@ internal sealed class QueueInMemory : IDisposable
         var reply = new ArrayBufferWriter<byte>();
         lock (_gate)
         {
+            ObjectDisposedException.ThrowIf(_isDisposed, this);
             _machine.Apply(_machine.Applied.Next, time: 1, command, reply);
         }
 
