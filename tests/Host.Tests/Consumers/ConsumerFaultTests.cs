@@ -4,6 +4,7 @@ using Wetware.Client;
 using Wetware.Protocol.Queues;
 using Wetware.Rpc;
 using Wetware.Testing;
+using Wetware.Testing.Deterministic.Os;
 
 namespace Wetware.Host.Tests.Consumers;
 
@@ -164,6 +165,8 @@ public sealed class ConsumerFaultTests : IDisposable
     [InlineData(false)]
     public async Task Consumers_with_room_for_a_whole_burst_share_it(bool isOneBatch)
     {
+        // The simulator stalls threads for longer than a burst lasts, and the others rightly take the share of a stalled node.
+        Kernel.Current.HasExactTimers = true;
         await using var cluster = await TestCluster.StartAsync(3, cancellationToken: Stop);
         var queues = await Task.WhenAll(cluster.Nodes.Select(static node => node.Session.Queues.OpenAsync("work", default, Stop)));
         var shares = new int[queues.Length];
