@@ -45,6 +45,36 @@ public sealed class ReleasedTypeTests
         );
     }
 
+    /// <summary>Release 0.8 does not look into a memory, so it takes members there that it refuses elsewhere.</summary>
+    [Fact]
+    public void Each_form_of_member_that_the_release_has_delivered_in_a_memory_is_still_delivered()
+    {
+        using var batches = new Batches();
+        string[] unused = ["Random _other# = new()", "Guid _other# = Guid.NewGuid()", "IComparable _other# = Guid.NewGuid()"];
+        var forms = unused.Select(static field =>
+            MemberForm.Automatic with
+            {
+                Declaration = $"[NoData] private readonly {field}; {MemberForm.Automatic.Declaration}",
+            }
+        );
+        TypeSpec[] types =
+        [
+            .. from form in MemberForm.All.Concat(forms).Index()
+            from hashing in Enum.GetValues<Hashing>()
+            where hashing == Hashing.None || form.Item == MemberForm.Automatic
+            let id = (100 * (form.Index + 10)) + (100_000 * (int)hashing)
+            let member = new MemberSpec(id + 10, form.Item, form.Item.Only ?? ValueForm.Text)
+            select new TypeSpec(id, TypeKind.Class, Creation.Empty, Ancestry.None, hashing, Container.Memory, [member]),
+        ];
+        var current = batches.Compile(types);
+        var old = current with { Release = FolderOf("0.8.0"), Level = 9 };
+        var passages = batches.PassagesOf(types);
+        var outcomes = Outcome.Of(old, old, passages).Zip(Outcome.Of(current, current, passages));
+        var delivered = outcomes.Where(static pair => pair.First.IsEqual).ToArray();
+        Assert.All(delivered, static pair => Assert.True(pair.Second.IsEqual, $"{pair.Second}"));
+        Assert.Contains(delivered, static pair => pair.Second.Said.Contains("AddJsonConverter for Random", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void Replicas_of_both_releases_agree_at_cluster_level_9()
     {

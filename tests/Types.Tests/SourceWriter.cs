@@ -83,6 +83,7 @@ internal sealed class SourceWriter(TypeSpec spec)
             ),
             Container.Record => ($"Envelope<{Declared}>", "new(\"a\", v)", "c.Content"),
             Container.Twice => ($"List<{Declared}>", "[v, v]", "c[1]"),
+            Container.Memory => ($"ReadOnlyMemory<{Declared}>", "new([v])", "c.Span[0]"),
             Container.Union or Container.ClassifiedUnion => ("Either", "new(v)", "c.Value"),
             _ => (Declared, "v", "c"),
         };

@@ -71,6 +71,7 @@ internal enum Container
     DictionaryKey,
     Record,
     Twice,
+    Memory,
     Union,
 
     /// <summary>A union with another class, which a classifier tells apart by their members.</summary>

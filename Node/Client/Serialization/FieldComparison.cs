@@ -143,7 +143,8 @@ internal sealed class FieldComparison(Predicate<Member> skips, int questionsLeft
     {
         if (shape.Cases.Parts is [var inner])
         {
-            return Compare(inner.Shape, inner.Get(value), inner.Get(copy));
+            var losses = Compare(inner.Shape, inner.Get(value), inner.Get(copy));
+            return Level9Tolerance.CoversParts(shape) ? Array.ConvertAll(losses, static loss => loss with { WasTolerated = true }) : losses;
         }
 
         if (value.Equals(copy))

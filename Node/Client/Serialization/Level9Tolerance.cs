@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 
 namespace Wetware.Client.Serialization;
 
@@ -13,6 +14,9 @@ internal static class Level9Tolerance
 
     /// <summary>That release compares a class of .NET only by its text and its JSON, unless it makes random numbers.</summary>
     public static bool Covers(Type opaque) => !opaque.IsValueType && !opaque.IsAssignableTo(typeof(Random));
+
+    /// <summary>That release compares a memory only by its JSON, and so an option of F# unless it holds an object.</summary>
+    public static bool CoversParts(Shape holder) => holder.Info?.Kind != JsonTypeInfoKind.Object;
 
     public static bool IsNamedAsCache(Member member) =>
         member.SourceName.Contains("cache", StringComparison.OrdinalIgnoreCase)
