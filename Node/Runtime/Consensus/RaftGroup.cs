@@ -423,8 +423,16 @@ internal sealed class RaftGroup : IAppendOwner
     /// <inheritdoc cref="LeadershipTransfer.Transfer"/>
     public void TransferLeadership() => _transfer.Transfer();
 
-    /// <summary>Ends the proposals in progress as unknown, because the leader has changed. Must be called on the Raft loop.</summary>
-    public void AbandonProposals() => _pending.Abandon("the leadership changed while the command was in progress");
+    /// <summary>Ends the proposals of each leadership that is over as unknown. Must be called on the Raft loop.</summary>
+    /// <remarks>
+    /// The news of a change passes through the thread pool. Node 2 wins term 4, and takes command A before the news of that election has
+    /// come back. Nothing has changed for A, so it goes on.
+    /// </remarks>
+    public void AbandonProposals() =>
+        _pending.Abandon(
+            "the leadership changed while the command was in progress",
+            spared: _node.SoftState.Role == Role.Leader ? _node.HardState.Term : null
+        );
 
     /// <inheritdoc cref="RawNode.LearnCommitted"/>
     public bool LearnCommitted(LogIndex index, Term term) => _node.LearnCommitted(index, term);

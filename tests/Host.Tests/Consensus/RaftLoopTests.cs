@@ -27,11 +27,35 @@ public sealed class RaftLoopTests
         cluster.Partition(old);
         var lost = await PutAsync(old, "lost");
         Assert.Equal((OutcomeKind.Unknown, "the leadership changed while the command was in progress"), (lost.Kind, lost.Reason));
-        Assert.Equal(OutcomeKind.Committed, (await PutAsync(await cluster.GetLeaderAsync(Limit), "kept")).Kind);
+        var kept = await PutAsync(await cluster.GetLeaderAsync(Limit), "kept");
+        Assert.True(kept.Kind == OutcomeKind.Committed, kept.Reason);
 
         cluster.Heal();
         Assert.NotNull(await old.Session.Keys.GetAsync("kept", Limit));
         Assert.Null(await old.Session.Keys.GetAsync("lost", Limit));
+    }
+
+    [Fact]
+    [NeedsVirtualTime]
+    public async Task Late_news_of_its_own_election_does_not_end_the_proposals_of_a_leader()
+    {
+        await using var cluster = await TestCluster.StartAsync(3, cancellationToken: Limit);
+        var leader = await cluster.GetLeaderAsync(Limit);
+        var followers = cluster.Nodes.Where(node => node != leader).ToArray();
+        await Task.WhenAll(followers.Select(node => cluster.PauseAsync(node, Limit)));
+        var put = PutAsync(leader, "kept");
+
+        // The turn of the first call appends the command.
+        await leader.Consensus.Loop.CallAsync(GroupInfo.First, static () => true);
+        await leader.Consensus.Loop.CallAsync(GroupInfo.First, TellOfElection);
+        cluster.Heal();
+        Assert.Equal(OutcomeKind.Committed, (await put).Kind);
+
+        bool TellOfElection()
+        {
+            leader.Consensus.Group.AbandonProposals();
+            return true;
+        }
     }
 
     [Theory]

@@ -95,11 +95,16 @@ internal sealed class PendingProposals
         }
     }
 
-    /// <summary>Completes all proposals as unknown. They leave the queue when their index is applied.</summary>
-    public void Abandon(string reason)
+    /// <summary>Completes all proposals as unknown, but for those of one term. They leave the queue when their index is applied.</summary>
+    public void Abandon(string reason, Term? spared = null)
     {
         foreach (var proposal in _waiting)
         {
+            if (proposal.Term == spared)
+            {
+                continue;
+            }
+
             proposal.Complete(Outcome.Unknown(reason));
         }
     }

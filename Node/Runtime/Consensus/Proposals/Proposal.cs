@@ -33,6 +33,9 @@ internal sealed class Proposal : Completion<Outcome>
     /// <summary>Its index in the log; zero before it was appended.</summary>
     public LogIndex Index { get; set; }
 
+    /// <summary>The term in which it was appended.</summary>
+    public Term Term { get; set; }
+
     public bool IsDone { get; private set; }
 
     /// <summary>The outcome, once <see cref="IsDone"/> is true. Must be read on the Raft loop.</summary>

@@ -82,6 +82,7 @@ internal sealed class ProposalBatch(RawNode node, PendingProposals pending, Disk
             {
                 index = index.Next;
                 proposal.Index = index;
+                proposal.Term = node.HardState.Term;
                 pending.Add(proposal);
             }
             else
