@@ -105,6 +105,36 @@ public sealed class ConsumerCoreTests
             [new(Verb.Settle, 0, 0), new(Verb.Publish, 39, 59), new(Verb.Fail, 35, 0), new(Verb.Publish, 28, 9), new(Verb.Wait, 28, 0)]
         );
 
+    [Fact]
+    public void Suspects_whose_return_is_slow_do_not_hold_up_another_partition() =>
+        Run(
+            new(SettingsOf(concurrency: 1, prefetch: null, partitions: 3, isLoop: true, timeout: null)),
+            [
+                new(Verb.Publish, 51, 49),
+                new(Verb.Publish, 56, 19),
+                new(Verb.Rush, 33, 0),
+                new(Verb.Wait, 29, 0),
+                new(Verb.Finish, 33, 17),
+                new(Verb.Deliver, 41, 0),
+                new(Verb.Deliver, 41, 0),
+            ]
+        );
+
+    [Fact]
+    public void Hung_handlers_beyond_the_limit_keep_their_places_until_they_return()
+    {
+        var world = new ConsumerWorld(SettingsOf(concurrency: 4, prefetch: null, partitions: 1, isLoop: false, timeout: 500));
+        world.Publish(0, 100, Kind.Plain, isLocal: false);
+        for (var i = 0; i < 20; i++)
+        {
+            world.Settle();
+            world.Wait(TimeSpan.FromSeconds(1));
+        }
+
+        Assert.Equal((0, 4), (world.Running, world.TakenPlaces));
+        world.Complete();
+    }
+
     [Theory]
     [InlineData(false, true, 1)]
     [InlineData(false, false, 2)]

@@ -66,6 +66,11 @@ internal sealed class ConsumerWorld
     /// <summary>Whether the queues say that they limit their concurrency or their rate.</summary>
     public bool IsLimited { get; init; }
 
+    /// <summary>The manual lets 64 handlers run on past their timeouts. Each further one keeps its place.</summary>
+    public int TakenPlaces => _running.Count + Math.Max(0, _hung.Count - 64);
+
+    public int Running => _running.Count;
+
     public void Publish(int partition, int count, Kind kind, bool isLocal)
     {
         partition %= _ready.Length;
@@ -120,7 +125,7 @@ internal sealed class ConsumerWorld
 
         var hasWork = Enumerable.Range(0, _ready.Length).Any(i => _isAssigned[i] && _now >= _downUntil[i] && _ready[i].Count > 0);
         var isExcused = _stoppedAt is not null || (_held.Count > 0 && (_now < _suspectsUntil || _settings.IsSerial));
-        Assert.False(hasWork && _running.Count < _settings.Concurrency && !isExcused, "a handler is free while a message is ready");
+        Assert.False(hasWork && TakenPlaces < _settings.Concurrency && !isExcused, "a handler is free while a message is ready");
         Assert.False(_knowsLimits && !_hasEnded && _held.Exists(static one => one.StartedAt is null), "a message of a limited queue waits");
     }
 
@@ -128,8 +133,9 @@ internal sealed class ConsumerWorld
     {
         if (_hung.Count > 0 && choice % 5 == 0)
         {
-            Step(() => Assert.Equal(MessageStage.Hung, _core.Finish(_hung[0], end)));
+            var hung = _hung[0];
             _hung.RemoveAt(0);
+            Step(() => Assert.Equal(MessageStage.Hung, _core.Finish(hung, end)));
             return;
         }
 
@@ -206,6 +212,11 @@ internal sealed class ConsumerWorld
             {
                 Finish(1, HandlerEnd.Ack);
             }
+            else if (TakenPlaces > 0 && !_hasEnded)
+            {
+                // Only the return of a hung handler frees a place.
+                Finish(0, HandlerEnd.Ack);
+            }
             else
             {
                 Wait(TimeSpan.FromMilliseconds(20));
@@ -229,7 +240,7 @@ internal sealed class ConsumerWorld
         Entries += orders.Exists(static order => order is { Kind: OrderKind.Lease or OrderKind.Ack, Rides: false }) ? 1 : 0;
         orders.ForEach(CarryOut);
         CheckDeadlines();
-        Assert.InRange(_running.Count, 0, _settings.Concurrency);
+        Assert.InRange(TakenPlaces, 0, _settings.Concurrency);
         if (!_hasEnded)
         {
             Assert.Equal(_held.Count, _core.Held);
@@ -356,7 +367,7 @@ internal sealed class ConsumerWorld
                     _leasesInFlight.Remove(sent);
                     if (areSuspects)
                     {
-                        Assert.True(isBlocked || _wasLate || !_held.Exists(static one => one.IsSuspect), "two leases of suspects are held");
+                        Assert.True(isBlocked || _wasLate || !_held.Exists(HoldsUpSuspects), "two leases of suspects are held");
                         _suspectsUntil = _now + _settings.Visibility;
                     }
 
@@ -374,6 +385,10 @@ internal sealed class ConsumerWorld
             )
         );
     }
+
+    /// <summary>A suspect on its way back cannot run. If its partition is slow to take it, others wait only for a visibility timeout.</summary>
+    private bool HoldsUpSuspects(Held message) =>
+        message.IsSuspect && (_now < _suspectsUntil || message is not { StartedAt: null, IsLeaving: true });
 
     private void Poll(int partition)
     {
