@@ -13,7 +13,9 @@ public sealed class CounterSampleTests : IDisposable
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("counter");
     private readonly string[] _addresses = RealGroup.FreeAddresses(6);
     private readonly Process?[] _processes = new Process?[3];
-    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
+
+    // Wine can keep the socket of a killed process open. So no connection is reused, and a call to a killed member may time out.
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false, PooledConnectionLifetime = TimeSpan.Zero });
     private readonly HashSet<long> _answers = [];
     private long _unanswered;
 
@@ -106,6 +108,10 @@ public sealed class CounterSampleTests : IDisposable
             }
         }
         catch (Exception failure) when (failure is HttpRequestException or SocketException)
+        {
+            Interlocked.Increment(ref _unanswered);
+        }
+        catch (TaskCanceledException) when (_processes[member] is null)
         {
             Interlocked.Increment(ref _unanswered);
         }
