@@ -27,7 +27,6 @@ internal static class PackageVersions
             "Wetware.Extensions",
             "Wetware.Host",
             "Wetware.Hosting",
-            "Wetware.Legacy",
             "Wetware.Linearizability",
             "Wetware.Membership",
             "Wetware.Modules.Crawling",

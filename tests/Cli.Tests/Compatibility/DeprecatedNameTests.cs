@@ -20,7 +20,7 @@ public sealed class DeprecatedNameTests : IDisposable
     [Fact]
     public void They_are_hidden()
     {
-        var root = CommandSurface.Root();
+        var root = Parsing.CommandTree.Root();
         Assert.True(root.Subcommands.Single(static command => command.Name == "cancel").Hidden);
         Assert.Equal(
             ["--no-vote", "--dial", "--local"],

@@ -3,14 +3,13 @@ using System.CommandLine.Parsing;
 using System.Text.RegularExpressions;
 using Wetware.Cli.Help;
 using Wetware.Cli.Parsing;
-using Wetware.Cli.Tests.Compatibility;
 
 namespace Wetware.Cli.Tests.Parsing;
 
 /// <summary>What the help of every command has.</summary>
 public sealed partial class HelpTests
 {
-    private readonly RootCommand _root = CommandSurface.Root();
+    private readonly RootCommand _root = CommandTree.Root();
 
     private IEnumerable<ManualPage> Runnable => new ManualPage("ww", _root).Tree().Where(static page => page.Command.Action is not null);
 

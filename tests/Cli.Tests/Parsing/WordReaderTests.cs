@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using Wetware.Cli.Configuration;
 using Wetware.Cli.Parsing;
-using Wetware.Cli.Tests.Compatibility;
 using Wetware.Cli.Tests.Programs;
 using Wetware.Core;
 
@@ -130,7 +129,7 @@ public sealed class WordReaderTests
         var line = Line($"{typed} --config {folder.File("ww.toml")}");
         Assert.Equal(
             reading,
-            Describe(Completion.Of(line, line.Parse(), static () => CommandSurface.Root("start").Subcommands[0].Options).Parsed)
+            Describe(Completion.Of(line, line.Parse(), static () => CommandTree.Root("start").Subcommands[0].Options).Parsed)
         );
     }
 
@@ -140,7 +139,7 @@ public sealed class WordReaderTests
     {
         var words =
             "kv|put|queue|pub|k|-|--|-j|--json|--json=|-wj|-w=|--ttl|--ttl:1|1|true||@|/?|--discover|-p7|-h|-=|--=|-:|=|[x]|1,5".Split('|');
-        var (root, random) = (CommandSurface.Root(), new Prng(Testing.Property.Seed()));
+        var (root, random) = (CommandTree.Root(), new Prng(Testing.Property.Seed()));
         var read = 0;
         for (var i = 0; i < 1_000; i++)
         {
@@ -167,7 +166,7 @@ public sealed class WordReaderTests
     private static CommandLine Line(string text)
     {
         var words = text.Split(' ');
-        var line = new WordReader(CommandSurface.Root(words), words).Read();
+        var line = new WordReader(CommandTree.Root(words), words).Read();
         line.RefuseConflicts();
         return line;
     }
