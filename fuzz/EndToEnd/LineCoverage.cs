@@ -6,9 +6,9 @@ using Wetware.Testing;
 namespace Wetware.Fuzz.EndToEnd;
 
 /// <summary>
-/// Measures which lines of <c>Node/</c> the simulated runs execute. The usual tools report through files or sockets, or at an orderly exit,
-/// and the simulator's worker process has none of these. So copies of the libraries set a flag at each statement, and each run returns the
-/// flags.
+/// Measures which lines of the node and the client the simulated runs execute. The usual tools report through files or sockets, or at an
+/// orderly exit, and the simulator's worker process has none of these. So copies of the libraries set a flag at each statement, and each
+/// run returns the flags.
 /// </summary>
 internal sealed class LineCoverage
 {
@@ -29,17 +29,18 @@ internal sealed class LineCoverage
 
     private static readonly string[] s_replicated =
     [
-        "Runtime/Consensus",
-        "Runtime/Replication",
-        "Runtime/Control",
-        "Runtime/Services/Queues",
-        "Runtime/Services/Machines",
-        "Client/Queues",
-        "Client/Locks",
-        "Client/Machines",
+        "Node/Runtime/Consensus",
+        "Node/Runtime/Replication",
+        "Node/Runtime/Control",
+        "Node/Runtime/Services/Queues",
+        "Node/Runtime/Services/Machines",
+        "Client/Client/Queues",
+        "Client/Client/Locks",
+        "Client/Client/Machines",
     ];
 
     private readonly string _folder = Directory.CreateDirectory(Path.Combine(AppContext.BaseDirectory, "planted", "coverage")).FullName;
+    private readonly string _root = Mutants.Sources.Root();
     private readonly List<(string File, int Line)> _probes = [];
     private readonly HashSet<(string File, int Line)> _reached = [];
 
@@ -69,7 +70,7 @@ internal sealed class LineCoverage
         Print("these replicated services", s_replicated);
         Print("the node with its client and modules", [""]);
         var list = Path.Combine(_folder, "unreached.txt");
-        File.WriteAllLines(list, _probes.Except(_reached).Order().Select(static one => $"Node/{one.File}:{one.Line}"));
+        File.WriteAllLines(list, _probes.Except(_reached).Order().Select(static one => $"{one.File}:{one.Line}"));
         Console.WriteLine($"the other lines: {list}");
     }
 
@@ -123,11 +124,9 @@ internal sealed class LineCoverage
         var code = method.Body.GetILProcessor();
         foreach (var (start, point) in points)
         {
-            if (
-                point.IsHidden
-                || point.Document.Url.Split("/Node/") is not [_, .., var file]
-                || file.EndsWith(".g.cs", StringComparison.Ordinal)
-            )
+            // A build in CI records its sources under /_, wherever they are.
+            var file = Path.GetRelativePath(point.Document.Url.StartsWith("/_/", StringComparison.Ordinal) ? "/_" : _root, point.Document.Url);
+            if (point.IsHidden || file.EndsWith(".g.cs", StringComparison.Ordinal))
             {
                 continue;
             }

@@ -312,7 +312,7 @@ internal static class Catalogue
         ),
         new(
             "forward-sent-twice",
-            "Node/Protocol/Outcome.cs",
+            "Protocol/Outcome.cs",
             "public bool MayBeRepeated => Kind is OutcomeKind.Dropped or OutcomeKind.Refused;",
             "public bool MayBeRepeated => Kind != OutcomeKind.Committed;"
         ),

@@ -28,7 +28,7 @@ internal static class ClusterMutants
         ),
         new(
             "silent-watch",
-            "Node/Client/Queues/Keys/KeyClient.cs",
+            "Client/Client/Queues/Keys/KeyClient.cs",
             "_isStale || local is not { Status: QueueStatus.Ok, Keys.Count: 0 }",
             "true"
         ),

@@ -20,7 +20,7 @@ from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption,
 
 NAMESPACE = "ww"
 EXTENSION = x509.ObjectIdentifier("1.3.6.1.4.1.53594.1.1")
-SCHEMAS = pathlib.Path(__file__).resolve().parents[2] / "Node/Protocol/schemas"
+SCHEMAS = pathlib.Path(__file__).resolve().parents[2] / "Protocol/schemas"
 session_capnp = capnp.load(str(SCHEMAS / "session.capnp"), imports=[str(SCHEMAS)])
 view_capnp = capnp.load(str(SCHEMAS / "view.capnp"), imports=[str(SCHEMAS)])
 

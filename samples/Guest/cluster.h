@@ -61,7 +61,7 @@ int ww_commit(const ww_operation *operations, uint32_t count);
 
 /* ---- HTTP: --grant http=HOST ---- */
 
-/* Node/Protocol/schemas/http.capnp explains the fields. Read the lists with ww_list_text. */
+/* Protocol/schemas/http.capnp explains the fields. Read the lists with ww_list_text. */
 typedef struct {
     int status, is_cut, is_temporary;
     const char *url, *error, *media_type, *title;
@@ -147,7 +147,7 @@ int64_t ww_filter(ww_bytes module, const char *argument, ww_bytes input, uint32_
 
 /* ---- Detached programs: --grant detach ---- */
 
-/* Node/Protocol/schemas/program.capnp explains the fields. Only the name is required. */
+/* Protocol/schemas/program.capnp explains the fields. Only the name is required. */
 typedef struct {
     const char *name, *node, *query, *anchor;
     ww_bytes module;                                                   /* empty for this program, which needs --grant processes */

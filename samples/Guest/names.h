@@ -1,4 +1,4 @@
-/* The global registry of processes (Node/Protocol/schemas/names.capnp). It needs --grant names. Each function returns -1 after it has said why it failed. */
+/* The global registry of processes (Protocol/schemas/names.capnp). It needs --grant names. Each function returns -1 after it has said why it failed. */
 #ifndef NAMES_H
 #define NAMES_H
 

@@ -7,7 +7,7 @@ namespace Wetware.Architecture.Tests;
 /// <summary>An embedded node has no command line, so a message that names a flag of <c>ww start</c> also names its option.</summary>
 public sealed partial class AdviceTests
 {
-    private static readonly string[] s_folders = ["Node/Runtime/", "Node/Client/", "Node/Protocol/", "Node/Host/Migration/"];
+    private static readonly string[] s_folders = ["Node/Runtime/", "Client/Client/", "Protocol/", "Node/Host/Migration/"];
 
     /// <summary>These have the help of the flags, answers to commands of ww, or flags of other commands.</summary>
     private static readonly string[] s_exempt = ["RuntimeOptions.cs", "ChangeGuard.cs", "QuorumEffects.cs", "CertificateConditions.cs"];

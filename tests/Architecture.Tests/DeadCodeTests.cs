@@ -46,7 +46,7 @@ public partial class DeadCodeTests
             || (method.DeclaringType is { Name: "LinkRewriter" or "CrawlRenewal" } own && cli.Contains(own.Name) && method.IsPublic)
             // The serializer creates the bodies of requests.
             || (method.IsConstructor && method.DeclaringType!.Namespace == "Wetware.AspNetCore.Api.Contracts"));
-        var (programs, tests) = (Words("Cli/", "Testing/", "Node/Wolverine/"), Words("tests/", "fuzz/", "bench/"));
+        var (programs, tests) = (Words("Cli/", "Testing/", "Client/Wolverine/"), Words("tests/", "fuzz/", "bench/"));
         var dead =
             from method in CodeGraph.Instance.Methods
             where !live.IsLive(method) && IsWritten(method)

@@ -16,10 +16,10 @@ public partial class EventIdTests
         "91: Cli/Log.cs Node/Runtime/Access/Log.cs",
         "93: Cli/Log.cs Node/Runtime/Access/Log.cs",
         "94: Cli/Log.cs Node/Runtime/Access/Log.cs",
-        "3120: Node/Client.Hosting/Consumers/HostedConsumer.cs Node/Client.Hosting/SingletonRunner.cs",
-        "3121: Node/Client.Hosting/Consumers/HostedConsumer.cs Node/Client.Hosting/SingletonRunner.cs",
-        "3122: Node/Client.Hosting/Consumers/HostedConsumer.cs Node/Client.Hosting/SingletonRunner.cs",
-        "3123: Node/Client.Hosting/Consumers/ConsumerQueue.cs Node/Client.Hosting/SingletonRunner.cs",
+        "3120: Client/Client.Hosting/Consumers/HostedConsumer.cs Client/Client.Hosting/SingletonRunner.cs",
+        "3121: Client/Client.Hosting/Consumers/HostedConsumer.cs Client/Client.Hosting/SingletonRunner.cs",
+        "3122: Client/Client.Hosting/Consumers/HostedConsumer.cs Client/Client.Hosting/SingletonRunner.cs",
+        "3123: Client/Client.Hosting/Consumers/ConsumerQueue.cs Client/Client.Hosting/SingletonRunner.cs",
     ];
 
     [Fact]

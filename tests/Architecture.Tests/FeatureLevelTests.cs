@@ -10,7 +10,7 @@ public partial class FeatureLevelTests
     [Fact]
     public void Only_the_table_of_features_names_a_level_above_the_first() =>
         Assert.Equal(
-            ["Node/Protocol/FeatureLevel.cs"],
+            ["Protocol/FeatureLevel.cs"],
             Sources.All.Where(static source => char.IsUpper(source.Path[0]) && Gate().IsMatch(source.Text)).Select(static one => one.Path)
         );
 

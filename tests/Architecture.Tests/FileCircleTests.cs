@@ -22,12 +22,12 @@ public partial class FileCircleTests
         .. In("Core", "Multiformats Threading"),
         .. In("Crawler", "Fetch Urls"),
         .. In("Membership/Gossip", "Broadcast Pex"),
-        .. In("Node/Client.Hosting", "Consumers Declarations"),
+        .. In("Client/Client.Hosting", "Consumers Declarations"),
         .. In(
-            "Node/Client",
+            "Client/Client",
             "Administration Anchors Blobs Crawling Locks Machines Net Processes Programs Queues Recurring Routing Sessions"
         ),
-        .. In("Node/Client/Queues", "Commands Consumers DeadLetters Keys Partitions"),
+        .. In("Client/Client/Queues", "Commands Consumers DeadLetters Keys Partitions"),
         .. In("Node/Host", "Backup Migration"),
         .. In("Queue", "Frontier Keys Messages Repair Sessions Snapshots Storage"),
         .. In("Raft/Log", "Format"),

@@ -15,7 +15,7 @@ public class OracleTests
     private static readonly string SchemaPath = Path.Combine(Conformance.Root, "tests", "Capnp.Tests", "everything.capnp");
 
     // A relocated capnp, such as conda-forge's, does not find its own standard schemas.
-    private static readonly string Imports = "-I" + Path.Combine(Conformance.Root, "Node", "Protocol", "schemas");
+    private static readonly string Imports = "-I" + Path.Combine(Conformance.Root, "Protocol", "schemas");
 
     private static readonly Lazy<SchemaRegistry> Registry = new(() =>
         SchemaRegistry.Load(CapnpTool.Run([], "compile", Imports, "-o-", "--src-prefix=" + Path.GetDirectoryName(SchemaPath), SchemaPath))

@@ -15,7 +15,7 @@ namespace Wetware.Generator.Tests;
 /// <summary>The compiler writes the requests of the C++ compiler, and refuses the same schemas.</summary>
 public sealed class CompilerOracleTests
 {
-    private static readonly string Schemas = Path.Combine(Conformance.Root, "Node/Protocol/schemas");
+    private static readonly string Schemas = Path.Combine(Conformance.Root, "Protocol/schemas");
     private static readonly string Language = Path.Combine(Conformance.Root, "tests", "Generator.Tests", "Schemas", "language.capnp");
     private static readonly LoadedSchema Meta = new(new SchemaCompiler([], []).Compile(["/capnp/schema.capnp"]));
 

@@ -86,7 +86,7 @@ public sealed class DifferentialTests
     [InlineData("""{"id":null,"result":null}""")]
     [InlineData("""{"id":"x","error":{"code":1,"data":[[2]]}}""")]
     public void AJsonValueIsAnyJson(string json) =>
-        ReadAndWriteAlike(new("../Node/Protocol/schemas/capnp/compat/json-rpc.capnp", "RpcMessage"), json);
+        ReadAndWriteAlike(new("../Protocol/schemas/capnp/compat/json-rpc.capnp", "RpcMessage"), json);
 
     [Theory]
     [InlineData("""{"nested":{"b":null},"flat":"d"}""")]
@@ -169,7 +169,7 @@ public sealed class DifferentialTests
         {
             var path = Path.Combine(Conformance.Root, "tests", file);
             _type = new LoadedSchema(new SchemaCompiler([], []).Compile([path])).Struct(name);
-            _arguments = ["--quiet", "--short", "-I" + Path.Combine(Conformance.Root, "Node/Protocol/schemas"), path, name];
+            _arguments = ["--quiet", "--short", "-I" + Path.Combine(Conformance.Root, "Protocol/schemas"), path, name];
         }
 
         public byte[] Random(ulong seed, string format)

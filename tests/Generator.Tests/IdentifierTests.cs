@@ -20,7 +20,7 @@ public sealed class IdentifierTests
     public void ParametersAreCamelCaseAndNeverKeywords(string schema, string expected) => Assert.Equal(expected, Identifiers.Camel(schema));
 
     [Theory]
-    [InlineData("Node/Protocol/schemas/queue.capnp", "Queue")]
+    [InlineData("Protocol/schemas/queue.capnp", "Queue")]
     [InlineData("/usr/include/capnp/rpc-twoparty.capnp", "RpcTwoparty")]
     public void AFileThatNamesNoNamespaceIsItsOwn(string path, string expected) => Assert.Equal(expected, Identifiers.NamespaceOf(path));
 

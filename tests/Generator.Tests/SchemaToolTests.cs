@@ -43,7 +43,7 @@ public sealed class SchemaToolTests : IDisposable
 
     [Theory]
     [InlineData("tests/Generator.Tests/Schemas/language.capnp")]
-    [InlineData("Node/Protocol/schemas/rpc.capnp")]
+    [InlineData("Protocol/schemas/rpc.capnp")]
     public void FormatKeepsMeaningAndCommentsAndIsStable(string path)
     {
         var text = File.ReadAllText(Path.Combine(Conformance.Root, path));

@@ -8,7 +8,7 @@ using Wetware.Membership.Gossip.Pex;
 namespace Wetware.Membership.Gossip.Wire;
 
 /// <summary>
-/// Encodes the peers that a node remembers across restarts (its sample) as a file, and decodes it (Node/Protocol/schemas/pex.capnp). The
+/// Encodes the peers that a node remembers across restarts (its sample) as a file, and decodes it (Protocol/schemas/pex.capnp). The
 /// peers' records stay signed bytes, and are not verified here.
 /// </summary>
 internal static class PexCodec

@@ -6,12 +6,12 @@ internal static class WellKnownIds
     /// <summary>stream.capnp's StreamResult: the result type of <c>-> stream</c>.</summary>
     public const ulong StreamResult = 0x995f9a3377c0b16e;
 
-    /// <summary>Node/Protocol/schemas/csharp.capnp's <c>namespace</c>.</summary>
+    /// <summary>Protocol/schemas/csharp.capnp's <c>namespace</c>.</summary>
     public const ulong CSharpNamespace = 0xeb0d831668c6eda0;
 
-    /// <summary>Node/Protocol/schemas/csharp.capnp's <c>name</c>.</summary>
+    /// <summary>Protocol/schemas/csharp.capnp's <c>name</c>.</summary>
     public const ulong CSharpName = 0xeb0d831668c6eda1;
 
-    /// <summary>Node/Protocol/schemas/csharp.capnp's <c>typeVisibility</c>.</summary>
+    /// <summary>Protocol/schemas/csharp.capnp's <c>typeVisibility</c>.</summary>
     public const ulong CSharpVisibility = 0xeb0d831668c6edb1;
 }

@@ -42,7 +42,7 @@ internal sealed record MutationScope(string Project, params string[] Paths)
 
     public static MutationScope ClientRetries { get; } =
         new(
-            "Node/Client",
+            "Client/Client",
             "Queues/Commands/CommandSe",
             "Sessions/ClusterLink",
             "Sessions/IdempotentCalls",

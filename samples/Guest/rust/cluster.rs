@@ -38,7 +38,7 @@ pub struct Address {
     pub process: u64,
 }
 
-/// Node/Protocol/schemas/http.capnp explains the fields.
+/// Protocol/schemas/http.capnp explains the fields.
 pub struct Response {
     pub status: u16,
     pub is_cut: bool,
@@ -55,7 +55,7 @@ pub struct Response {
 #[derive(Clone, Copy, Default)]
 pub enum Restart { #[default] Always, OnFailure, Never }
 
-/// A detached program. Node/Protocol/schemas/program.capnp explains the fields.
+/// A detached program. Protocol/schemas/program.capnp explains the fields.
 #[derive(Default)]
 pub struct Program<'a> {
     pub name: &'a str,

@@ -11,7 +11,7 @@ namespace Wetware.Cli.Tests.Packages;
 [Long]
 public sealed class PackageTests : IDisposable
 {
-    private static readonly string[] s_packed = ["Core", "Rpc/Capnp", "Rpc/Rpc", "Node/Protocol", "Node/Client"];
+    private static readonly string[] s_packed = ["Core", "Rpc/Capnp", "Rpc/Rpc", "Protocol", "Client/Client"];
     private readonly Folder _folder = new();
 
     private string Feed => Path.Combine(_folder.FullPath, "feed");

@@ -1,7 +1,7 @@
 @0xd8aa3f4a3c5e1b01;
 # Names and shapes that are hard to say in C#. That the test project compiles is the test.
 
-using CSharp = import "../../../Node/Protocol/schemas/csharp.capnp";
+using CSharp = import "../../../Protocol/schemas/csharp.capnp";
 using Other = import "other.capnp";
 
 $CSharp.namespace("Wetware.Generator.Tests.Generated.Hard");
