@@ -19,6 +19,27 @@ public sealed class IsolationTests
         Assert.Throws<ObjectDisposedException>(() => stale.X);
     }
 
+    /// <summary>The call owns its results alone. A second release would free a message that another call has rented by then.</summary>
+    [Fact]
+    public async Task Results_that_are_too_large_fail_their_call_and_its_pipeline_and_nothing_else()
+    {
+        var proceed = new TaskCompletionSource();
+        await using var pair = Pair.InMemory(new Exporter(proceed.Task));
+        using var remote = pair.Client.Bootstrap();
+        using (var large = remote.NewRequest(1, Exporter.Large).Send())
+        {
+            var pipelined = CallAsync(large.GetCapability(PipelinePath.Root.Field(0)));
+            await CallAsync(remote);
+            proceed.SetResult();
+            var failure = await Assert.ThrowsAsync<RpcException>(() => large.AsTask().WaitAsync(s_patience));
+            Assert.Contains("the limit is 67,108,864", failure.Message, StringComparison.Ordinal);
+            Assert.Equal(failure.Message, (await Assert.ThrowsAsync<RpcException>(() => pipelined)).Message);
+        }
+
+        await CallAsync(remote);
+        Assert.Null(pair.Server.CloseReason);
+    }
+
     [Fact]
     public async Task A_handler_sees_no_ambient_values_of_others()
     {
@@ -140,6 +161,22 @@ public sealed class IsolationTests
     }
 
     private static Task CallAsync(Capability target) => target.NewRequest(1, 0).Send().WhenDoneAsync().WaitAsync(s_patience);
+
+    private sealed class Exporter(Task proceed) : ICapabilityServer
+    {
+        public const ushort Large = 1;
+
+        public async ValueTask DispatchAsync(ulong interfaceId, ushort methodId, CallContext call)
+        {
+            if (methodId == Large)
+            {
+                await proceed;
+                var results = call.Results.InitStruct(new(0, 2));
+                results.GetPointer(0).SetCapability(Capability.Serve(new Handler(_ => { })));
+                results.GetPointer(1).SetData(new byte[Limits.FrameBytesMax]);
+            }
+        }
+    }
 
     private sealed class Handler(Action<CallContext> handle, Action? dispose = null) : ICapabilityServer, IDisposable
     {

@@ -40,10 +40,10 @@ internal interface ILink
     /// <returns>Whether the question was still open. If so, the code that called this method must complete the call.</returns>
     bool Abandon(OutgoingCall call, uint version);
 
-    /// <summary>The error to report if the peer may not receive this many more capabilities; null if it may.</summary>
-    RpcException? RefusalToExport(int count);
+    /// <summary>The error to report if the peer may not receive these results; null if it may.</summary>
+    RpcException? RefusalToReturn(RpcMessage results);
 
-    /// <summary>Answers a call of the peer.</summary>
+    /// <summary>Answers a call of the peer. The results are borrowed: the call releases them.</summary>
     void Return(IncomingCall call, RpcMessage? results, RpcException? error);
 
     /// <summary>

@@ -191,7 +191,7 @@ internal sealed class IncomingCall : CallContext
     {
         ReleaseParams();
         results?.LeaveBudget();
-        if (results is not null && _link!.RefusalToExport(results.CapabilityCount) is { } refusal)
+        if (results is not null && _link!.RefusalToReturn(results) is { } refusal)
         {
             results.Release();
             (results, error) = (null, refusal);

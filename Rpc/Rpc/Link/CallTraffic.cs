@@ -21,9 +21,15 @@ internal sealed class CallTraffic(LinkCore core)
     /// <summary>The peer's address, for tracing spans; null if it is unknown.</summary>
     public PeerAddress? Peer { get; } = PeerAddress.Of(core.Transport.Peer);
 
-    /// <summary>The error to report if the peer may not receive this many more capabilities; null if it may.</summary>
-    public RpcException? RefusalToExport(int count)
+    /// <summary>The error to report if the peer may not receive these results; null if it may.</summary>
+    public RpcException? RefusalToReturn(RpcMessage results)
     {
+        if (results.SentBytesMax > FrameBytesMax)
+        {
+            return TooLarge("the results of a call, in bytes,", results.SentBytesMax);
+        }
+
+        var count = results.CapabilityCount;
         if (count == 0)
         {
             return null;
@@ -76,17 +82,10 @@ internal sealed class CallTraffic(LinkCore core)
         return true;
     }
 
-    /// <summary>Answers a call of the peer.</summary>
+    /// <summary>Answers a call of the peer. The results are borrowed: the call releases them.</summary>
     public void Return(IncomingCall call, RpcMessage? results, RpcException? error)
     {
         var effects = EffectLists.Rent();
-        if (results is not null && results.SentBytesMax > FrameBytesMax)
-        {
-            error = TooLarge("the results of a call, in bytes,", results.SentBytesMax);
-            effects.Add(new Effect(EffectKind.Drop, results));
-            results = null;
-        }
-
         if (error is not null)
         {
             core.Options.Pace?.Failed();

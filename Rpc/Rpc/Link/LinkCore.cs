@@ -129,7 +129,7 @@ internal sealed class LinkCore : IVatLink
 
     bool ILink.Abandon(OutgoingCall call, uint version) => Calls.Abandon(call, version);
 
-    RpcException? ILink.RefusalToExport(int count) => Calls.RefusalToExport(count);
+    RpcException? ILink.RefusalToReturn(RpcMessage results) => Calls.RefusalToReturn(results);
 
     void ILink.Return(IncomingCall call, RpcMessage? results, RpcException? error) => Calls.Return(call, results, error);
 
