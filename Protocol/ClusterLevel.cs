@@ -44,12 +44,15 @@ public static class ClusterLevel
     /// <summary>A JSON machine stores fields and refuses only damaged values, and the data folder has format 12.</summary>
     internal const int Tenth = 10;
 
+    /// <summary>The level of release 0.10.0: the data folder has format 13.</summary>
+    internal const int Eleventh = 11;
+
     /// <summary>
     /// The highest level as a constant, which the compiler copies into the code that implements it. So a runtime assembly that is loaded
     /// with a later build of this assembly still reports only the level that it implements. With <see cref="Max"/>, it would report the
     /// later build's level.
     /// </summary>
-    internal const int Implemented = Tenth;
+    internal const int Implemented = Eleventh;
 
     /// <summary>The lowest level at which this release can run.</summary>
     public static int Min => First;

@@ -23,6 +23,7 @@ internal static class BlankState
             0x3b83e3b4b0e175a0,
             0x61489ea67373d496,
             0x14ff5b1532425ac7,
+            0x5aa01608f6d33935,
         ];
 
     /// <summary>Computes the digest and the snapshot of the blank state at a cluster level.</summary>

@@ -73,7 +73,7 @@ spec:
             matchLabels: { app.kubernetes.io/name: ww }
       containers:
         - name: ww
-          image: wetware:0.9.0
+          image: wetware:0.10.0
           args: [start, --json]
           env:
             - { name: WW_JOIN, value: /dns4/ww-peers/tcp/8822 }

@@ -65,7 +65,7 @@ spec:
             matchLabels: { app.kubernetes.io/name: ww }
       containers:
         - name: ww
-          image: wetware:0.9.0
+          image: wetware:0.10.0
           command:
             - sh
             - -ec

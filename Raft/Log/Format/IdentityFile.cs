@@ -20,7 +20,7 @@ internal readonly record struct IdentityFile(LogIdentity Identity, int SegmentBy
     /// The highest format that this program reads. All formats share this file's layout. A higher number only keeps out older programs,
     /// which would not understand the entries.
     /// </summary>
-    public const int VersionMax = 12;
+    public const int VersionMax = 13;
 
     private const int CopyStride = LogLimits.SectorBytesMax;
     private const int CopyBytes = 48;
