@@ -105,6 +105,10 @@ public sealed class PeerKey : IDisposable
         return Ed25519Pem.TryRead(pem, out var seed) ? FromSeed(provider, seed, membership) : new(provider.ReadPem(pem), null, membership);
     }
 
+    /// <summary>Derives an ECDSA key. The same secret and purpose always give the same key.</summary>
+    internal static PeerKey Derive(ReadOnlySpan<byte> secret, ReadOnlySpan<byte> purpose, CryptoProvider option) =>
+        new(P256.Derive(P256Provider.For(option), secret, purpose), null, new Membership());
+
     private static PeerKey FromSeed(P256Provider provider, byte[] seed, Membership membership) =>
         new(P256.Derive(provider, seed, "ww-exchange"u8), seed, membership);
 
