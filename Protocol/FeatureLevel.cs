@@ -194,4 +194,9 @@ internal static class FeatureLevel
 
     /// <summary>A node can mark a failure so that it gets no record, and takes no room on a full disk.</summary>
     public const int UnrecordedFailures = ClusterLevel.Tenth;
+
+    /// <summary>
+    /// A JSON machine refuses a command that looks renamed, and a reply or message that would not arrive whole. It translates flags.
+    /// </summary>
+    public const int ClosedTypes = ClusterLevel.Eleventh;
 }

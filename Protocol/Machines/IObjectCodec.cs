@@ -14,6 +14,9 @@ internal interface IObjectCodec : IObjectState
     /// <summary>Whether the log has reached <see cref="FeatureLevel.JudgedFields"/>. Replicated, because any entry can fire a timer.</summary>
     bool JudgesFields { get; set; }
 
+    /// <summary>Whether the log has reached <see cref="FeatureLevel.ClosedTypes"/>. Replicated, because any entry can fire a timer.</summary>
+    bool HasClosedTypes { get; set; }
+
     /// <summary>Whether the application computes the digest itself.</summary>
     bool HasOwnDigest { get; }
 
@@ -40,11 +43,12 @@ internal interface IObjectCodec : IObjectState
 
     /// <summary>Returns a command with all that a later build needs to read it. Safe for concurrent use.</summary>
     /// <param name="command">The command.</param>
-    /// <param name="mayBeForeign">Whether it is accepted although it looks as if one of its members had been renamed.</param>
-    ReadOnlySpan<byte> ToWholeFormat(ReadOnlySpan<byte> command, bool mayBeForeign);
+    /// <param name="level">The cluster level of its entry.</param>
+    /// <param name="isTyped">Whether a client with types has written it.</param>
+    ReadOnlySpan<byte> ToWholeFormat(ReadOnlySpan<byte> command, int level, bool isTyped);
 
-    /// <summary>Returns the <see cref="CommandFingerprint"/> of a valid command. Safe for concurrent use.</summary>
-    ulong FingerprintOf(ReadOnlySpan<byte> command);
+    /// <summary>Returns the <see cref="CommandFingerprint"/> of a valid command in an entry of a level. Safe for concurrent use.</summary>
+    ulong FingerprintOf(ReadOnlySpan<byte> command, int level);
 
     /// <summary>Loads a snapshot that a build with other types may have saved, with this digest.</summary>
     void Load(Stream input, ulong? digest);

@@ -71,7 +71,7 @@ internal static class CommandValidation
         {
             if (whole is not null)
             {
-                command = whole.ToWholeFormat(command, mayBeForeign: level >= FeatureLevel.JudgedFields && !tag.IsTyped);
+                command = whole.ToWholeFormat(command, level, tag.IsTyped);
             }
             else if (codec is not null)
             {
@@ -84,7 +84,7 @@ internal static class CommandValidation
             {
                 IsTyped = false,
                 ReadsWhole = whole is not null,
-                Fingerprint = hasFingerprint ? whole?.FingerprintOf(command) ?? 0 : 0,
+                Fingerprint = hasFingerprint ? whole?.FingerprintOf(command, level) ?? 0 : 0,
             };
             if (failure is not null)
             {

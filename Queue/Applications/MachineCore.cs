@@ -50,6 +50,9 @@ public sealed class MachineCore
     /// <summary>From cluster level 10 on, this byte precedes <see cref="SkipPrefix"/>. It stands for <see cref="IObjectCodec.JudgesFields"/>.</summary>
     private const byte FieldsPrefix = 6;
 
+    /// <summary>From cluster level 11 on, this byte precedes <see cref="FieldsPrefix"/>. It stands for <see cref="IObjectCodec.HasClosedTypes"/>.</summary>
+    private const byte TypesPrefix = 7;
+
     /// <summary>
     /// Once a reply has this many bytes, the remaining commands of its request are not applied. So the reply stays small enough for its
     /// command session to store it for retries.
@@ -238,6 +241,11 @@ public sealed class MachineCore
             Codec.JudgesFields = true;
         }
 
+        if (Codec is { HasClosedTypes: false } && LevelShownBy(entry) >= FeatureLevel.ClosedTypes)
+        {
+            Codec.HasClosedTypes = true;
+        }
+
         if (Codec is { IsWhole: false } && MakesWhole(entry, Codec))
         {
             Codec.IsWhole = true;
@@ -328,6 +336,11 @@ public sealed class MachineCore
         var digest = hashedLater is null ? _machine.Digest() : null;
         using (var output = new BinaryWriter(own, Encoding.UTF8, leaveOpen: true))
         {
+            if (Codec is { HasClosedTypes: true })
+            {
+                output.Write(TypesPrefix);
+            }
+
             if (Codec is { JudgesFields: true })
             {
                 output.Write(FieldsPrefix);
@@ -485,6 +498,12 @@ public sealed class MachineCore
         if (format == RecordsPrefix)
         {
             Records.Load(RecordStream.Read(input));
+            format = input.ReadByte();
+        }
+
+        if (format == TypesPrefix)
+        {
+            Codec?.HasClosedTypes = true;
             format = input.ReadByte();
         }
 

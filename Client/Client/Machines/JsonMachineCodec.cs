@@ -59,6 +59,8 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
         set => _state.JudgesFields = value;
     }
 
+    public bool HasClosedTypes { get; set; }
+
     public bool HasOwnDigest => _machine.HasOwnDigest;
 
     public ICommandValidator EarlierValidator => Earlier;
@@ -160,9 +162,10 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
 
     public ReadOnlySpan<byte> ToEarlierFormat(ReadOnlySpan<byte> command) => MessageEnums.WithoutEnding(command);
 
-    public ReadOnlySpan<byte> ToWholeFormat(ReadOnlySpan<byte> command, bool mayBeForeign) => Commands.ToLogged(command, mayBeForeign);
+    public ReadOnlySpan<byte> ToWholeFormat(ReadOnlySpan<byte> command, int level, bool isTyped) =>
+        Commands.ToLogged(command, mayBeForeign: level >= FeatureLevel.JudgedFields && !isTyped);
 
-    public ulong FingerprintOf(ReadOnlySpan<byte> command) => Commands.FingerprintOf(command);
+    public ulong FingerprintOf(ReadOnlySpan<byte> command, int level) => Commands.FingerprintOf(command);
 
     public MemberDigest[] TakeDigests() => [.. TakeResultDigests(), .. HasOwnDigest ? [] : _state.HashMembers(_machine.State) ?? []];
 

@@ -23,7 +23,7 @@ internal sealed class LoggedCommands<T>(JsonPayloadSerializer<T> serializer) : I
     public T Deserialize(ReadOnlySpan<byte> payload) =>
         serializer.Read(Unmarked(payload), headers: default, refusesRenames: payload is not [ForeignMark, ..]);
 
-    /// <inheritdoc cref="IObjectCodec.ToWholeFormat"/>
+    /// <inheritdoc cref="IObjectCodec.ToWholeFormat" path="/summary"/>
     public ReadOnlySpan<byte> ToLogged(ReadOnlySpan<byte> command, bool mayBeForeign)
     {
         var logged = Json.Enums.ToLogged(command);

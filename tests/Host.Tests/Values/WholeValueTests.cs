@@ -52,7 +52,7 @@ public sealed class WholeValueTests
         Assert.Equal("""{"Value":{"S":"\u00E9","Lines":[1]},"Self":null}""", Saved(replica).Split('\n')[1]);
         Assert.Equal(
             (1328535023054589601UL, 17665955788241306233UL),
-            (replica.Core.Machine.Digest()!.Value, replica.Codec.FingerprintOf(command))
+            (replica.Core.Machine.Digest()!.Value, replica.Codec.FingerprintOf(command, ClusterLevel.Tenth))
         );
     }
 
