@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Options;
 using Wetware.Rpc;
 using Wetware.Rpc.Transport;
 
@@ -62,17 +63,29 @@ public static class CapnpHosting
         return builder.Run(connection => server.ServeAsync(Transports.FromPipe(connection.Transport, $"{connection.RemoteEndPoint}")));
     }
 
-    /// <summary>Passes the WebSockets at a path to the server. Conventions such as <c>RequireAuthorization</c> apply to them.</summary>
+    /// <summary>
+    /// Passes the WebSockets at a path to the server. Conventions such as <c>RequireAuthorization</c> apply to them. A page of another web
+    /// site is refused, unless the host's <see cref="WebSocketOptions.AllowedOrigins"/> list it.
+    /// </summary>
     public static IEndpointConventionBuilder MapCapnp(this IEndpointRouteBuilder endpoints, string pattern)
     {
         var server = ServerOf(endpoints.ServiceProvider);
+
+        // If there is a list, the middleware enforces it. Without one, it would admit every site, with the cookies of that site's visitor.
+        var hasList = endpoints.ServiceProvider.GetRequiredService<IOptions<WebSocketOptions>>().Value.AllowedOrigins.Count > 0;
         var pipeline = endpoints.CreateApplicationBuilder().UseWebSockets();
         pipeline.Run(async context =>
         {
             if (!context.WebSockets.IsWebSocketRequest)
             {
-                context.Response.StatusCode = StatusCodes.Status400BadRequest;
-                await context.Response.WriteAsync("This path needs a WebSocket.\n", context.RequestAborted).ConfigureAwait(false);
+                await RefuseAsync(context, StatusCodes.Status400BadRequest, "This path needs a WebSocket.").ConfigureAwait(false);
+                return;
+            }
+
+            if (!hasList && IsFromAnotherSite(context.Request))
+            {
+                const string Reason = "Pages of other web sites are refused. To admit one, list it in AllowedOrigins with AddWebSockets.";
+                await RefuseAsync(context, StatusCodes.Status403Forbidden, Reason).ConfigureAwait(false);
                 return;
             }
 
@@ -80,6 +93,21 @@ public static class CapnpHosting
             await server.ServeAsync(Transports.FromWebSocket(socket, $"{context.Connection.RemoteIpAddress}")).ConfigureAwait(false);
         });
         return endpoints.Map(pattern, pipeline.Build());
+    }
+
+    /// <summary>Only browsers send an origin. Behind a proxy that ends TLS, a page with https sends a plain request.</summary>
+    private static bool IsFromAnotherSite(HttpRequest request)
+    {
+        var origin = request.Headers.Origin.ToString();
+        return origin.Length > 0
+            && !origin.Equals($"https://{request.Host}", StringComparison.OrdinalIgnoreCase)
+            && !origin.Equals($"{request.Scheme}://{request.Host}", StringComparison.OrdinalIgnoreCase);
+    }
+
+    private static Task RefuseAsync(HttpContext context, int status, string reason)
+    {
+        context.Response.StatusCode = status;
+        return context.Response.WriteAsync(reason + "\n", context.RequestAborted);
     }
 
     private static CapnpServer ServerOf(IServiceProvider services) =>
