@@ -15,10 +15,15 @@ internal static class OptionCheck
         Require(options.Timeout > TimeSpan.Zero && options.Timeout.TotalDays <= 1, "Timeout must be above zero, and at most a day");
         Require(options.ElectionTimeout.TotalSeconds is >= 0.01 and <= 600, "ElectionTimeout must be from 10 ms to 10 minutes");
         Require(options.SnapshotEvery is null or > 0, "SnapshotEvery must be above zero");
-        Require(
-            options.Connect is null || options is { Listen: null, Secure: null },
-            "Listen and Secure are options of TCP, and cannot be combined with Connect"
-        );
+        Require(options.Connect is null || options.Listen is null, "Listen is an option of TCP, and cannot be combined with Connect");
+        bool[] securities =
+        [
+            (options.Secret ?? options.SecretFile) is not null,
+            options.Open,
+            options.Secure is not null,
+            options.Connect is not null,
+        ];
+        Require(securities.Count(true) <= 1, "a secret, Open, Secure and Connect each decide who may connect, so set only one of them");
         Require(options.Members is not null, "Members is null");
 
         var address = Address(options, options.Address, nameof(options.Address));

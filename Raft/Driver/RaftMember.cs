@@ -75,7 +75,7 @@ public sealed class RaftMember : IAsyncDisposable
         var settings = OptionCheck.Settings(options);
         cancellationToken.ThrowIfCancellationRequested();
         var tcp = options.Connect is null
-            ? await TcpTransport.ListenAsync(settings.Address, options.Listen, options.Secure, cancellationToken).ConfigureAwait(false)
+            ? await TcpTransport.ListenAsync(settings.Address, options, cancellationToken).ConfigureAwait(false)
             : null;
         var member = new RaftMember(machine, options, settings, tcp);
         try

@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using System.Net;
+using Wetware.Core.Identity;
 
 namespace Wetware.Raft.Driver;
 
@@ -25,8 +26,21 @@ public sealed record RaftMemberOptions
     public IPEndPoint? Listen { get; init; }
 
     /// <summary>
-    /// Secures each TCP connection, usually with an <c>SslStream</c>. It gets the connection, and the address that this member has dialed,
-    /// or null for a connection that it has accepted. Without it, anybody who can reach the port can change the state.
+    /// The secret that all members share, from <see cref="ClusterSecret.Generate"/>. Only its holders can connect, with mutual TLS. In a
+    /// list, separated by commas, the first one signs and all are accepted. The default is the variable <c>WW_SECRET</c> or
+    /// <c>WW_SECRET_FILE</c>. Without either, a member on loopback uses this user's automatic secret, and one on a network does not start.
+    /// </summary>
+    public string? Secret { get; init; }
+
+    /// <summary>A file that has the <see cref="Secret"/>.</summary>
+    public string? SecretFile { get; init; }
+
+    /// <summary>Uses plain TCP without a secret. Anybody who can reach the port can then read and change the state.</summary>
+    public bool Open { get; init; }
+
+    /// <summary>
+    /// Secures each TCP connection in place of a <see cref="Secret"/>, usually with an <c>SslStream</c>. It gets the connection, and the
+    /// address that this member has dialed, or null for a connection that it has accepted.
     /// </summary>
     public Func<Stream, string?, CancellationToken, Task<Stream>>? Secure { get; init; }
 
@@ -57,4 +71,7 @@ public sealed record RaftMemberOptions
     /// member. Any thread may call it, and it must not block. By default, the message goes to standard error.
     /// </summary>
     public Action<Exception>? OnError { get; init; }
+
+    /// <summary>Names the member, and never shows its secret.</summary>
+    public override string ToString() => $"the options of {Address}, in {Folder}";
 }

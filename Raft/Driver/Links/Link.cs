@@ -153,7 +153,7 @@ internal sealed class Link(
 
     private async Task WriteAsync(Connection connection, PipeWriter output)
     {
-        output.Write(Frame.Preamble);
+        output.Write(Preamble.Frames);
         while (connection.Reason is null)
         {
             lock (_gate)
@@ -179,7 +179,7 @@ internal sealed class Link(
             {
                 var read = await input.ReadAsync(connection.Closed).ConfigureAwait(false);
                 var rest = read.Buffer;
-                hasPreamble = hasPreamble || Frame.TrySkipPreamble(ref rest);
+                hasPreamble = hasPreamble || Preamble.TrySkip(ref rest);
                 input.AdvanceTo(hasPreamble ? rest.End : rest.Start, rest.End);
                 if (read.IsCompleted)
                 {

@@ -159,7 +159,7 @@ internal sealed class Network(
 
     private async Task ReceiveAsync(Connection connection, IDuplexPipe pipe)
     {
-        pipe.Output.Write(Frame.Preamble);
+        pipe.Output.Write(Preamble.Frames);
         await pipe.Output.FlushAsync(connection.Closed).ConfigureAwait(false);
         var (hasPreamble, answeredAt) = (false, _ticks);
         while (connection.Reason is null)
@@ -167,7 +167,7 @@ internal sealed class Network(
             var read = await pipe.Input.ReadAsync(connection.Closed).ConfigureAwait(false);
             var rest = read.Buffer;
             connection.Hear();
-            hasPreamble = hasPreamble || Frame.TrySkipPreamble(ref rest);
+            hasPreamble = hasPreamble || Preamble.TrySkip(ref rest);
             while (hasPreamble && Frame.TrySplit(ref rest, out var frame))
             {
                 inbox.Add(connection, frame);

@@ -2,11 +2,13 @@ using System.IO.Pipelines;
 using System.Net;
 using System.Net.Sockets;
 using Wetware.Core;
+using Wetware.Core.Files;
+using Wetware.Core.Identity;
 using Wetware.Core.Text;
 
 namespace Wetware.Raft.Driver.Links;
 
-/// <summary>The built-in transport: TCP, with the user's security on top.</summary>
+/// <summary>The built-in transport: TCP, with the TLS of a secret or the user's own security on top.</summary>
 internal sealed class TcpTransport : IDisposable
 {
     private const int ReadBytes = 64 << 10;
@@ -16,19 +18,29 @@ internal sealed class TcpTransport : IDisposable
 
     private readonly Socket _listener;
     private readonly Func<Stream, string?, CancellationToken, Task<Stream>>? _secure;
+    private readonly SecretTls? _tls;
     private volatile bool _isDisposed;
 
-    private TcpTransport(Socket listener, Func<Stream, string?, CancellationToken, Task<Stream>>? secure) =>
-        (_listener, _secure) = (listener, secure);
-
-    /// <exception cref="WetwareException">The port cannot be opened.</exception>
-    public static async Task<TcpTransport> ListenAsync(
-        string address,
-        IPEndPoint? listen,
-        Func<Stream, string?, CancellationToken, Task<Stream>>? secure,
-        CancellationToken cancellationToken
-    )
+    private TcpTransport(IPEndPoint listen, RaftMemberOptions options)
     {
+        var secret = FindSecret(listen, options);
+        _tls = secret is null ? null : new(secret);
+        _secure = _tls is null ? options.Secure : _tls.SecureAsync;
+        try
+        {
+            _listener = Bind(listen);
+        }
+        catch
+        {
+            _tls?.Dispose();
+            throw;
+        }
+    }
+
+    /// <exception cref="WetwareException">The port cannot be opened, or nothing would keep strangers out.</exception>
+    public static async Task<TcpTransport> ListenAsync(string address, RaftMemberOptions options, CancellationToken cancellationToken)
+    {
+        var listen = options.Listen;
         try
         {
             var (host, port) = Split(address);
@@ -38,7 +50,7 @@ internal sealed class TcpTransport : IDisposable
                 listen = new(known ?? (await Dns.GetHostAddressesAsync(host, cancellationToken).ConfigureAwait(false))[0], port);
             }
 
-            return new(Bind(listen), secure);
+            return new(listen, options);
         }
         catch (SocketException failure)
         {
@@ -104,6 +116,31 @@ internal sealed class TcpTransport : IDisposable
     {
         _isDisposed = true;
         _listener.Dispose();
+        _tls?.Dispose();
+    }
+
+    /// <summary>The secret that peers must have; null if the options ask for another security, or for none.</summary>
+    private static ClusterSecret? FindSecret(IPEndPoint listen, RaftMemberOptions options)
+    {
+        if (options.Secure is not null || options.Open)
+        {
+            return null;
+        }
+
+        if (SecretFiles.FindGiven(options.Secret, options.SecretFile) is { } given)
+        {
+            return given;
+        }
+
+        if (!IPAddress.IsLoopback(listen.Address))
+        {
+            throw new WetwareOptionsException(
+                $"anybody who can reach {listen} could read and change the state. Make a secret with ClusterSecret.Generate() or "
+                    + "'ww auth secret', and give it to all members as Secret, SecretFile or the variable WW_SECRET"
+            );
+        }
+
+        return SecretFiles.FindOrCreateOwn(options.Folder);
     }
 
     private static (string Host, int Port) Split(string address) =>

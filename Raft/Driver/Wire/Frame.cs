@@ -18,36 +18,6 @@ internal readonly record struct Frame(FrameKind Kind, ulong Group, NodeId From, 
     /// <summary>The size of the length and the checksum.</summary>
     public const int PrefixBytes = 8;
 
-    /// <summary>The protocol's name, and its version in the last byte.</summary>
-    public static ReadOnlySpan<byte> Preamble => "WW-RAFT\u0001"u8;
-
-    /// <summary>Removes the preamble from the start of a connection's bytes. Returns false if it has not arrived yet.</summary>
-    /// <exception cref="InvalidDataException">The peer speaks another protocol, or another version.</exception>
-    public static bool TrySkipPreamble(ref ReadOnlySequence<byte> input)
-    {
-        Span<byte> start = stackalloc byte[(int)Math.Min(input.Length, Preamble.Length)];
-        input.Slice(0, start.Length).CopyTo(start);
-        if (start.Length == Preamble.Length && start.StartsWith(Preamble[..^1]) && start[^1] != Preamble[^1])
-        {
-            throw new InvalidDataException($"it speaks version {start[^1]} of the protocol, and this member version {Preamble[^1]}");
-        }
-
-        if (!Preamble.StartsWith(start))
-        {
-            throw new InvalidDataException(
-                "it does not speak the protocol of a Raft member; check its address, and that both use TLS or neither"
-            );
-        }
-
-        if (start.Length < Preamble.Length)
-        {
-            return false;
-        }
-
-        input = input.Slice(Preamble.Length);
-        return true;
-    }
-
     /// <summary>Takes the next frame, with its prefix, from a connection's bytes. Returns false if it has not arrived yet.</summary>
     /// <exception cref="InvalidDataException">The frame is too large.</exception>
     public static bool TrySplit(ref ReadOnlySequence<byte> input, out ReadOnlySequence<byte> frame)

@@ -80,7 +80,9 @@ public sealed class CounterSampleTests : IDisposable
                 $"--members={string.Join(',', _addresses[..3])}",
                 "--Logging:LogLevel:Default=None",
             ];
-            _processes[member] ??= ChildProcess.Start("dotnet", arguments, Pipes.Output);
+            var start = ChildProcess.Describe("dotnet", arguments, Pipes.Output);
+            start.Environment["XDG_CONFIG_HOME"] = _folder.FullName;
+            _processes[member] ??= ChildProcess.Start(start);
         }
 
         var answered = _answers.DefaultIfEmpty().Max();

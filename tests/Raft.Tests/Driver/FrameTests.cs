@@ -34,7 +34,7 @@ public class FrameTests
             $"02{N(1)}{N(2)}{N(3)}" + $"0300{N(2)}{N(5)}{N(4)}{N(6)}{N(7)}{N(8)}{N(9)}" + $"{N(5)}0012000000" + $"01{N(0x11)}{N(0x12)}FF";
         var checksum = Convert.ToHexString(BitConverter.GetBytes(Crc32C.Of(Convert.FromHexString(body))));
         Assert.Equal($"72000000{checksum}{body}", Convert.ToHexString(Frame.Seal(output)));
-        Assert.Equal("WW-RAFT\u0001"u8, Frame.Preamble);
+        Assert.Equal("WW-RAFT\u0002"u8, Preamble.Frames);
 
         static string N(int number) => $"{number:X2}00000000000000";
     }
@@ -78,19 +78,19 @@ public class FrameTests
     public void A_stream_splits_into_the_same_frames_wherever_it_is_cut()
     {
         var frame = Frame.Seal(new Frame(FrameKind.Fetch, 1, new(2), new(3)).Begin(new())).ToArray();
-        byte[] stream = [.. Frame.Preamble, .. frame, .. frame];
+        byte[] stream = [.. Preamble.Frames, .. frame, .. frame];
         for (var length = 0; length <= stream.Length; length++)
         {
             var input = new ReadOnlySequence<byte>(stream, 0, length);
             var count = 0;
-            Assert.Equal(length >= Frame.Preamble.Length, Frame.TrySkipPreamble(ref input));
-            while (length >= Frame.Preamble.Length && Frame.TrySplit(ref input, out var next))
+            Assert.Equal(length >= Preamble.Frames.Length, Preamble.TrySkip(ref input));
+            while (length >= Preamble.Frames.Length && Frame.TrySplit(ref input, out var next))
             {
                 Assert.Equal(frame, next.ToArray());
                 count++;
             }
 
-            Assert.Equal(Math.Max(0, length - Frame.Preamble.Length) / frame.Length, count);
+            Assert.Equal(Math.Max(0, length - Preamble.Frames.Length) / frame.Length, count);
         }
     }
 }

@@ -11,6 +11,7 @@ internal sealed class RealGroup : IAsyncDisposable
     private static int s_ports = Environment.ProcessId % 50 * 200;
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("raft");
+    private readonly string _secret = Core.Identity.ClusterSecret.Generate();
     private readonly int _founders;
 
     public RealGroup(int founders, int others = 0)
@@ -64,6 +65,7 @@ internal sealed class RealGroup : IAsyncDisposable
                 Folder = Path.Combine(_folder.FullName, $"{member}"),
                 Address = Addresses[member],
                 Members = member < _founders ? Addresses[.._founders] : [],
+                Secret = _secret,
                 Timeout = TimeSpan.FromMinutes(2),
                 OnError = Errors.Enqueue,
             }

@@ -14,13 +14,13 @@ public class TransportTests
 
     [Theory]
     [InlineData("474554202F20485454502F312E310D0A", "does not speak the protocol")]
-    [InlineData("57572D5241465402", "it speaks version 2 of the protocol, and this member version 1")]
-    [InlineData("57572D5241465401" + "FFFFFFFF", "a frame of 4294967295 bytes, and the limit is 4198400")]
-    [InlineData("57572D5241465401" + "01000000" + "00000000" + "01", "does not match its checksum")]
-    [InlineData("57572D5241465401" + "00000000" + "00000000", "too few bytes for its fields")]
+    [InlineData("57572D5241465403", "it runs a later release of Wetware, with version 3 of the protocol in place of 2")]
+    [InlineData("57572D5241465402" + "FFFFFFFF", "a frame of 4294967295 bytes, and the limit is 4198400")]
+    [InlineData("57572D5241465402" + "01000000" + "00000000" + "01", "does not match its checksum")]
+    [InlineData("57572D5241465402" + "00000000" + "00000000", "too few bytes for its fields")]
     public async Task Malformed_input_closes_its_connection_with_a_reason_and_the_member_goes_on(string bytes, string reason)
     {
-        await using var group = new RealGroup(1);
+        await using var group = new RealGroup(1) { Configure = options => options with { Secret = null, Open = true } };
         await group.StartAllAsync();
         using var client = new TcpClient();
         await client.ConnectAsync(IPEndPoint.Parse(group.Addresses[0]), Stop);
@@ -41,6 +41,7 @@ public class TransportTests
             {
                 Address = $"name/{options.Address}",
                 Members = [.. options.Members.Select(address => $"name/{address}")],
+                Secret = null,
                 Connect = ConnectAsync,
             };
         await group.StartAllAsync();
@@ -67,19 +68,19 @@ public class TransportTests
         await using var group = new RealGroup(2, others: 1);
         using X509Certificate2 ours = NewCertificate(),
             theirs = NewCertificate();
-        group.Configure = options => WithTls(options, ours);
+        group.Configure = options => WithTls(options with { Secret = null }, ours);
         await group.StartAsync(0);
         await group.StartAsync(1);
         Assert.Equal(0, await group.SwapAsync(1, 1));
 
-        group.Configure = options => WithTls(options, theirs);
+        group.Configure = options => WithTls(options with { Secret = null }, theirs);
         await group.StartAsync(2);
         var adding = group.Members[0].AddMemberAsync(group.Addresses[2], Stop);
         await group.ReportedAsync($"closed a connection with {group.Addresses[2]}");
         Assert.Empty(group.Members[2].Members);
 
         await group.Members[2].DisposeAsync();
-        group.Configure = options => WithTls(options, ours);
+        group.Configure = options => WithTls(options with { Secret = null }, ours);
         await group.StartAsync(2);
         await adding;
         Assert.Equal(1, await group.ReadAsync(2));
