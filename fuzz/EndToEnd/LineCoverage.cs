@@ -125,7 +125,10 @@ internal sealed class LineCoverage
         foreach (var (start, point) in points)
         {
             // A build in CI records its sources under /_, wherever they are.
-            var file = Path.GetRelativePath(point.Document.Url.StartsWith("/_/", StringComparison.Ordinal) ? "/_" : _root, point.Document.Url);
+            var file = Path.GetRelativePath(
+                point.Document.Url.StartsWith("/_/", StringComparison.Ordinal) ? "/_" : _root,
+                point.Document.Url
+            );
             if (point.IsHidden || file.EndsWith(".g.cs", StringComparison.Ordinal))
             {
                 continue;
