@@ -23,9 +23,6 @@ internal static partial class Log
     [LoggerMessage(1801, LogLevel.Warning, "every process on this machine has all rights at {Url}, because of --http-anonymous-dashboard")]
     public static partial void HttpWithoutLogin(ILogger logger, string url);
 
-    [LoggerMessage(3182, LogLevel.Warning, "{Problem}")]
-    public static partial void OptionsSuspect(ILogger logger, string problem);
-
     [LoggerMessage(2843, LogLevel.Information, "SIGHUP: reading the policy file and the certificates again")]
     public static partial void Reloading(ILogger logger);
 

@@ -11,16 +11,17 @@ using Wetware.Host.Sessions;
 
 namespace Wetware.Cli.Access;
 
-/// <summary><c>ww auth</c>: manages the key of a cluster's certificate authority, and the certificates that this key signs.</summary>
+/// <summary><c>ww auth</c>: manages a cluster's secret or certificate authority, and the certificates that they sign.</summary>
 internal static class AuthCommand
 {
     public static Command Create() =>
         new(
             "auth",
-            "Control the access to a cluster: create its authority, sign certificates for its nodes and clients, and revoke them. Start "
-                + "the nodes with --authority and the id of the authority. Only 'renew', 'revoke' and 'rotate' connect to the cluster."
+            "Control the access to a cluster: make its secret or its authority, sign certificates and tokens, and revoke keys. Only "
+                + "'renew', 'revoke' and 'rotate' connect to the cluster."
         )
         {
+            SecretCommand.Create(),
             Init(),
             Id(),
             Issue(),
@@ -119,26 +120,41 @@ internal static class AuthCommand
         {
             Description =
                 "Role of the peer: 'node', 'admin' (an operator), or a name for policies. Repeat for several. [default: those of its last "
-                + "certificate; node for a new peer]",
+                + "certificate; a new peer needs one]",
             HelpName = "name",
         };
         var days = Days();
-        var command = new Command("issue", "Sign a certificate for a node or client.") { who, key, ns, roles, days, type };
+        var command = new Command("issue", "Sign a certificate for a node or client, with the authority's key or the cluster's secret.")
+        {
+            who,
+            key,
+            ns,
+            roles,
+            days,
+            type,
+        };
+        var secrets = new SecretOptions(command);
         var result = ResultLine.ByFlag(command);
         command.SetAction(parsed =>
         {
-            using var authority = IdentityFile.Load(parsed.GetValue(key)!);
+            using var signer = SigningKey.Load(parsed, key, secrets, parsed.GetValue(ns)!);
             var end = TimeProvider.System.GetUtcNow().AddDays(parsed.GetValue(days));
-            var ledger = new AuthorityLedger(parsed.GetValue(key)!);
-            ledger.WarnIfReplaced();
-            var (file, peer, shown) = ReadPeer(parsed.GetValue(who)!, parsed.GetValue(type), parsed.GetValue(ns)!);
-            // If no roles are given, keep the peer's earlier roles. Otherwise a renewal would give a client the default role of a node,
-            // which has all rights.
-            var granted = parsed.GetValue(roles) is { Length: > 0 } named
-                ? named
-                : ledger.Roles().GetValueOrDefault(peer.ToString()) ?? shown ?? [MembershipCertificate.NodeRole];
-            var certificate = Sign(authority, parsed.GetValue(ns)!, peer, end, granted);
-            CheckEarlier(ledger, peer, granted, end);
+            var ledger = signer.Ledger;
+            ledger?.WarnIfReplaced();
+            var named = parsed.GetValue(roles) is { Length: > 0 } given ? given : null;
+            var (file, peer, shown) = ReadPeer(
+                parsed.GetValue(who)!,
+                parsed.GetValue(type),
+                parsed.GetValue(ns)!,
+                mayCreate: named is not null
+            );
+            var granted = named ?? ledger?.Roles().GetValueOrDefault(peer.ToString()) ?? shown ?? throw RoleNeeded();
+            var certificate = Sign(signer.Key, parsed.GetValue(ns)!, peer, end, granted);
+            if (ledger is not null)
+            {
+                CheckEarlier(ledger, peer, granted, end);
+            }
+
             if (file is not null)
             {
                 PrivateFile.Write(IdentityFile.CertificateOf(file), certificate);
@@ -155,27 +171,30 @@ internal static class AuthCommand
                 },
                 file is null ? certificate : peer.ToString()
             );
-            ledger.Add(peer, end, granted);
+            ledger?.Add(peer, end, granted);
             return ExitCode.Success;
         });
         return command;
     }
 
     /// <summary>
-    /// Resolves an argument that is a peer id or the path of a key file. A missing key file is created. <c>Roles</c> are those of the
-    /// certificate next to the file; null if there is no certificate.
+    /// Resolves an argument that is a peer id or the path of a key file. A missing key file is created, if it may be. <c>Roles</c> are those
+    /// of the certificate next to the file; null if there is no certificate.
     /// </summary>
-    private static (string? File, PeerId Peer, string[]? Roles) ReadPeer(string who, KeyKind kind, string ns)
+    private static (string? File, PeerId Peer, string[]? Roles) ReadPeer(string who, KeyKind kind, string ns, bool mayCreate)
     {
         if (NamedPeer.IsIdAndNoFile(who, out var peer))
         {
             return (null, peer, null);
         }
 
-        using var own = IdentityFile.LoadOrCreate(who, kind);
+        using var own = mayCreate || File.Exists(who) ? IdentityFile.LoadOrCreate(who, kind) : throw RoleNeeded();
         var hasOne = MembershipCertificate.TryRead(own.Certificate.Span, ns, out var last) && last.Peer == own.Peer;
         return (who, own.Peer, hasOne ? [.. last!.Roles] : null);
     }
+
+    private static WetwareOptionsException RoleNeeded() =>
+        new("a new certificate needs --role: 'node' for a node, 'admin' for an operator (both have all rights), or a name for the policy");
 
     private static string Sign(PeerKey authority, string ns, PeerId peer, DateTimeOffset end, string[] roles)
     {
@@ -260,20 +279,20 @@ internal static class AuthCommand
             async (parsed, cancellationToken) =>
             {
                 var named = NamedPeer.Parse(parsed.GetValue(peer)!);
-                using var authority = IdentityFile.Load(parsed.GetValue(key)!);
                 var connector = connect.Read(parsed);
+                using var signer = SigningKey.Load(parsed, key, connect.Secrets, connector.Namespace);
                 await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
                 var id = named.Resolve(
                     named.IsMember ? (await client.Session.Members.ListAsync(cancellationToken)).Select(static one => one.Peer) : []
                 );
-                var revocation = MembershipCertificate.Revoke(authority, connector.Namespace, id);
+                var revocation = MembershipCertificate.Revoke(signer.Key, connector.Namespace, id);
                 if (!await change.ShowAsync(parsed, client.Session.DryRun.RevokeAsync(revocation, cancellationToken)))
                 {
                     return ExitCode.Success;
                 }
 
                 await change.MembersOf(parsed, client.Session).RevokeAsync(revocation, cancellationToken);
-                new AuthorityLedger(parsed.GetValue(key)!).Revoke(id);
+                signer.Ledger?.Revoke(id);
                 result.Print(parsed, new { peer = id.ToString(), revoked = true });
                 return ExitCode.Success;
             }

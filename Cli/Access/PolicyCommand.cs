@@ -141,7 +141,7 @@ internal static class PolicyCommand
 
     private static Command Replacing(Command command, Func<ParseResult, string> text)
     {
-        var open = new ConfirmationFlag("Confirm a change that gives all data to every client, or all rights to a listed peer.", "--open");
+        var open = new ConfirmationFlag("Confirm a change that gives all data to every client.", "--open");
         var connect = ConnectOptions.AddTo(command);
         var result = ResultLine.ByFlag(command);
         var change = new ChangeOptions(command, result, open);

@@ -61,6 +61,11 @@ internal sealed class Completion
     /// <exception cref="UsageException">An environment variable is not valid text.</exception>
     public static Completion Of(CommandLine line, ParseResult parsed, Func<IEnumerable<Option>> configurable)
     {
+        if (line.Command.Options.Any(option => Name(option) == SecretOptions.ValueName && line.Has(option)))
+        {
+            throw new UsageException("other users can read a command line, so give the secret with --secret-file or WW_SECRET.");
+        }
+
         var known = new Lazy<HashSet<string>>(() =>
             configurable().Where(static option => !option.Hidden).Select(Name).ToHashSet(StringComparer.Ordinal)
         );
@@ -156,7 +161,8 @@ internal sealed class Completion
     {
         try
         {
-            foreach (var text in value.Texts)
+            // Join the secrets of an array. As several values of one option, they would appear in the error.
+            foreach (var text in value.Name == SecretOptions.ValueName ? [string.Join(',', value.Texts)] : value.Texts)
             {
                 add(text);
             }

@@ -30,9 +30,10 @@ internal sealed class ConfigurationFile
     public static IReadOnlyList<GivenValue> Read(string path, IReadOnlyCollection<string> known, string option = "--config")
     {
         var file = new ConfigurationFile(path, known);
+        var text = "";
         try
         {
-            var text = TextFile.Read(path, BytesMax);
+            text = TextFile.Read(path, BytesMax);
             FileMarkers.Require(text, path);
             var reader = TomlReader.Create(text);
             while (reader.Read())
@@ -51,7 +52,10 @@ internal sealed class ConfigurationFile
         }
         catch (TomlException failure)
         {
-            var what = failure.Diagnostics.FirstOrDefault()?.Message ?? failure.Message;
+            // The parser repeats the text that it cannot read.
+            var what = text.Contains(SecretOptions.ValueName, StringComparison.OrdinalIgnoreCase)
+                ? "this line is not valid TOML; a text needs quotes"
+                : failure.Diagnostics.FirstOrDefault()?.Message ?? failure.Message;
             throw new WetwareOptionsException($"{path}:{failure.Line}: {what.ReplaceLineEndings(" ")}");
         }
     }

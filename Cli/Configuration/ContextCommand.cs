@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Cli.Parsing;
 using Wetware.Client.Identity;
+using Wetware.Core.Files;
 
 namespace Wetware.Cli.Configuration;
 
@@ -10,7 +11,7 @@ namespace Wetware.Cli.Configuration;
 internal static class ContextCommand
 {
     public static Command Create() =>
-        new("context", "Remember addresses, key and namespace under a name, so that commands need no --join.")
+        new("context", "Remember addresses, secret, key and namespace under a name, so that commands need no --join.")
         {
             Add(),
             Use(),
@@ -31,7 +32,8 @@ internal static class ContextCommand
     private static Command Add()
     {
         var (name, identity, stored) = (Name(), SharedOptions.Identity(), Stored());
-        var command = new Command("add", "Create or replace a context. 'ww context use' selects it.") { name, identity };
+        var secret = SecretOptions.File();
+        var command = new Command("add", "Create or replace a context. 'ww context use' selects it.") { name, identity, secret };
         Array.ForEach(stored, command.Add);
         Conflicts.Refuse(command, stored[0], stored[1]);
         var result = ResultLine.ByFlag(command);
@@ -42,6 +44,12 @@ internal static class ContextCommand
             {
                 IdentityFile.Load(file).Dispose();
                 values.Add((identity.Name[2..], [Path.GetFullPath(file)]));
+            }
+
+            if (parsed.GetValue(secret) is { } secretFile)
+            {
+                _ = SecretFiles.FindGiven(null, secretFile);
+                values.Add((secret.Name[2..], [Path.GetFullPath(secretFile)]));
             }
 
             Contexts.Save(parsed.GetValue(name)!, values.Where(static one => one.Values.Length > 0));
@@ -79,7 +87,7 @@ internal static class ContextCommand
         var command = new Command("ls", "List the contexts. A star marks the selected one.") { json };
         command.SetAction(parsed =>
         {
-            string[] known = [.. Stored().Select(static option => option.Name[2..]), "identity-file", "timeout"];
+            string[] known = [.. Stored().Select(static option => option.Name[2..]), "identity-file", "secret-file", "timeout"];
             foreach (var name in Contexts.Names)
             {
                 var values = ConfigurationFile.Read(Contexts.Find(name), known);

@@ -35,14 +35,7 @@ internal static class Contexts
 
     private static string CurrentFile => Path.Combine(Folder, "current");
 
-    private static string Folder =>
-        Path.Combine(
-            Environment.GetEnvironmentVariable("XDG_CONFIG_HOME") is { Length: > 0 } home
-                ? home
-                : Environment.GetFolderPath(Environment.SpecialFolder.ApplicationData, Environment.SpecialFolderOption.DoNotVerify),
-            "ww",
-            "contexts"
-        );
+    private static string Folder => Path.Combine(SecretFiles.UserFolder ?? "ww", "contexts");
 
     /// <summary>Returns the file of a context.</summary>
     /// <exception cref="WetwareException">There is no such context.</exception>

@@ -39,6 +39,10 @@ internal sealed class NodeOptions
         if (only.Length == 0)
         {
             command.Add(options._noVote);
+            Conflicts.Refuse(
+                command,
+                [.. options._options.Where(static one => one.Setting.Name is "secret" or "secret-file").Select(static one => one.Option)]
+            );
             Conflicts.Refuse(command, options._noVote, options._options.Find(static one => one.Setting.Name == "votes").Option);
         }
 

@@ -22,9 +22,21 @@ internal sealed class ConnectOptions
     private readonly Option<CryptoProvider> _crypto = SharedOptions.Crypto();
     private readonly Option<double> _timeout = SharedOptions.Timeout();
 
-    private ConnectOptions() { }
+    private ConnectOptions(Command command)
+    {
+        foreach (var option in Plain)
+        {
+            command.Add(option);
+        }
 
-    public IEnumerable<Option> All => [_join, _discover, _namespace, _identity, _insecure, _crypto, _timeout, Contexts.Option];
+        Secrets = new(command);
+    }
+
+    public SecretOptions Secrets { get; }
+
+    public IEnumerable<Option> All => Plain.Concat(Secrets.All);
+
+    private IEnumerable<Option> Plain => [_join, _discover, _namespace, _identity, _insecure, _crypto, _timeout, Contexts.Option];
 
     /// <summary>The connection options that were added to a command; null if the command connects to no node.</summary>
     public static ConnectOptions? Of(Command command) => s_added.TryGetValue(command, out var options) ? options : null;
@@ -32,12 +44,7 @@ internal sealed class ConnectOptions
     /// <summary>Adds the options to a command.</summary>
     public static ConnectOptions AddTo(Command command)
     {
-        var options = new ConnectOptions();
-        foreach (var option in options.All)
-        {
-            command.Add(option);
-        }
-
+        var options = new ConnectOptions(command);
         Conflicts.Refuse(command, options._join, options._discover);
         Conflicts.Refuse(command, Contexts.Option, Completion.FileOption);
         s_added.Add(command, options);
@@ -77,7 +84,7 @@ internal sealed class ConnectOptions
         new(
             parsed.GetValue(_join)!,
             parsed.GetValue(_discover)!,
-            WetwareClientOptions.Default with
+            Secrets.Apply(parsed, WetwareClientOptions.Default) with
             {
                 Namespace = parsed.GetValue(_namespace)!,
                 IdentityFile = parsed.GetValue(_identity),

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Wetware.Cli.Connections;
 using Wetware.Client;
+using Wetware.Core.Identity;
 using Wetware.Host;
 using Wetware.Host.Services.Crawling;
 using Wetware.Wasmtime;
@@ -63,6 +64,7 @@ internal sealed class EmbeddedNode : IAsyncDisposable
                 DataFolder = data ?? Path.Combine(self._temporary[0].FullName, "data"),
                 CrawlRenewal = renewal,
                 Listen = [address],
+                Secret = ClusterSecret.Generate(),
                 // Bootstrap a new cluster without waiting for peers. The address is new, so no member of an existing cluster can know it.
                 FoundAfter = TimeSpan.Zero,
                 Crypto = asked.Crypto,
@@ -75,6 +77,7 @@ internal sealed class EmbeddedNode : IAsyncDisposable
                 [],
                 WetwareClientOptions.Default with
                 {
+                    Secret = options.Secret,
                     Timeout = asked.Timeout,
                     Crypto = asked.Crypto,
                 }

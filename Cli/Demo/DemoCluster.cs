@@ -1,6 +1,7 @@
 using Wetware.Cli.Connections;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Core.Files;
 using Wetware.Core.Threading;
 using Wetware.Protocol;
 
@@ -12,6 +13,12 @@ internal sealed class DemoCluster(int count, string folder, bool isInsecure) : I
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(30);
     private readonly List<NodeProcess> _nodes = [];
+
+    /// <summary>
+    /// The file of the user's automatic secret; null without encryption. It is named explicitly, because without a writable home each node
+    /// would make its own, and because the user's WW_SECRET belongs to another cluster.
+    /// </summary>
+    private readonly string? _secretFile = isInsecure ? null : SecretFiles.FindOrCreateOwn(folder).Source;
 
     public IReadOnlyList<NodeProcess> Nodes => _nodes;
 
@@ -55,12 +62,22 @@ internal sealed class DemoCluster(int count, string folder, bool isInsecure) : I
 
     private NodeProcess Add(int number, string? join)
     {
-        _nodes.Add(new NodeProcess($"node {number}", Path.Combine(folder, $"node-{number}"), join, isInsecure));
+        _nodes.Add(new NodeProcess($"node {number}", Path.Combine(folder, $"node-{number}"), join, _secretFile));
         return _nodes[^1];
     }
 
     private Connector NewConnector(IReadOnlyList<string> addresses) =>
-        new(addresses, discover: [], WetwareClientOptions.Default with { Insecure = isInsecure, Timeout = s_timeout });
+        new(
+            addresses,
+            discover: [],
+            WetwareClientOptions.Default with
+            {
+                Insecure = isInsecure,
+                SecretFile = _secretFile,
+                IsIsolated = true,
+                Timeout = s_timeout,
+            }
+        );
 
     private async Task<Dictionary<NodeProcess, GroupStatus>> UntilAsync(
         Func<GroupStatus[], bool> holds,

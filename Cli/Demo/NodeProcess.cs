@@ -12,7 +12,7 @@ internal sealed class NodeProcess : IDisposable
     private readonly string _name;
     private readonly string _folder;
     private readonly string? _join;
-    private readonly bool _isInsecure;
+    private readonly string? _secretFile;
     private Process? _process;
 
     /// <summary>
@@ -24,13 +24,13 @@ internal sealed class NodeProcess : IDisposable
     /// <param name="name">The name of the node in the output.</param>
     /// <param name="folder">The folder for the node's data and log output.</param>
     /// <param name="join">The multiaddr of a peer; null to found the cluster.</param>
-    /// <param name="isInsecure">Whether it connects without encryption.</param>
-    public NodeProcess(string name, string folder, string? join, bool isInsecure)
+    /// <param name="secretFile">The file of the cluster's secret; null to connect without encryption.</param>
+    public NodeProcess(string name, string folder, string? join, string? secretFile)
     {
         _name = name;
         _folder = folder;
         _join = join;
-        _isInsecure = isInsecure;
+        _secretFile = secretFile;
         Directory.CreateDirectory(folder);
     }
 
@@ -68,10 +68,7 @@ internal sealed class NodeProcess : IDisposable
             start.ArgumentList.Add(_join);
         }
 
-        if (_isInsecure)
-        {
-            start.ArgumentList.Add("--insecure");
-        }
+        start.ArgumentList.Add(_secretFile is null ? "--insecure" : $"--secret-file={_secretFile}");
 
         start.RedirectStandardOutput = true;
         start.RedirectStandardError = true;

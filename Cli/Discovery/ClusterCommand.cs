@@ -31,11 +31,12 @@ internal static class ClusterCommand
             json,
             new Option<bool>("--watch", "-w") { Description = "Has no effect, because this list always continues until interrupted." },
         };
+        var secrets = new SecretOptions(list);
         list.SetAction(
             (parsed, cancellationToken) =>
                 WatchAsync(
                     parsed.GetValue(discover)!,
-                    WetwareClientOptions.Default with
+                    secrets.Apply(parsed, WetwareClientOptions.Default) with
                     {
                         Namespace = parsed.GetValue(ns)!,
                         IdentityFile = parsed.GetValue(identity),

@@ -40,7 +40,10 @@ internal sealed class HelpText(int width)
                 Table(task.Key, Commands(task.Select(word => CommandPath.Find(command, word)!).Where(static one => !one.Hidden)));
             }
 
-            Table("Connection options, before or after the command", ConnectOptions.AddTo(new Command("any")).All.Select(ManualPage.Row));
+            Table(
+                "Connection options, before or after the command",
+                ConnectOptions.AddTo(new Command("any")).All.Where(static option => !option.Hidden).Select(ManualPage.Row)
+            );
         }
         else
         {

@@ -5,6 +5,7 @@ using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Text;
 using Wetware.Host;
+using Wetware.Host.Access;
 
 namespace Wetware.Cli.Http;
 
@@ -22,7 +23,13 @@ internal sealed class HttpOptions
     };
     private readonly Option<bool> _login = new("--http-login")
     {
-        Description = "Ask for a token ('ww auth token') for /metrics and the status of nodes on a loopback address too.",
+        Description =
+            "Refuse to start if the cluster is open. A closed one always asks for a token ('ww auth token'), except for the probes.",
+    };
+    private readonly Option<bool> _trusted = new("--http-trusted-network")
+    {
+        Description =
+            "Accept tokens from other machines without HTTPS, because a TLS proxy or a protected network is in front of the port.",
     };
     private readonly Option<bool> _anonymous = new("--http-anonymous-dashboard")
     {
@@ -56,7 +63,7 @@ internal sealed class HttpOptions
         }
     }
 
-    public IEnumerable<Option> All => [_url, _login, _anonymous, _hosts, _certificate, _key];
+    public IEnumerable<Option> All => [_url, _login, _trusted, _anonymous, _hosts, _certificate, _key];
 
     /// <summary>Reads the options; null if the node serves no HTTP.</summary>
     /// <exception cref="WetwareOptionsException">
@@ -78,22 +85,25 @@ internal sealed class HttpOptions
             Endpoints.ToEndPoint(Endpoints.ParseListen(text)) is IPEndPoint { Address: var address } && !IPAddress.IsLoopback(address)
         );
         var (endPoint, isSecure) = Parse(url, isPublic ? IPAddress.Any : IPAddress.Loopback);
-        var (isClosed, isLocal) = (node.Authority is not null || node.Allow.Count > 0, IPAddress.IsLoopback(endPoint.Address));
+        var (isClosed, isLocal) = (!new AccessMode(node).IsOpen, IPAddress.IsLoopback(endPoint.Address));
         var (login, certificate) = (parsed.GetValue(_login), parsed.GetValue(_certificate));
         Require(isSecure == (certificate is not null), "an https:// address in --http and --http-certificate need each other");
         Require(certificate is not null || parsed.GetValue(_key) is null, "--http-key needs --http-certificate");
-        Require(isClosed || !login, "--http-login needs --authority or --allow, because an open cluster accepts every key");
+        Require(isClosed || !login, "--http-login needs a closed cluster, because an open one accepts every key");
         Require(
             isClosed || isLocal || node.Open,
-            $"every machine that can reach {url} could read and change this cluster. Restrict the access with --authority or --allow, "
+            $"every machine that can reach {url} could read and change this cluster. Close it with a secret, without --insecure, "
                 + "or use --open if the network itself is protected"
         );
-        var needsLogin = login || (isClosed && !isLocal);
         var isAnonymous = parsed.GetValue(_anonymous);
-        Require(!isAnonymous || !needsLogin, "--http-anonymous-dashboard needs a loopback address in --http, and no --http-login");
-        return new HttpSettings(endPoint, needsLogin, parsed.GetValue(_hosts) ?? [], certificate, parsed.GetValue(_key))
+        Require(
+            !isAnonymous || !isClosed || (isLocal && !login),
+            "--http-anonymous-dashboard needs a loopback address in --http, and no --http-login"
+        );
+        return new HttpSettings(endPoint, isClosed, parsed.GetValue(_hosts) ?? [], certificate, parsed.GetValue(_key))
         {
             HasAnonymousDashboard = isAnonymous,
+            HasTrustedNetwork = parsed.GetValue(_trusted),
         };
     }
 

@@ -11,9 +11,11 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Wetware.AspNetCore;
+using Wetware.AspNetCore.Dashboard;
 using Wetware.AspNetCore.Requests;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Host;
 using Wetware.Host.Sessions;
 
 namespace Wetware.Cli.Http;
@@ -30,6 +32,9 @@ internal sealed class HttpServer : IAsyncDisposable
 
     /// <summary>Its address, with the port that was chosen.</summary>
     public string Url { get; }
+
+    /// <summary>Whether the dashboard asks for a token.</summary>
+    public bool NeedsToken { get; private init; }
 
     /// <summary>The node that it serves.</summary>
     public NodeTenure Tenure { get; }
@@ -56,8 +61,11 @@ internal sealed class HttpServer : IAsyncDisposable
             using var grace = new CancellationTokenSource(TimeSpan.FromSeconds(1));
             await app.StopAsync(grace.Token);
             await app.DisposeAsync();
-        });
+        }) { NeedsToken = settings is { NeedsLogin: true, HasAnonymousDashboard: false } };
     }
+
+    /// <inheritdoc cref="DashboardAddress.WithToken"/>
+    public string LinkWithToken(WetwareRuntime node) => DashboardAddress.WithToken(Url, node);
 
     /// <summary>Reads the certificate again, for new connections.</summary>
     public void Reload(ILogger logger)
@@ -82,6 +90,7 @@ internal sealed class HttpServer : IAsyncDisposable
             Probes = true,
             AllowAnonymous = !settings.NeedsLogin,
             AllowAnonymousDashboard = settings.HasAnonymousDashboard,
+            TrustedNetwork = settings.HasTrustedNetwork,
             Hosts = settings.Hosts,
         };
         var metrics = app.Services.GetRequiredService<PrometheusMetrics>();
@@ -92,13 +101,11 @@ internal sealed class HttpServer : IAsyncDisposable
             logs,
             logCategories: ""
         );
-        dashboard
-            .Map(HttpMethods.Get, "/metrics", async (call, stop) =>
-            {
-                call.Require(ServiceNames.MemberAdmin, GrantText.Read);
-                return Results.Text(await metrics.ScrapeAsync(stop), PrometheusText.MediaType);
-            })
-            .WithMetadata(RouteKind.Metrics);
+        dashboard.Map(HttpMethods.Get, "/metrics", async (call, stop) =>
+        {
+            call.Require(ServiceNames.MemberAdmin, GrantText.Read);
+            return Results.Text(await metrics.ScrapeAsync(stop), PrometheusText.MediaType);
+        });
     }
 
     private static WebApplication Build(HttpSettings settings, HttpsCertificate? https, ILoggerFactory logs)

@@ -4,7 +4,7 @@ namespace Wetware.Cli.Http;
 
 /// <summary>How a node serves HTTP.</summary>
 /// <param name="EndPoint">Where it listens.</param>
-/// <param name="NeedsLogin">Whether the metrics and the status of nodes need a login token (<c>ww auth token</c>) too.</param>
+/// <param name="NeedsLogin">Whether the cluster is closed, so that all but the probes need a token (<c>ww auth token</c>).</param>
 /// <param name="Hosts">
 /// The DNS names that the Host header of a request without a token may have, besides IP addresses and localhost.
 /// </param>
@@ -16,4 +16,7 @@ internal sealed record HttpSettings(IPEndPoint EndPoint, bool NeedsLogin, IReadO
     /// Whether a request without a token has all rights in the dashboard of a closed cluster (one that admits only known keys).
     /// </summary>
     public bool HasAnonymousDashboard { get; init; }
+
+    /// <summary>Whether tokens are accepted from other hosts without HTTPS.</summary>
+    public bool HasTrustedNetwork { get; init; }
 }

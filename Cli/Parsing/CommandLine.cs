@@ -58,7 +58,8 @@ internal sealed class CommandLine(IReadOnlyList<Command> path)
         {
             if (_options[earlier].Text != values[0])
             {
-                throw new UsageException($"{option.Name} is given twice: '{_options[earlier].Text}' and '{values[0]}'.");
+                var both = option.Name is "--secret" ? "" : $": '{_options[earlier].Text}' and '{values[0]}'";
+                throw new UsageException($"{option.Name} is given twice{both}.");
             }
 
             return;

@@ -3,6 +3,9 @@ using System.CommandLine.Parsing;
 using System.Text.Json;
 using Wetware.Cli.Configuration;
 using Wetware.Cli.Http;
+using Wetware.Core.Identity;
+using Wetware.Host;
+using Wetware.Host.Platform.Settings;
 using Wetware.Host.Platform.Storage;
 
 namespace Wetware.Cli.Start;
@@ -29,7 +32,7 @@ internal static class ConfigCommand
             Create("show", "Print each option, its value, and its source.", (node, http, parsed) =>
             {
                 var options = node.Read(parsed);
-                var values = node.All.Select(one => (one.Option, string.Join(',', one.Setting.Write(options))));
+                var values = node.All.Select(one => (one.Option, Shown(one.Setting, options)));
                 foreach (var (option, value) in values.Concat(http.All.Select(option => (option, Given(option, parsed)))))
                 {
                     var (name, source) = (option.Name[2..], Origin(option, parsed, completion()));
@@ -61,11 +64,7 @@ internal static class ConfigCommand
         {
             var options = node.Read(parsed);
             options.Validate();
-            if (StartCommand.CheckAccess(options) is { } warning)
-            {
-                Console.Error.WriteLine($"ww: warning: {warning}");
-            }
-
+            StartCommand.CheckAccess(options);
             http.Read(parsed, options);
             _ = DataFolder.FindAbsent(Path.GetFullPath(options.DataFolder));
             print(node, http, parsed);
@@ -79,6 +78,9 @@ internal static class ConfigCommand
     /// </summary>
     private static bool IsJson(ParseResult parsed, Completion completion) =>
         parsed.GetResult("--json") is OptionResult given && given.GetValueOrDefault<bool>() && completion.OriginOf(given.Option) is null;
+
+    private static string Shown(Setting setting, WetwareOptions options) =>
+        string.Join(',', setting.Write(options).Select(text => setting.IsSecret ? ClusterSecret.Hidden : text));
 
     private static string Given(Option option, ParseResult parsed) =>
         option is Option<bool> flag ? (parsed.GetValue(flag) ? "true" : "false") : string.Join(',', parsed.GetResult(option)?.Tokens ?? []);

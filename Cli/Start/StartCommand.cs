@@ -36,6 +36,7 @@ internal static class StartCommand
             (parsed, cancellationToken) =>
             {
                 var options = node.Read(parsed);
+                CheckAccess(options);
                 return RunAsync(options, http.Read(parsed, options), parsed.GetValue(log), parsed.GetValue(json), cancellationToken);
             }
         );
@@ -50,24 +51,16 @@ internal static class StartCommand
         new("--log") { Description = "Lowest severity that is logged to standard error.", DefaultValueFactory = _ => LogLevel.Information };
 
     /// <summary>Refuses options with which a node would give more rights than its operator is likely to mean.</summary>
-    /// <returns>A warning; null for none.</returns>
-    /// <exception cref="WetwareOptionsException">Other hosts could connect unchecked, or WW_POLICY_FILE of a strict node is empty.</exception>
-    public static string? CheckAccess(WetwareOptions options)
+    /// <exception cref="WetwareOptionsException">Other hosts could connect unchecked, or WW_POLICY_FILE is empty.</exception>
+    public static void CheckAccess(WetwareOptions options)
     {
-        Exposure.Check(options);
+        new AccessMode(options).RequireProtection();
 
-        // An empty variable counts as unset, but without a policy every admitted client can read and change all data. The node itself
-        // refuses to start if it had a policy file at its last start.
-        if (
-            options is { PolicyFile: null } and ({ Authority: not null } or { Allow.Count: > 0 })
-            && Environment.GetEnvironmentVariable("WW_POLICY_FILE") is ""
-        )
+        // Other empty variables count as unset, but without a policy every admitted client can read and change all data.
+        if (options.PolicyFile is null && Environment.GetEnvironmentVariable("WW_POLICY_FILE") is "")
         {
-            const string Problem = "WW_POLICY_FILE is empty; name the policy file, or unset the variable to run without one";
-            return options.Strict ? throw new WetwareOptionsException(Problem) : Problem;
+            throw new WetwareOptionsException("WW_POLICY_FILE is empty; name the policy file, or unset the variable to run without one");
         }
-
-        return null;
     }
 
     private static async Task<int> RunAsync(
@@ -78,16 +71,9 @@ internal static class StartCommand
         CancellationToken cancellationToken
     )
     {
-        var warning = CheckAccess(options);
         _ = Task.Run(GuestThread.GrowFutexTable, CancellationToken.None);
-        options = options with { HasHttpLogin = web?.NeedsLogin };
         using var logging = new Logging(level, json);
         var logs = logging.Factory;
-        if (warning is not null)
-        {
-            Log.OptionsSuspect(logs.CreateLogger("Wetware"), warning);
-        }
-
         _ = Rpc.CleanupFailures.WatchAsync(
             failure => Host.Startup.Log.CleanupFailed(logs.CreateLogger("Wetware"), failure),
             cancellationToken
@@ -95,7 +81,7 @@ internal static class StartCommand
         using var hangup = Hangup.Handle(() => Log.Reloading(logs.CreateLogger("Wetware")));
         await using var http = web is null ? null : await HttpServer.StartAsync(web, logs, cancellationToken).ConfigureAwait(false);
         using var reload = Hangup.Handle(() => http?.Reload(logs.CreateLogger("Wetware")));
-        if (web is { HasAnonymousDashboard: true } && (options.Authority is not null || options.Allow.Count > 0))
+        if (web is { HasAnonymousDashboard: true, NeedsLogin: true })
         {
             Log.HttpWithoutLogin(logs.CreateLogger("Wetware"), http!.Url);
         }
@@ -149,7 +135,7 @@ internal static class StartCommand
         {
             using var served = http?.Tenure.Begin(node);
             // Print in the background, so that a stuck reader of standard output cannot delay a stop.
-            _ = Task.Run(() => StartupBanner.PrintAsync(node, http?.Url, json, cancellationToken), CancellationToken.None);
+            _ = Task.Run(() => StartupBanner.PrintAsync(node, http, json, cancellationToken), CancellationToken.None);
             await node.Completion.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (RestartException back)

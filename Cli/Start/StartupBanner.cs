@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Wetware.Cli.Http;
 using Wetware.Core;
 using Wetware.Host;
 
@@ -11,7 +12,7 @@ internal static class StartupBanner
     /// Prints the node's identity, and then "ready" once it can serve requests. With JSON, "ready" is left out, because a program that
     /// reads the JSON can ask the node for its status instead.
     /// </summary>
-    public static async Task PrintAsync(WetwareNode node, string? http, bool json, CancellationToken cancellationToken)
+    public static async Task PrintAsync(WetwareNode node, HttpServer? http, bool json, CancellationToken cancellationToken)
     {
         Print(node, http, json);
         await node.WhenReadyAsync(cancellationToken).ConfigureAwait(false);
@@ -21,7 +22,7 @@ internal static class StartupBanner
         }
     }
 
-    private static void Print(WetwareNode node, string? http, bool json)
+    private static void Print(WetwareNode node, HttpServer? http, bool json)
     {
         var addresses = node.Addresses.Select(address => address.ToString()).ToArray();
         if (json)
@@ -35,7 +36,7 @@ internal static class StartupBanner
                         peer = node.Peer.ToString(),
                         server = node.Server.ToString(),
                         addresses,
-                        http,
+                        http = http?.Url,
                     }
                 )
             );
@@ -49,9 +50,17 @@ internal static class StartupBanner
             Console.WriteLine($"listening {address}");
         }
 
-        if (http is not null)
+        if (http is null)
         {
-            Console.WriteLine($"dashboard {http}");
+            return;
+        }
+
+        // Only a terminal gets a token. Other output ends in a log, which other users may read.
+        var hasToken = http.NeedsToken && !Console.IsOutputRedirected;
+        Console.WriteLine($"dashboard {(hasToken ? http.LinkWithToken(node) : http.Url)}");
+        if (http.NeedsToken && !hasToken)
+        {
+            Console.WriteLine("login     paste the output of 'ww auth token'");
         }
     }
 }

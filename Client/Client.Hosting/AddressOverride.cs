@@ -1,4 +1,4 @@
 namespace Wetware.Client.Hosting;
 
 /// <summary>A service with which a test gives a host's client other addresses than the application does.</summary>
-internal delegate string[] AddressOverride(WetwareClientOptions options);
+internal delegate (string[] Addresses, WetwareClientOptions Options) AddressOverride(WetwareClientOptions options);

@@ -74,7 +74,9 @@ public static partial class ClientServiceCollectionExtensions
         HostedConnection.Register(services, isNode: false, "wetware-client", provider =>
         {
             var options = configure?.Invoke(provider, WetwareClientOptions.Default) ?? WetwareClientOptions.Default;
-            var nodes = provider.GetService<AddressOverride>()?.Invoke(options) ?? WarnOfUnread(RequireSome(addresses(provider)), provider);
+            (var nodes, options) = provider.GetService<AddressOverride>() is { } test
+                ? test(options)
+                : (WarnOfUnread(RequireSome(addresses(provider)), provider), WithConfiguredSecret(options, provider));
             var isStrict = options.Strict || HostedConnection.IsConfiguredStrict(provider);
             return new HostedClient(
                 WetwareClient.Create(nodes, options),
@@ -87,6 +89,23 @@ public static partial class ClientServiceCollectionExtensions
         services.TryAddSingleton(static provider => provider.GetRequiredService<HostedClient>().Client);
         services.TryAddSingleton(static provider => provider.GetRequiredService<WetwareClient>().Session);
         return services;
+    }
+
+    /// <summary>Takes <c>Wetware:Secret</c> or <c>Wetware:SecretFile</c> of the host's configuration, unless the options have a secret.</summary>
+    private static WetwareClientOptions WithConfiguredSecret(WetwareClientOptions options, IServiceProvider provider)
+    {
+        if (options is not { Secret: null, SecretFile: null, IsIsolated: false } || provider.GetService<IConfiguration>() is not { } host)
+        {
+            return options;
+        }
+
+        var section = host.GetSection(WetwareBuilder.Section);
+        var secret = section.GetSection(nameof(options.Secret));
+        return options with
+        {
+            Secret = secret.Exists() ? string.Join(',', Read(secret)) : null,
+            SecretFile = section[nameof(options.SecretFile)],
+        };
     }
 
     private static string[] WarnOfUnread(string[] nodes, IServiceProvider provider)

@@ -91,7 +91,7 @@ public sealed class WetwareClient : IAsyncDisposable
     /// <param name="options">The options of the client.</param>
     /// <param name="cancellationToken">Ends the attempt.</param>
     /// <exception cref="WetwareException">No node answered. The message contains the reason for the last one.</exception>
-    /// <exception cref="WetwareOptionsException">An address is malformed.</exception>
+    /// <exception cref="WetwareOptionsException">An address is malformed, or the secret is invalid.</exception>
     /// <exception cref="StorageException">The identity file cannot be used.</exception>
     public static async Task<WetwareClient> ConnectAsync(
         IReadOnlyList<string> addresses,
@@ -119,13 +119,14 @@ public sealed class WetwareClient : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(options);
         PackageVersions.RequireSame();
         var parsed = addresses.Select(Endpoints.ParseDial).ToArray();
-        var key = options.LoadKey();
+        var identity = new Identity.ClientIdentity(options);
+        var key = identity.Key;
         var dialer = new Dialer(key, options.Namespace, Dialer.NewSecurity(key, options.Namespace, options.Insecure), options.Timeout)
         {
             ContinuesElsewhere = true,
             PreferredServices = [.. options.PreferredServices],
             Network = options.Network,
-            ReloadCertificate = () => options.RenewCertificate(key),
+            Client = identity,
         };
         return new WetwareClient(parsed, dialer, options);
     }

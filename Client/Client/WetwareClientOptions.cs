@@ -1,3 +1,4 @@
+using System.Text;
 using Wetware.Core.Identity;
 
 namespace Wetware.Client;
@@ -14,6 +15,16 @@ public sealed record WetwareClientOptions
 
     /// <summary>The name of the cluster. Nodes of other clusters are rejected.</summary>
     public string Namespace { get; init; } = "ww";
+
+    /// <summary>
+    /// The cluster's secret, as <c>ww auth secret</c> makes it. It gives this client all rights, and the client talks only to nodes that
+    /// have it too. Without this option and <see cref="SecretFile"/>, the variable <c>WW_SECRET</c> or <c>WW_SECRET_FILE</c> applies, or
+    /// else the automatic secret of this user's nodes on loopback. A certificate beside <see cref="IdentityFile"/> is used in its place.
+    /// </summary>
+    public string? Secret { get; init; }
+
+    /// <summary>A file with the <see cref="Secret"/>.</summary>
+    public string? SecretFile { get; init; }
 
     /// <summary>Whether to connect without encryption, which works only with nodes that run without encryption too.</summary>
     public bool Insecure { get; init; }
@@ -64,21 +75,16 @@ public sealed record WetwareClientOptions
     /// <summary>The key of a client without an <see cref="IdentityFile"/>; borrowed. Null for a new one.</summary>
     internal PeerKey? Key { get; init; }
 
-    internal PeerKey LoadKey() =>
-        IdentityFile is { } path ? Identity.IdentityFile.Load(path, Crypto) : Key?.Copy() ?? PeerKey.Create(KeyKind.Ecdsa, Crypto);
+    /// <summary>Whether the client ignores the variables of the secret and the automatic secret, as in a test cluster.</summary>
+    internal bool IsIsolated { get; init; }
 
-    /// <summary>
-    /// Reads the certificate of the key again, if it was renewed. The client keeps its present certificate if the new one is unusable.
-    /// </summary>
-    internal void RenewCertificate(PeerKey key)
+    /// <summary>Lists the options, and hides the secret.</summary>
+    public override string ToString()
     {
-        try
-        {
-            _ = IdentityFile is { } path ? Identity.IdentityFile.Renew(path, key, Namespace) : null;
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or FormatException)
-        {
-            // Keep the old certificate. If it has expired, the node's refusal says so.
-        }
+        var text = new StringBuilder($"{nameof(WetwareClientOptions)} {{ ");
+        (this with { Secret = Secret is null ? null : ClusterSecret.Hidden }).PrintMembers(text);
+        return text.Append(" }").ToString();
     }
+
+    internal PeerKey LoadKey() => new Identity.ClientIdentity(this).Key;
 }

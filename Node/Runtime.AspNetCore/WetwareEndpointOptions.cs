@@ -16,9 +16,9 @@ public sealed record WetwareEndpointOptions
     public bool Probes { get; init; }
 
     /// <summary>
-    /// Whether to serve requests without a token, from every address. In an open cluster (one that admits everyone), such requests have all
-    /// rights in the dashboard, and the rights of an ordinary client in the API. In a closed cluster, they see only the status of nodes and
-    /// groups.
+    /// Whether to serve requests without a token, from every address and user. If the node is open, or has only the automatic secret and no
+    /// policy, such requests have all rights in the dashboard, and the rights of an ordinary client in the API. Otherwise they see only the
+    /// status of nodes and groups.
     /// </summary>
     public bool AllowAnonymous { get; init; }
 
@@ -30,6 +30,18 @@ public sealed record WetwareEndpointOptions
     /// the application listens on. It grants no right. Use it for development only: a local proxy that adds no header passes.
     /// </summary>
     public bool LoopbackOnly { get; init; }
+
+    /// <summary>
+    /// Declares that a TLS proxy or a protected network is in front of the application. Otherwise tokens are accepted only over HTTPS, or
+    /// from this host.
+    /// </summary>
+    public bool TrustedNetwork { get; init; }
+
+    /// <summary>
+    /// Whether the dashboard's link, which the host logs when it is ready, contains a token with all rights for 12 hours. Use it for
+    /// development only: everybody who reads the log can use the token.
+    /// </summary>
+    public bool LogDashboardToken { get; init; }
 
     /// <summary>The DNS names under which anonymous requests are served, besides IP addresses and localhost.</summary>
     public IReadOnlyList<string> Hosts { get; init; } = [];

@@ -42,7 +42,11 @@ public static class WetwareEndpoints
         );
         if (options is { Dashboard: true })
         {
-            served.Node.Owner.FindDashboard = () => DashboardAddress.Find(services, options.LoopbackOnly);
+            served.Node.Owner.FindDashboard = () =>
+            {
+                var url = DashboardAddress.Find(services, options.LoopbackOnly);
+                return url is not null && options.LogDashboardToken ? DashboardAddress.WithToken(url, served.Node) : url;
+            };
         }
 
         var logs = services.GetRequiredService<ILoggerFactory>();

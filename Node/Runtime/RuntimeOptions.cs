@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text;
 using Microsoft.Extensions.Logging;
 using Wetware.Client;
 using Wetware.Client.Net;
@@ -181,6 +182,35 @@ public record RuntimeOptions
     public bool Insecure { get; init; }
 
     /// <summary>
+    /// The secret that the cluster's nodes and clients share, as <c>ww auth secret</c> or <see cref="ClusterSecret.Generate"/> makes it.
+    /// For a rotation, list several with commas: the first signs, and all are accepted. Without this option and <see cref="SecretFile"/>,
+    /// the variable <c>WW_SECRET</c> or <c>WW_SECRET_FILE</c> applies. A node on loopback that has no secret, <see cref="Authority"/> or
+    /// <see cref="Allow"/> uses a secret that is made once for its user. On a network, such a node does not start without
+    /// <see cref="Open"/>.
+    /// </summary>
+    [Setting(
+        "The cluster's secret, from WW_SECRET or the file of --config. The flag itself is refused, because other users can read a "
+            + "command line.",
+        Value = "secret",
+        IsSecret = true
+    )]
+    public string? Secret { get; init; }
+
+    /// <summary>A file with the <see cref="Secret"/>, or with several, one on each line. It is read at each start.</summary>
+    [Setting(
+        "File with the cluster's secret, from 'ww auth secret'. Only its holders are accepted. Default on loopback: a secret that is made "
+            + "for this user.",
+        Value = "file"
+    )]
+    public string? SecretFile { get; init; }
+
+    /// <summary>
+    /// Whether the node ignores the variables of the secret and the automatic secret, as in a test cluster. Without other options, it is
+    /// open.
+    /// </summary>
+    internal bool IsIsolated { get; init; }
+
+    /// <summary>
     /// Peer id of the cluster's authority, a key that signs and revokes the certificates of nodes and clients (<c>ww auth</c>). A node's
     /// certificate is stored next to its identity. Null for no authority.
     /// </summary>
@@ -190,7 +220,10 @@ public record RuntimeOptions
     )]
     public string? Authority { get; init; }
 
-    /// <summary>Peer ids that belong to the cluster, as nodes and clients, whether they have certificates or not.</summary>
+    /// <summary>
+    /// Peer ids that belong to the cluster, whether they have certificates or not. Without a policy they have all rights, and with one only
+    /// what it grants.
+    /// </summary>
     [Setting("Peer id of a node or client that is accepted without a certificate. Repeat for several.", Value = "peer id")]
     public IReadOnlyList<string> Allow { get; init; } = [];
 
@@ -206,26 +239,20 @@ public record RuntimeOptions
     public string? PolicyFile { get; init; }
 
     /// <summary>
-    /// Confirms that every host that can reach the node is allowed to join the cluster. <c>ww start</c> requires this option if other hosts
-    /// can reach the node, and neither <see cref="Authority"/> nor <see cref="Allow"/> is set. Any node, embedded or not, also requires it
-    /// to start without those two options if its data folder belongs to a closed cluster: one that used either of them.
+    /// Admits everybody who can reach the node, as a member and with all rights. It also confirms that a data folder of a closed cluster is
+    /// reopened. With a secret, the node presents its certificate and lists who lacks the secret, so that an open cluster can be closed in
+    /// two rolling restarts.
     /// </summary>
-    [Setting("Accept every machine that can reach this node as a member. For protected networks. Reopens a closed cluster.")]
+    [Setting("Accept everybody who can reach this node as a member. Reopens a closed cluster. With a secret, lists who lacks it.")]
     public bool Open { get; init; }
 
     /// <summary>
-    /// Confirms that the node runs without a protection that its data folder remembers: <c>authority</c> (to replace the authority by an
-    /// allow list, or by an unrelated authority), <c>policy</c> (<see cref="PolicyFile"/> or <see cref="SessionPolicy"/>) or
-    /// <c>http-login</c>. The confirmation is needed for one start only. Only <see cref="Open"/> reopens a closed cluster.
+    /// Confirms that the node runs without a protection that its data folder remembers: <c>authority</c> (to replace the authority, or to
+    /// replace an allow list by the automatic secret) or <c>policy</c> (<see cref="PolicyFile"/> or <see cref="SessionPolicy"/>). The
+    /// confirmation is needed for one start only. Only <see cref="Open"/> reopens a closed cluster.
     /// </summary>
-    [Setting(
-        "Start without a protection that the data folder remembers: authority, policy or http-login. Repeat for several.",
-        Value = "name"
-    )]
+    [Setting("Start without a protection that the data folder remembers: authority or policy. Repeat for several.", Value = "name")]
     public IReadOnlyList<string> DropSecurity { get; init; } = [];
-
-    /// <summary>Whether the HTTP port of <c>ww start</c> asks for tokens; null if there is no HTTP port.</summary>
-    internal bool? HasHttpLogin { get; init; }
 
     /// <summary>
     /// Labels of this node, by which queries of the routing table, such as <c>ww ls</c>, can select it. Keys must not contain '='.
@@ -395,9 +422,8 @@ public record RuntimeOptions
     public bool Votes { get; init; } = true;
 
     /// <summary>
-    /// Decides which services each account is granted. With the default value, the cluster's policy or <c>PolicyFile</c> decides if
-    /// <c>Authority</c> or <c>Allow</c> is set. Otherwise every account gets all services, which suits a network that is protected in
-    /// another way.
+    /// Decides which services each admitted account is granted. With the default value, the cluster's policy or <c>PolicyFile</c> decides,
+    /// and in an open cluster every account gets all services.
     /// </summary>
     public ISessionPolicy SessionPolicy { get; init; } = SessionPolicies.AllowAll;
 
@@ -446,13 +472,6 @@ public record RuntimeOptions
         );
         Require(PolicyFile is not "", "PolicyFile must not be empty", nameof(PolicyFile));
         Require(
-            PolicyFile is null || Authority is not null || Allow.Count > 0,
-            "PolicyFile needs Authority or Allow: without them, every peer can be a node, which has all rights",
-            nameof(PolicyFile),
-            nameof(Authority),
-            nameof(Allow)
-        );
-        Require(
             PolicyFile is null || ReferenceEquals(SessionPolicy, SessionPolicies.AllowAll),
             "PolicyFile and SessionPolicy exclude each other",
             nameof(PolicyFile)
@@ -476,6 +495,15 @@ public record RuntimeOptions
             nameof(ElectionTicks),
             nameof(HeartbeatTicks)
         );
+        _ = new AccessMode(this);
+    }
+
+    /// <summary>Lists the options, and hides the secret.</summary>
+    public sealed override string ToString()
+    {
+        var text = new StringBuilder($"{GetType().Name} {{ ");
+        (this with { Secret = Secret is null ? null : ClusterSecret.Hidden }).PrintMembers(text);
+        return text.Append(" }").ToString();
     }
 
     /// <summary>Checks each value separately.</summary>
@@ -518,6 +546,11 @@ public record RuntimeOptions
         if (Authority is not null || Allow.Count > 0)
         {
             ValidatePeers();
+        }
+
+        if (Secret is not null)
+        {
+            _ = ClusterSecret.Parse(Secret, nameof(Secret));
         }
 
         Require(DropSecurity.All(SecurityGuard.Droppable.Contains), $"DropSecurity takes {string.Join(", ", SecurityGuard.Droppable)}");

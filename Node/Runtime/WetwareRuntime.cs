@@ -96,7 +96,9 @@ public class WetwareRuntime : IAsyncDisposable
     /// <param name="options">The options of the node.</param>
     /// <param name="logs">Creates the node's logger; null turns logging off.</param>
     /// <param name="cancellationToken">Cancels the start.</param>
-    /// <exception cref="WetwareOptionsException">An option cannot work, or a security option of the last start is missing.</exception>
+    /// <exception cref="WetwareOptionsException">
+    /// An option cannot work, other hosts could join unchecked, or a security option of the last start is missing.
+    /// </exception>
     /// <exception cref="StorageException">The data folder cannot be used, or has lost its log and no member is found.</exception>
     /// <exception cref="WetwareException">An address is in use, or none of the configured peers answered at the first start.</exception>
     public static Task<WetwareRuntime> StartAsync(
@@ -176,6 +178,18 @@ public class WetwareRuntime : IAsyncDisposable
     /// logged, and its last valid content stays in use. <c>ww start</c> calls it on SIGHUP.
     /// </summary>
     public void Reload() => _supervisor.Running?.Reload();
+
+    /// <summary>
+    /// Signs a bearer token for the HTTP ports of the cluster, with all rights of this node. Keep it as secret as a password.
+    /// </summary>
+    /// <param name="validFor">The time until it expires.</param>
+    /// <exception cref="InvalidOperationException">The node has not started.</exception>
+    public string CreateHttpToken(TimeSpan validFor)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(validFor, TimeSpan.Zero);
+        using var key = _supervisor.Run.Layers.Access.Key.Copy();
+        return Sessions.LoginToken.Sign(key, Options.Namespace, Options.Time.GetUtcNow() + validFor);
+    }
 
     /// <summary>Stops gracefully: hands its Raft votes to other members, waits for work in progress, and closes the log.</summary>
     /// <param name="cancellationToken">Ends the graceful phase early.</param>

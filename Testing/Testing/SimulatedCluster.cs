@@ -165,7 +165,13 @@ public sealed class SimulatedCluster
     /// deployments, so it finds the cluster even after all nodes that it knows have been replaced.
     /// </summary>
     public Task<WetwareClient> ConnectAsync(WetwareClientOptions? options = null) =>
-        WetwareClient.ConnectAsync([.. Addresses, Deployment.ServiceAddress], options ?? _deployment.ClientOptions);
+        WetwareClient.ConnectAsync(
+            [.. Addresses, Deployment.ServiceAddress],
+            (options ?? _deployment.ClientOptions) with
+            {
+                IsIsolated = true,
+            }
+        );
 
     /// <summary>Waits until all nodes are ready. The run fails with the nodes' health conditions if that takes three minutes.</summary>
     public Task WhenReadyAsync() => _deployment.WhenReadyAsync();

@@ -52,7 +52,7 @@ public sealed class TestCluster : IAsyncDisposable
     public IReadOnlyList<string> Addresses => [.. Nodes.Select(static node => node.Addresses[0].ToString())];
 
     /// <summary>The options for clients of the code under test. They contain the namespace, which differs for each cluster.</summary>
-    public WetwareClientOptions ClientOptions { get; private set; } = WetwareClientOptions.Default with { Held = new() };
+    public WetwareClientOptions ClientOptions { get; private set; } = WetwareClientOptions.Default with { Held = new(), IsIsolated = true };
 
     /// <summary>The session of a client of the cluster. It fails over to another node when the connected node stops.</summary>
     public WetwareSession Session => _client!.Session;
@@ -260,6 +260,7 @@ public sealed class TestCluster : IAsyncDisposable
         Common with
         {
             DataFolder = Data(node),
+            IsIsolated = true,
             Listen = [Address(node)],
             FoundAfter = TimeSpan.Zero,
             Join = node == 0 ? [] : [Address(0)],
@@ -337,7 +338,7 @@ public sealed class TestCluster : IAsyncDisposable
             // Register the port first: other nodes dial this node before its start returns.
             _network.Add(i, Port(i));
             var options = configure(Options(i) with { Join = Addresses }, i);
-            options = options with { Network = _network.Of(i) };
+            options = options with { Network = _network.Of(i), IsIsolated = true };
             this[i] = await StartNodeAsync(options, cancellationToken).ConfigureAwait(false);
             foreach (var address in _nodes[i].Addresses.Select(Endpoints.ToEndPoint).OfType<IPEndPoint>())
             {
@@ -365,6 +366,8 @@ public sealed class TestCluster : IAsyncDisposable
         ClientOptions = ClientOptions with
         {
             Namespace = _options[0].Namespace,
+            Secret = _options[0].Secret,
+            SecretFile = _options[0].SecretFile,
             Insecure = _options[0].Insecure,
             Crypto = _options[0].Crypto,
             Network = _network.Of(TestNetwork.Outside),

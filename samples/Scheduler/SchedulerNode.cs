@@ -51,7 +51,9 @@ internal sealed class SchedulerNode : IAsyncDisposable
                 WetwareOptions.Default with
                 {
                     DataFolder = options.DataFolder,
+                    SecretFile = options.SecretFile,
                     Authority = options.Authority,
+                    Open = options.IsOpen,
                     PolicyFile = options.PolicyFile,
                     Listen = [options.Listen],
                     Join = options.Dial.IsNone ? options.Join : await FindGatewayAsync(options, cancellationToken).ConfigureAwait(false),
@@ -104,6 +106,7 @@ internal sealed class SchedulerNode : IAsyncDisposable
         var client = WetwareClientOptions.Default with
         {
             Timeout = TimeSpan.FromSeconds(30),
+            SecretFile = options.SecretFile,
             IdentityFile = options.Authority is null ? null : Path.Combine(options.DataFolder, "identity.pem"),
         };
         for (var search = 0; search < SearchesMax; search++)

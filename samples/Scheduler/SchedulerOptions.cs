@@ -10,7 +10,8 @@ internal sealed record SchedulerOptions
     /// <summary>The command line.</summary>
     public const string Usage =
         "usage: scheduler [--gateway | --dial PEER] [--discover MULTIADDR] [--data FOLDER]"
-        + " [--listen MULTIADDR] [--join MULTIADDR]... [--urls URL] [--workers N] [--authority PEER | --open] [--policy FILE]";
+        + " [--listen MULTIADDR] [--join MULTIADDR]... [--urls URL] [--workers N]"
+        + " [--secret-file FILE | --authority PEER] [--anonymous | --open] [--policy FILE]";
 
     /// <summary>The folder for the node's persistent data.</summary>
     public string DataFolder { get; init; } = "scheduler-data";
@@ -30,10 +31,16 @@ internal sealed record SchedulerOptions
     public PeerId Dial { get; init; }
 
     /// <summary>
-    /// The peer id of a closed cluster's certificate authority; null for an open cluster. If it is set, each request needs the bearer token
+    /// The peer id of a closed cluster's certificate authority; null for none. If it is set, each request needs the bearer token
     /// of an account with the right to make it.
     /// </summary>
     public string? Authority { get; init; }
+
+    /// <summary>The file with the cluster's secret; null for WW_SECRET, WW_SECRET_FILE or, on loopback, the user's automatic secret.</summary>
+    public string? SecretFile { get; init; }
+
+    /// <summary>Whether everybody who reaches the node may join its cluster, and use REST.</summary>
+    public bool IsOpen { get; init; }
 
     /// <summary>A policy for this node instead of the cluster's.</summary>
     public string? PolicyFile { get; init; }
@@ -52,8 +59,9 @@ internal sealed record SchedulerOptions
     public static SchedulerOptions Parse(IReadOnlyList<string> arguments)
     {
         var options = DefaultsOfRole(arguments.Contains("--gateway"), arguments.Contains("--dial"));
-        var isOpen = arguments.Contains("--open");
-        arguments = [.. arguments.Where(static text => text != "--open")];
+        options = options with { IsOpen = arguments.Contains("--open") };
+        var isAnonymous = options.IsOpen || arguments.Contains("--anonymous");
+        arguments = [.. arguments.Where(static text => text is not ("--open" or "--anonymous"))];
         arguments = [.. arguments.Where((text, i) => text != "--gateway" && (text != "true" || i == 0 || arguments[i - 1] != "--gateway"))];
         for (var i = 0; i < arguments.Count; i += 2)
         {
@@ -71,6 +79,7 @@ internal sealed record SchedulerOptions
                         : throw new FormatException($"--dial must be the peer id that the gateway printed, not '{value}'"),
                 },
                 "--authority" => options with { Authority = value },
+                "--secret-file" => options with { SecretFile = value },
                 "--policy" => options with { PolicyFile = value },
                 "--urls" => options with { Urls = Http(value) },
                 "--workers" => options with { Workers = Count(value) },
@@ -78,14 +87,16 @@ internal sealed record SchedulerOptions
             };
         }
 
-        if (isOpen && options.Authority is not null)
+        if (isAnonymous && options.Authority is not null)
         {
-            throw new FormatException("--open and --authority exclude each other");
+            throw new FormatException($"{(options.IsOpen ? "--open" : "--anonymous")} and --authority exclude each other");
         }
 
-        return isOpen || options.Authority is not null || new Uri(options.Urls).IsLoopback
+        return isAnonymous || options.Authority is not null || new Uri(options.Urls).IsLoopback
             ? options
-            : throw new FormatException($"every machine that can reach {options.Urls} could run programs; add --authority or --open");
+            : throw new FormatException(
+                $"every machine that can reach {options.Urls} could run programs; add --authority, or confirm with --anonymous"
+            );
     }
 
     /// <summary>Several workers can start in the same working directory, so each gets a port and a data folder of its own.</summary>

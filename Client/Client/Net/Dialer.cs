@@ -30,10 +30,10 @@ internal sealed record Dialer(PeerKey Key, string Namespace, IConnectionSecurity
     public LevelGate Gate { get; init; } = new(Protocol.Release.Current);
 
     /// <summary>
-    /// Loads a renewed membership certificate into <c>Key</c>, if there is one. Called before each connection, and now and then while one
-    /// is open.
+    /// The source of the certificate of a client's <c>Key</c>; null for a node. It is reloaded before each connection, and now and then
+    /// while one is open.
     /// </summary>
-    public Action ReloadCertificate { get; init; } = static () => { };
+    public Identity.ClientIdentity? Client { get; init; }
 
     /// <summary>Creates the quota for the memory that the peer of a new connection can take; null for the default.</summary>
     public Func<MemoryQuota>? NewQuota { get; init; }

@@ -23,6 +23,9 @@ internal sealed class PeerCheck(byte[] protocol, PeerId expected, VerifiedCertif
     /// <summary>The other side's TLS certificate in DER.</summary>
     public byte[] Certificate { get; private set; } = [];
 
+    /// <summary>The membership certificate within it; empty for none.</summary>
+    public ReadOnlyMemory<byte> Membership { get; private set; }
+
     /// <summary>Why the certificate was rejected; null if it was not.</summary>
     public string? Refusal { get; private set; }
 
@@ -74,6 +77,7 @@ internal sealed class PeerCheck(byte[] protocol, PeerId expected, VerifiedCertif
         }
 
         Peer = proved.Peer;
+        Membership = proved.Membership;
         return null;
     }
 }

@@ -1,5 +1,7 @@
 using System.Net.Sockets;
+using Wetware.Client.Identity;
 using Wetware.Core;
+using Wetware.Core.Files;
 using Wetware.Core.Identity;
 using Wetware.Core.Multiformats;
 using Wetware.Core.Threading;
@@ -87,11 +89,13 @@ internal sealed class RemoteNode : IAsyncDisposable
     )
     {
         using var limit = cancellationToken.WithTimeout(dialer.Timeout);
+        dialer.Client?.Reload();
+        ReadOnlyMemory<byte> ofNode = default;
         try
         {
-            dialer.ReloadCertificate();
             var shown = dialer.Key.Certificate;
             var secured = await dialer.OpenAsync(address, expected, limit.Token).ConfigureAwait(false);
+            ofNode = secured.Membership;
             var remote = await LogInAsync(
                     dialer,
                     address,
@@ -123,7 +127,7 @@ internal sealed class RemoteNode : IAsyncDisposable
             // In TLS 1.3, a client learns that the server has rejected its certificate only after the client's handshake has completed.
             throw new WetwareException(
                 FailureReason.Unavailable,
-                $"{address} ended the connection: {failure.Message} ({GuessRefusal(dialer)})",
+                $"{address} ended the connection: {failure.Message} ({GuessRefusal(dialer, ofNode.Span)})",
                 failure
             );
         }
@@ -165,7 +169,7 @@ internal sealed class RemoteNode : IAsyncDisposable
     /// <exception cref="RpcException">The node refused or was lost.</exception>
     public async Task FollowRenewalAsync(CancellationToken cancellationToken)
     {
-        _dialer.ReloadCertificate();
+        _dialer.Client?.Reload();
         var certificate = _dialer.Key.Certificate;
         if (!certificate.Equals(_shown))
         {
@@ -187,15 +191,64 @@ internal sealed class RemoteNode : IAsyncDisposable
     /// </summary>
     public ValueTask CloseAsync() => _connection.DisposeAsync();
 
-    private static string GuessRefusal(Dialer dialer) =>
-        MembershipCertificate.TryRead(dialer.Key.Certificate.Span, dialer.Namespace, out var own) switch
+    /// <summary>Says why a node may have refused this side, by comparing the certificates of both.</summary>
+    private static string GuessRefusal(Dialer dialer, ReadOnlySpan<byte> ofNode)
+    {
+        var own = dialer.Key.Certificate.Span;
+        var isRead = MembershipCertificate.TryRead(own, dialer.Namespace, out var certificate);
+        if (!isRead && !own.IsEmpty)
         {
-            true when own!.End < TimeProvider.System.GetUtcNow() =>
-                $"the certificate of this key expired at {own.End:u}; run 'ww auth renew {own.Peer}' where the authority's key is",
-            false when !dialer.Key.Certificate.IsEmpty =>
-                $"the certificate of this key is not for namespace '{dialer.Namespace}'; see 'ww auth issue --namespace'",
-            _ => $"it may not let peer {dialer.Key.Peer} in, whose key this is",
-        };
+            return $"the certificate of this key is not for namespace '{dialer.Namespace}'; see 'ww auth issue --namespace'";
+        }
+
+        var hasNodeSecret = SecretAuthority.IsOfHolder(ofNode, dialer.Namespace);
+        if (certificate?.End < TimeProvider.System.GetUtcNow())
+        {
+            var remedy = hasNodeSecret
+                ? "run 'ww auth issue' for it"
+                : $"run 'ww auth renew {certificate.Peer}' where the authority's key is";
+            return $"the certificate of this key expired at {certificate.End:u}; {remedy}";
+        }
+
+        if (!hasNodeSecret || MembershipCertificate.SignerOf(ofNode) == certificate?.Issuer)
+        {
+            return $"it may not let peer {dialer.Key.Peer} in, whose key this is";
+        }
+
+        var cause =
+            certificate is null ? "it needs a secret, and none was given"
+            : dialer.Client?.Secret is { } secret ? $"it has another secret than {secret}"
+            : SecretAuthority.IsOfHolder(certificate) ? "it has another secret than this node"
+            : "it has a secret that has not signed the certificate of this key";
+        return $"{cause}; name the cluster's secret with --secret-file, {SecretFiles.FileVariable}, or the option SecretFile or Secret";
+    }
+
+    /// <summary>Checks that a node belongs to the cluster of a client that has a certificate, before the client sends any data.</summary>
+    private static void RequireOwnCluster(Dialer dialer, Multiaddr address, PeerId node, Terminal.LoginResults.Reader login)
+    {
+        var authority = MembershipCertificate.SignerOf(dialer.Key.Certificate.Span);
+        if (dialer.IsPeer || node.IsNone || authority.IsNone)
+        {
+            return;
+        }
+
+        if (NodeCredentials.Prove(login.Credentials, node, authority, dialer.Namespace))
+        {
+            // Only a closed node reports the roles in a client's certificate.
+            if (login.Session.Account.Roles.Count > 0)
+            {
+                dialer.Client?.NoteClosedNode();
+            }
+        }
+        else if (dialer.Client is not { TrustsAnyNode: true })
+        {
+            var lack = dialer.Client?.Secret is { } secret
+                ? $"it does not have {secret}; check the address, and give the nodes the secret before their clients"
+                : $"it has no certificate of authority {authority} for namespace '{dialer.Namespace}'; "
+                    + "check the address, or run 'ww auth issue' for that node's key";
+            throw new WetwareException(FailureReason.Denied, $"{address} is not a node of this client's cluster: {lack}");
+        }
+    }
 
     private static SignerServer SignerFor(Dialer dialer, PeerConnection secured) =>
         new(dialer.Key, secured.Peer, dialer.Namespace, secured.Binding);
@@ -253,17 +306,7 @@ internal sealed class RemoteNode : IAsyncDisposable
                 throw new WetwareException(FailureReason.Unsupported, $"{address}: {dialer.Gate.Own.RefusalOfCommit11057b5}");
             }
 
-            var authority =
-                dialer.IsPeer || secured.Peer.IsNone ? PeerId.None : MembershipCertificate.SignerOf(dialer.Key.Certificate.Span);
-            if (!authority.IsNone && !NodeCredentials.Prove(results.Credentials, secured.Peer, authority, dialer.Namespace))
-            {
-                throw new WetwareException(
-                    FailureReason.Denied,
-                    $"{address} is not a node of this client's cluster: it has no certificate of authority {authority} "
-                        + $"for namespace '{dialer.Namespace}'; check the address, or run 'ww auth issue' for that node's key"
-                );
-            }
-
+            RequireOwnCluster(dialer, address, secured.Peer, results);
             if (dialer.IsPeer && dialer.Gate.Refuse(Protocol.Release.Read(results.Session.Local.Release)) is { } refusal)
             {
                 throw new WetwareException(FailureReason.Unsupported, $"cannot connect to {address}: {refusal}");

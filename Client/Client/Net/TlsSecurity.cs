@@ -100,7 +100,10 @@ internal sealed class TlsSecurity : IConnectionSecurity
         try
         {
             var transport = await connect(own, check).ConfigureAwait(false);
-            return new PeerConnection(transport, check.Peer, ChannelBinding.Of(server: check.Certificate, client: own.Certificate));
+            return new PeerConnection(transport, check.Peer, ChannelBinding.Of(server: check.Certificate, client: own.Certificate))
+            {
+                Membership = check.Membership,
+            };
         }
         catch (Exception failure) when (failure is AuthenticationException or IOException)
         {

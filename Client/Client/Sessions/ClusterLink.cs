@@ -71,7 +71,8 @@ internal sealed class ClusterLink : ISessionSource, IAsyncDisposable
         _dialer = dialer;
         _nodes = new KnownNodes(addresses);
         _connected = new Connected(remote, incarnation, new(DialLeaderAsync));
-        _watching = Task.WhenAll(Task.Run(WatchAsync), dialer.Key.Certificate.IsEmpty ? Task.CompletedTask : Task.Run(FollowRenewalsAsync));
+        var canExpire = !dialer.Key.Certificate.IsEmpty && dialer.Client?.Secret is null;
+        _watching = Task.WhenAll(Task.Run(WatchAsync), canExpire ? Task.Run(FollowRenewalsAsync) : Task.CompletedTask);
     }
 
     public GrantedServices Current => _connected.Services;

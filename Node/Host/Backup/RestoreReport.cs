@@ -33,6 +33,9 @@ internal sealed record RestoreReport(
     /// <summary>The recorded certificate authority, and the keys that have replaced it.</summary>
     public Authorities Authorities { get; init; } = new(Options.Namespace, Recorded.Authority);
 
+    /// <summary>Whether the backup has a policy or revocations.</summary>
+    public bool HasRules { get; init; }
+
     public Assessment Assessment => new([.. OfData(), .. OfAccess(), .. Gaps]);
 
     public IEnumerable<string> Warnings =>
@@ -42,11 +45,20 @@ internal sealed record RestoreReport(
             .Where(static one => one.Severity > ConditionSeverity.Info)
             .Select(static one => one.Message);
 
-    private SecurityRecord Given => SecurityRecord.Of(Options);
+    private AccessMode Mode => new(Options);
 
-    private string AccessOption => Recorded.Authority.IsNone ? "its --authority or --allow" : $"--authority {Authorities.Newest}";
+    private SecurityRecord Given => SecurityRecord.Of(Options, Mode);
 
-    private bool LacksAccessOption => Recorded.IsClosed && !Options.Open && (!Given.IsClosed || HasOtherAuthority);
+    private string AccessOption =>
+        Recorded.HasSecret ? "a secret (--secret-file), which may be a new one"
+        : Recorded.Authority.IsNone ? "its --authority or --allow"
+        : $"--authority {Authorities.Newest}";
+
+    private bool LacksAccessOption => Recorded.IsClosed && !Options.Open && (!IsClosedAsRecorded || HasOtherAuthority);
+
+    /// <summary>Whether the options close the cluster. The automatic secret stands in only for another secret.</summary>
+    private bool IsClosedAsRecorded =>
+        Mode.HasAutomaticSecret ? Recorded.HasSecret || Options.DropSecurity.Contains(SecurityGuard.Authority) : Given.IsClosed;
 
     private bool HasOtherAuthority =>
         !Recorded.Authority.IsNone
@@ -77,7 +89,7 @@ internal sealed record RestoreReport(
         if (Given.IsClosed || LacksAccessOption)
         {
             yield return Access(
-                ConditionSeverity.Warning,
+                Mode.IsClosedByOption || LacksAccessOption || HasRules ? ConditionSeverity.Warning : ConditionSeverity.Info,
                 "the revocations and the policy are those of the backup; repeat later ones before clients connect"
             );
         }
@@ -89,7 +101,7 @@ internal sealed record RestoreReport(
         {
             yield return Access(
                 ConditionSeverity.Warning,
-                "the backup records no authority or allow list, so the cluster will be open; if it was closed, start the node with its --authority or --allow"
+                "the backup records no secret, authority or allow list; if its cluster was closed, start the node with its secret, --authority or --allow"
             );
         }
 

@@ -78,6 +78,8 @@ public static class Restorer
         RequireNoLog(folder.FullPath);
         try
         {
+            // The node's first start reports a folder that stays open.
+            _ = folder.Close();
             using var all = SnapshotFile.Open(source.CanSeek ? backup : Spool(source, folder.FullPath));
             all.Verify();
             OfflineRoom.Require(folder, all.Groups.Sum(static group => group.Reference.Bytes), "the restore");
@@ -161,6 +163,7 @@ public static class Restorer
         var date = OfflineEffects.Describe(groups.All.Values.Max(OfflineEffects.DateOf));
         return new(readers[^1].Metadata.Index.Value, RestoredBlobs.CountMissing(groups.First, isHeld), damage, recorded, options)
         {
+            HasRules = SecurityBook.HasRules(query => groups.First.Queues.Ask(query)),
             Authorities = SecurityBook.ReadAuthorities(query => groups.First.Queues.Ask(query), options.Namespace, recorded.Authority),
             Gaps =
             [

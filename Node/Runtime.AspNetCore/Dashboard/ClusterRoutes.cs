@@ -69,7 +69,7 @@ internal static class ClusterRoutes
                     .OrderByDescending(static one => one.Severity)
                     .Select(ConditionDisplay.Row)
             ),
-            exposure = Exposure.FindPublic(call.Node.Options) is { } address ? Exposure.Describe(address) : null,
+            exposure = call.Node.Running?.Layers.Access.Mode.Exposure is { } address ? AccessMode.Describe(address) : null,
             mayChange = call.May(ServiceNames.MemberAdmin, GrantText.Change),
             up = members.Count(static member => member.IsLive) + others.Length,
             count = members.Count + others.Length,

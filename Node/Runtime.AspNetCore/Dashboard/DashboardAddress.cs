@@ -3,12 +3,18 @@ using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using Wetware.Host;
+using Wetware.Host.Sessions;
 
 namespace Wetware.AspNetCore.Dashboard;
 
 /// <summary>Finds the URL of the dashboard in a running application. An instance is the metadata that marks the page's endpoint.</summary>
 internal sealed class DashboardAddress
 {
+    /// <summary>Returns a link that logs in. The token is in its fragment, which a browser sends to no server.</summary>
+    public static string WithToken(string url, WetwareRuntime node) =>
+        $"{url.TrimEnd('/')}/#token={node.CreateHttpToken(LoginToken.ValidityDefault)}";
+
     /// <returns>Null if the web server has no address at which the page is served.</returns>
     public static string? Find(IServiceProvider services, bool isLoopbackOnly)
     {

@@ -20,6 +20,10 @@ internal sealed class HttpGate(WetwareEndpointOptions options, Func<ServedNode?>
         "in a closed cluster, this needs a token from every address ('ww auth token'); "
         + "--http-anonymous-dashboard, or AllowAnonymousDashboard in an application, serves it without one";
 
+    private const string PlainText =
+        "a token would cross the network unencrypted, so only the probes are served here; use HTTPS, or declare a TLS proxy or a "
+        + "protected network with --http-trusted-network, or TrustedNetwork in an application";
+
     private readonly string[] _hosts = [.. options.Hosts, "localhost"];
 
     // Caches verified tokens, because checking a signature costs more than publishing a message. The account's admission to the
@@ -92,6 +96,12 @@ internal sealed class HttpGate(WetwareEndpointOptions options, Func<ServedNode?>
             return (served, run, null);
         }
 
+        if (!options.TrustedNetwork && !context.Request.IsHttps && !Loopback.StaysOnHost(context.Connection))
+        {
+            // Refuse a request without a token too, so that nobody is asked to send one.
+            throw Forbidden(PlainText);
+        }
+
         if (options.AllowAnonymous && kind == RouteKind.Data && !hasToken)
         {
             throw Unauthorized(LoginNeeded);
@@ -108,7 +118,7 @@ internal sealed class HttpGate(WetwareEndpointOptions options, Func<ServedNode?>
     /// </summary>
     private bool IsAnonymous(NodeRun run, RouteKind kind) =>
         (options.AllowAnonymousDashboard && kind != RouteKind.Api)
-        || (options.AllowAnonymous && (run.Services.IsOpen || kind is RouteKind.Status or RouteKind.Metrics));
+        || (options.AllowAnonymous && (run.Services.AllowsAnonymous || kind == RouteKind.Status));
 
     private LoginToken ReadToken(string header, string ns, TimeProvider time)
     {

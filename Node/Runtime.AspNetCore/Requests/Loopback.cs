@@ -25,6 +25,10 @@ internal static class Loopback
                 ? next(context)
                 : Results.NotFound().ExecuteAsync(context);
 
+    /// <summary>Whether a connection crosses no network. One without an IP address is a Unix socket, a pipe or a test server.</summary>
+    public static bool StaysOnHost(ConnectionInfo connection) =>
+        connection.LocalIpAddress is not { } local || Is(local) || local.Equals(connection.RemoteIpAddress);
+
     private static bool Is(IPAddress? address) =>
         address is not null && IPAddress.IsLoopback(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address);
 }

@@ -18,9 +18,6 @@ internal enum RouteKind
     /// </summary>
     Status,
 
-    /// <summary>The metrics. A token is ignored.</summary>
-    Metrics,
-
     /// <summary>A route under <c>/v1</c>. In a closed cluster, it always needs a token.</summary>
     Api,
 }

@@ -51,14 +51,15 @@ internal sealed class AdmissionWatch(
     private int _saved = admission.Authorities.Statements.Count;
     private Task _reading = Task.CompletedTask;
 
-    /// <summary>Runs until it is canceled. Does nothing in an open cluster.</summary>
+    /// <summary>Runs until it is canceled. Does nothing in an open cluster without a secret.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         try
         {
-            for (var round = 0L; !admission.IsOpen; round++)
+            for (var round = 0L; !admission.IsOpen || admission.Authorities.IsOfSecret; round++)
             {
-                var isUrgent = round == 0 || !admission.Rules.IsKnown || (!certificates.IsCurrent && round < UrgentRoundsMax);
+                var awaitsCertificates = !admission.IsOpen && !certificates.IsCurrent && round < UrgentRoundsMax;
+                var isUrgent = round == 0 || !admission.Rules.IsKnown || awaitsCertificates;
                 await (isUrgent ? Task.Delay(s_pauseAtFirst, time, stop) : pulse.NextAsync(s_pause, stop)).ConfigureAwait(false);
                 try
                 {
@@ -82,7 +83,19 @@ internal sealed class AdmissionWatch(
 
     private async Task CheckAsync(CancellationToken stop)
     {
-        own.Check();
+        if (admission.IsOpen)
+        {
+            // An open cluster has no policy and no revocations. These two steps only forget the clients that have left.
+            close(admission);
+            EndRights();
+            return;
+        }
+
+        if (!admission.Authorities.IsOfSecret)
+        {
+            own.Check();
+        }
+
         try
         {
             _reading = _reading.IsCompleted ? ReadAsync() : _reading;

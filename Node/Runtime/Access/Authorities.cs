@@ -30,6 +30,19 @@ internal sealed class Authorities(string ns, PeerId first)
     private List<Statement>? _unproven = [];
     private ImmutableArray<PeerId> _keys = first.IsNone ? [] : [first];
 
+    /// <summary>Creates the authorities of a secret. They form no chain, and only the options change them.</summary>
+    /// <param name="ns">The cluster's name.</param>
+    /// <param name="ofSecret">The key of each entry of the secret. The first one counts as the newest.</param>
+    public Authorities(string ns, IReadOnlyList<PeerId> ofSecret)
+        : this(ns, ofSecret[0])
+    {
+        _keys = [.. ofSecret.Reverse()];
+        IsOfSecret = true;
+    }
+
+    /// <summary>Whether the keys are derived from a secret.</summary>
+    public bool IsOfSecret { get; }
+
     /// <summary>Whether the cluster has no authority.</summary>
     public bool IsNone => first.IsNone;
 
@@ -60,6 +73,9 @@ internal sealed class Authorities(string ns, PeerId first)
             _ when IsNone =>
                 "this cluster has no authority; take the peer out of --allow (option Allow) on every node, or restrict it with 'ww policy set'",
             _ when statement is null || !keys.Contains(statement.Signer) => "the statement is not signed by this cluster's authority",
+            _ when IsOfSecret => statement.IsRevocation && !keys.Contains(statement.Peer)
+                ? null
+                : "this cluster has a secret; to replace it, list the old and the new one (docs/operate/security.md)",
             { IsRevocation: false } when keys is [.., var last, var next] && (last, next) == (statement.Signer, statement.Peer) => null,
             _ when statement.Signer != keys[^1] => $"key {statement.Signer} was replaced; sign with its successor {keys[^1]}",
             { IsRevocation: true } => statement.Peer == keys[^1] ? "the authority cannot end itself; replace it first" : null,
@@ -86,7 +102,8 @@ internal sealed class Authorities(string ns, PeerId first)
         lock (_gate)
         {
             var accepted =
-                !_keys.Contains(statement.Signer) ? Inherit(statement)
+                IsOfSecret ? RevokeUnderSecret(statement)
+                : !_keys.Contains(statement.Signer) ? Inherit(statement)
                 : TryApply(statement) ? [statement]
                 : [];
             Statements = Statements.ToImmutableList().AddRange(accepted.Select(static one => one.Bytes));
@@ -97,6 +114,13 @@ internal sealed class Authorities(string ns, PeerId first)
             return accepted;
         }
     }
+
+    /// <summary>
+    /// Applies a stored revocation, whichever key has signed it: it was checked when it was stored. Otherwise a peer with certificates of
+    /// the old and the new secret, whom the old one has revoked, would be admitted again at the end of a rotation.
+    /// </summary>
+    private List<Statement> RevokeUnderSecret(Statement statement) =>
+        statement.IsRevocation && !_keys.Contains(statement.Peer) && _revoked.TryAdd(statement.Peer, 0) ? [statement] : [];
 
     private bool TryApply(Statement statement)
     {

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Wetware.Client.Identity;
 using Wetware.Core;
 using Wetware.Core.Identity;
 
@@ -40,7 +41,7 @@ internal sealed class CertificateCensus(ClusterAdmission admission, CertificateW
     /// <summary>Records that this node runs work on behalf of another node, which is not connected.</summary>
     public void NoteAccount(MembershipCertificate? certificate)
     {
-        if (certificate is not null && IsOfNode(certificate) && certificate.Peer != own.Peer)
+        if (certificate is not null && admission.Counts(certificate) && IsOfNode(certificate) && certificate.Peer != own.Peer)
         {
             _accounts.TryAdd(certificate.Peer, 0);
         }
@@ -53,9 +54,13 @@ internal sealed class CertificateCensus(ClusterAdmission admission, CertificateW
     public bool HasAccount(MembershipCertificate certificate) =>
         IsOfNode(certificate) ? _accounts.ContainsKey(certificate.Peer) : certificate.Peer != certificate.Issuer;
 
-    /// <summary>The certificate of a node; null if none is known, or it needs none.</summary>
+    /// <summary>The certificate of a node; null if none is known, it needs none, or it has the secret.</summary>
     public MembershipCertificate? OfNode(in PeerId peer) =>
-        (peer == own.Peer ? own.Current : admission.CertificateOf(peer)) is { } known && admission.NeedsCertificate(peer) ? known : null;
+        (peer == own.Peer ? own.Current : admission.CertificateOf(peer)) is { } known
+        && admission.NeedsCertificate(peer)
+        && !SecretAuthority.IsOfHolder(known)
+            ? known
+            : null;
 
     private static bool IsOfNode(MembershipCertificate certificate) => certificate.Roles.Contains(MembershipCertificate.NodeRole);
 }

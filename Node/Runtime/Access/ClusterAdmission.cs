@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Wetware.Client;
+using Wetware.Client.Identity;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Host.Sessions;
@@ -8,7 +9,7 @@ namespace Wetware.Host.Access;
 
 /// <summary>
 /// Decides which peers belong to the cluster, by the options of the node: the listed peers, and those with a certificate of the cluster's
-/// authority. Without a list and an authority, all peers belong to it. Revoked keys never do. Safe for concurrent use.
+/// authority or secret. In an open cluster, all peers belong to it. Revoked keys never do. Safe for concurrent use.
 /// </summary>
 internal sealed class ClusterAdmission : IAdmission
 {
@@ -23,7 +24,14 @@ internal sealed class ClusterAdmission : IAdmission
     /// </summary>
     private static readonly TimeSpan s_policyTimeout = TimeSpan.FromSeconds(10);
 
+    /// <summary>
+    /// How long a client that holds the secret is remembered after its last connection or request. Each run of <c>ww</c> has a new key, so
+    /// they cannot all be kept.
+    /// </summary>
+    private static readonly TimeSpan s_holderMemory = TimeSpan.FromMinutes(1);
+
     private readonly PeerId _self;
+    private readonly AccessMode _mode;
     private readonly string _ns;
     private readonly HashSet<PeerId> _listed = [];
     private readonly AccountLimiter.Shared _permits;
@@ -31,7 +39,8 @@ internal sealed class ClusterAdmission : IAdmission
     private readonly TimeProvider _clock;
 
     /// <summary>
-    /// The certificates that peers have presented. Invariant: the authority signed all of them, which limits their number.
+    /// The certificates that peers have presented. Invariant: the authority signed all of them. That limits their number, except for
+    /// the clients in <c>_holders</c>.
     /// </summary>
     private readonly ConcurrentDictionary<PeerId, MembershipCertificate> _shown = new();
 
@@ -41,27 +50,38 @@ internal sealed class ClusterAdmission : IAdmission
     /// </summary>
     private readonly ConcurrentDictionary<PeerId, byte[]> _early = new();
 
+    /// <summary>The timestamp at which each client that holds the secret was last asked about.</summary>
+    private readonly ConcurrentDictionary<PeerId, long> _holders = new();
+
     /// <param name="self">This node, which always belongs to the cluster.</param>
     /// <param name="options">The validated options.</param>
+    /// <param name="mode">How the node keeps strangers out.</param>
+    /// <param name="authorities">The keys that sign certificates.</param>
     /// <param name="clock">The clock for the validity of certificates.</param>
-    public ClusterAdmission(in PeerId self, RuntimeOptions options, TimeProvider clock)
+    public ClusterAdmission(in PeerId self, RuntimeOptions options, AccessMode mode, Authorities authorities, TimeProvider clock)
     {
         _self = self;
+        _mode = mode;
         _ns = options.Namespace;
         _clock = clock;
-        Authorities = new Authorities(options.Namespace, options.Authority is { } first ? PeerId.Parse(first) : PeerId.None);
+        Authorities = authorities;
         foreach (var peer in options.Allow)
         {
             _listed.Add(PeerId.Parse(peer));
         }
 
-        Rules = new GrantRules(options, _listed);
+        Rules = new GrantRules(options, mode, _listed);
         _permits = new AccountLimiter.Shared(options.Budget);
         _rights = new OpenRights(Rules, _permits);
     }
 
     /// <summary>Whether every peer that can connect belongs to the cluster.</summary>
-    public bool IsOpen => Authorities.IsNone && _listed.Count == 0;
+    public bool IsOpen => _mode.IsOpen;
+
+    /// <summary>
+    /// Whether an application's <c>AllowAnonymous</c> reaches the data: the cluster is open, or nobody has chosen any access control for it.
+    /// </summary>
+    public bool AllowsAnonymous => IsOpen || (_mode.HasAutomaticSecret && Rules.Policy is null);
 
     /// <summary>The keys of the authority, and the revoked peers.</summary>
     public Authorities Authorities { get; }
@@ -69,15 +89,18 @@ internal sealed class ClusterAdmission : IAdmission
     /// <summary>Decides what accounts can do.</summary>
     public GrantRules Rules { get; }
 
-    /// <summary>The known certificates that admit their peers, including those that have expired.</summary>
+    /// <summary>The known issued certificates that admit their peers, including those that have expired.</summary>
     public IEnumerable<MembershipCertificate> Certificates => _shown.Select(static one => one.Value).Where(Counts);
 
     /// <summary>Whether a peer is admitted only with a certificate: it is neither in the allow list nor revoked.</summary>
     public bool NeedsCertificate(in PeerId peer) => !Authorities.IsNone && !_listed.Contains(peer) && !Authorities.IsRevoked(peer);
 
-    /// <summary>Whether a certificate admits its peer until it expires.</summary>
+    /// <summary>Whether a certificate admits its peer until it expires. That of a holder of the secret never expires.</summary>
     public bool Counts(MembershipCertificate certificate) =>
-        NeedsCertificate(certificate.Peer) && Authorities.IndexOf(certificate.Issuer) >= 0;
+        NeedsCertificate(certificate.Peer) && Authorities.IndexOf(certificate.Issuer) >= 0 && !SecretAuthority.IsOfHolder(certificate);
+
+    /// <summary>Whether a peer of a node with a secret is admitted only because the node is open.</summary>
+    public bool LacksSecret(PeerId peer) => IsOpen && Authorities.IsOfSecret && peer != _self && CertificateOf(peer) is null;
 
     /// <summary>
     /// Whether a certificate should replace <paramref name="other"/>, the known certificate of the same peer. True if none is known.
@@ -98,22 +121,13 @@ internal sealed class ClusterAdmission : IAdmission
 
     public string? Refuse(in PeerId peer, ReadOnlySpan<byte> certificate, bool asNode)
     {
-        if (peer == _self)
+        var refusal = Judge(peer, certificate, asNode);
+        if (IsOfHoldingClient(CertificateOf(peer)))
         {
-            return null;
+            _holders[peer] = _clock.GetTimestamp();
         }
 
-        if (Authorities.IsRevoked(peer))
-        {
-            return "its key was revoked";
-        }
-
-        return WhyNoMember(peer, certificate, asNode)
-            ?? (
-                asNode && !Rules.Decide(peer, CertificateOf(peer)).Includes(ServiceNames.Peering)
-                    ? "the session policy does not let it be a node"
-                    : null
-            );
+        return refusal;
     }
 
     /// <summary>Returns the rights of an accepted peer. Clients of a new node wait until it has received the cluster's policy.</summary>
@@ -153,19 +167,98 @@ internal sealed class ClusterAdmission : IAdmission
     {
         var certificate = CertificateOf(peer);
         return peer == _self ? new SessionRights(peer, SessionGrant.All, "this node", permits: _permits)
-            : IsOpen ? new SessionRights(peer, Rules.Decide(peer, certificate), Rules.Explain(peer, certificate), permits: _permits)
+            : IsOpen ? Unwatched(peer)
             : _rights.Get(peer, certificate);
     }
 
     /// <summary>Returns the rights that are no longer valid, and why. The caller must revoke them with <c>SessionRights.End</c>.</summary>
-    public IReadOnlyList<(SessionRights Rights, string Reason)> RenewRights() =>
-        _rights.Renew(peer => Refuse(peer, default, asNode: false), peer => CertificateOf(peer));
+    /// <remarks>Call it just after asking <see cref="Refuse"/> about all connected peers, which keeps them from being forgotten.</remarks>
+    public IReadOnlyList<(SessionRights Rights, string Reason)> RenewRights()
+    {
+        ForgetHolders();
+        return _rights.Renew(peer => Judge(peer, default, asNode: false), peer => CertificateOf(peer));
+    }
+
+    /// <summary>Returns the rights of HTTP requests without a token, where <see cref="AllowsAnonymous"/> is true.</summary>
+    public SessionRights RightsOfAnonymous() => Unwatched(IdempotencyKeys.Anonymous);
+
+    /// <summary>
+    /// Whether stored work that its owner's certificate no longer admits goes on as this node. That holds under a secret, for an owner who
+    /// had all rights: a holder of an earlier secret, or a client of the cluster while it was open. The key of such a client lasted for one
+    /// command, so nobody could certify it again.
+    /// </summary>
+    public bool Adopts(PeerId owner, ReadOnlySpan<byte> stored)
+    {
+        if (!Authorities.IsOfSecret || Authorities.IsRevoked(owner) || Rules.IsCustom || Judge(owner, stored, asNode: false) is null)
+        {
+            return false;
+        }
+
+        return stored.IsEmpty ? Rules is { IsKnown: true, Policy: null } : SecretAuthority.IsOfHolder(stored, _ns);
+    }
 
     /// <summary>The best known certificate of a peer, which may have expired.</summary>
     public MembershipCertificate? CertificateOf(in PeerId peer) => _shown.GetValueOrDefault(peer);
 
+    /// <summary>The rights of an account without a certificate, which no change of the policy ends.</summary>
+    private SessionRights Unwatched(in PeerId peer) => new(peer, Rules.Decide(peer, null), Rules.Explain(peer, null), permits: _permits);
+
+    private static bool IsOfHoldingClient(MembershipCertificate? certificate) =>
+        SecretAuthority.IsOfHolder(certificate) && certificate!.Roles is not [MembershipCertificate.NodeRole];
+
+    private string? Judge(in PeerId peer, ReadOnlySpan<byte> certificate, bool asNode)
+    {
+        if (peer == _self)
+        {
+            return null;
+        }
+
+        if (Authorities.IsRevoked(peer))
+        {
+            return "its key was revoked";
+        }
+
+        var refusal = WhyNoMember(peer, certificate, asNode);
+        if (refusal is not null || !asNode || Rules.Decide(peer, CertificateOf(peer)).Includes(ServiceNames.Peering))
+        {
+            return refusal;
+        }
+
+        return Rules.IsCustom || !_listed.Contains(peer)
+            ? "the session policy does not let it be a node"
+            : $"the policy does not let it be a node, which needs {GrantRules.SectionOfNode(peer)}";
+    }
+
+    /// <summary>
+    /// Forgets the clients with the secret that have left. Their rights do not end: work that still has them, such as a detached program,
+    /// goes on.
+    /// </summary>
+    private void ForgetHolders()
+    {
+        foreach (var holder in _holders)
+        {
+            if (_clock.GetElapsedTime(holder.Value) < s_holderMemory || !_holders.TryRemove(holder))
+            {
+                continue;
+            }
+
+            if (CertificateOf(holder.Key) is { } known && IsOfHoldingClient(known))
+            {
+                _rights.Forget(holder.Key);
+                _shown.TryRemove(KeyValuePair.Create(holder.Key, known));
+                _early.TryRemove(holder.Key, out _);
+            }
+        }
+    }
+
     private string? WhyNoMember(in PeerId peer, ReadOnlySpan<byte> certificate, bool asNode)
     {
+        if (IsOpen && Authorities.IsOfSecret)
+        {
+            // Remember who has the secret, to list the others.
+            _ = Find(peer, certificate);
+        }
+
         if (IsOpen || _listed.Contains(peer))
         {
             return null;
@@ -186,10 +279,23 @@ internal sealed class ClusterAdmission : IAdmission
     /// Explains why a certificate was not accepted. The signature covers the namespace, so a certificate for another namespace cannot be
     /// told from a forged one.
     /// </summary>
-    private string WhyUnknown(ReadOnlySpan<byte> certificate) =>
-        !certificate.IsEmpty && Authorities.IndexOf(MembershipCertificate.SignerOf(certificate)) >= 0
-            ? $"its certificate is not for this peer in namespace '{_ns}'; see 'ww auth issue --namespace'"
-            : "it shows no certificate of this cluster's authority";
+    private string WhyUnknown(ReadOnlySpan<byte> certificate)
+    {
+        if (!certificate.IsEmpty && Authorities.IndexOf(MembershipCertificate.SignerOf(certificate)) >= 0)
+        {
+            return $"its certificate is not for this peer in namespace '{_ns}'; see 'ww auth issue --namespace'";
+        }
+
+        if (!Authorities.IsOfSecret)
+        {
+            return "it shows no certificate of this cluster's authority";
+        }
+
+        var own = _mode.GivenSecret?.ToString() ?? "the automatic secret of its user";
+        return certificate.IsEmpty
+            ? $"it has no secret, and this node needs {own} (an open cluster is closed in two rolls, the first with --open)"
+            : $"it has another secret than this node, which has {own}";
+    }
 
     /// <summary>Records the certificate that a peer presents, and returns the peer's best known certificate.</summary>
     private MembershipCertificate? Find(in PeerId peer, ReadOnlySpan<byte> certificate)
@@ -233,8 +339,9 @@ internal sealed class ClusterAdmission : IAdmission
     }
 
     /// <summary>
-    /// The sort key of a certificate: one from a newer key of the authority ranks higher, and then one that expires later.
+    /// The sort key of a certificate: one from a newer key of the authority ranks higher, and then one that expires later. That of a client
+    /// with the secret ranks last, so that it replaces neither a node's certificate nor one with fewer rights for the same key.
     /// </summary>
-    private (int Issuer, DateTimeOffset End) Rank(MembershipCertificate certificate) =>
-        (Authorities.IndexOf(certificate.Issuer), certificate.End);
+    private (bool, int, DateTimeOffset) Rank(MembershipCertificate certificate) =>
+        (!IsOfHoldingClient(certificate), Authorities.IndexOf(certificate.Issuer), certificate.End);
 }

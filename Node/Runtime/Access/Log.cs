@@ -9,9 +9,15 @@ internal static partial class Log
         90,
         LogLevel.Warning,
         "this cluster is open: every peer that can reach {Address} can become a member, read everything and run programs; "
-            + "--authority or --allow close it (options Authority, Allow)"
+            + "a secret without --open closes it (options SecretFile, Open)"
     )]
     public static partial void Open(ILogger logger, string address);
+
+    [LoggerMessage(9121, LogLevel.Warning, "peer {Peer} at {Remote} lacks the secret, so it will be refused once this node is closed")]
+    public static partial void SecretLacking(ILogger logger, string peer, string remote);
+
+    [LoggerMessage(9122, LogLevel.Information, "this user has no writable home, so the secret is in {File}; give clients that file")]
+    public static partial void SecretInFolder(ILogger logger, string file);
 
     [LoggerMessage(91, LogLevel.Information, "the key of peer {Peer} is revoked")]
     public static partial void Revoked(ILogger logger, string peer);
@@ -32,17 +38,8 @@ internal static partial class Log
     [LoggerMessage(94, LogLevel.Error, "the new policy is invalid, so the last one still applies: {Reason}")]
     public static partial void PolicyInvalid(ILogger logger, string reason);
 
-    [LoggerMessage(6582, LogLevel.Warning, "{File} has no section for these peers of the allow list, so they have all rights: {Peers}")]
-    public static partial void PeersUnrestricted(ILogger logger, string file, string peers);
-
     [LoggerMessage(3181, LogLevel.Warning, "an operator's change goes ahead without a confirmation, which Strict would require: {Effect}")]
     public static partial void ChangeUnconfirmed(ILogger logger, string effect);
-
-    [LoggerMessage(6583, LogLevel.Warning, "{File} was not compared with the policy of a member: {Reason}")]
-    public static partial void PolicyNotCompared(ILogger logger, string file, string reason);
-
-    [LoggerMessage(6584, LogLevel.Warning, "{File} cannot be checked for truncation, which can give all rights to a listed peer; {Advice}")]
-    public static partial void PolicyUnmarked(ILogger logger, string file, string advice);
 
     [LoggerMessage(95, LogLevel.Information, "the authority has another key: {Peer} can sign certificates too")]
     public static partial void Succeeded(ILogger logger, string peer);

@@ -25,6 +25,15 @@ internal sealed class OpenRights(GrantRules rules, AccountLimiter.Shared permits
         }
     }
 
+    /// <summary>Stops following an account's rights, without ending them.</summary>
+    public void Forget(in PeerId peer)
+    {
+        lock (_lock)
+        {
+            _entries.Remove(peer);
+        }
+    }
+
     /// <summary>Compares the rights of all accounts with the rules.</summary>
     /// <param name="refuse">Returns why a peer no longer belongs to the cluster; null if it does.</param>
     /// <param name="certificate">Returns the certificate of a peer.</param>

@@ -25,22 +25,22 @@ internal static class PolicyEffects
         IReadOnlyCollection<string> services
     )
     {
-        if (PolicyOpening.Find(before, after, listed) is { } opening)
+        if (PolicyOpening.Find(before, after) is { } opening)
         {
             yield return new(
                 EffectKind.RightGained,
                 ConditionSeverity.Critical,
                 "cluster",
                 $"this change would open the cluster: {opening}"
-            )
-            {
-                // A removal or a grant states its intent. A missing section does not.
-                IsAdvisory = after is null || PolicyOpening.FindLostSection(before, after, listed) is null,
-            };
+            );
         }
 
+        // The peers of the allow list have all rights while there is no policy.
         var trusted = listed.Select(static peer => $"{ClusterPolicy.Peer}.{peer}").ToHashSet(StringComparer.Ordinal);
-        var sections = (before?.Sections ?? []).Union(after?.Sections ?? []).Append(ClusterPolicy.Anyone).Distinct();
+        var sections = (before?.Sections ?? [])
+            .Union(after?.Sections ?? [])
+            .Union(before is null || after is null ? trusted : [])
+            .Union([ClusterPolicy.Anyone]);
         foreach (var section in sections.Order(StringComparer.Ordinal))
         {
             var old = RightsOf(before, section);
@@ -77,8 +77,6 @@ internal static class PolicyEffects
         }
 
         SessionGrant RightsOf(ClusterPolicy? policy, string section) =>
-            trusted.Contains(section) && policy?.Sections.Contains(section) != true
-                ? SessionGrant.All
-                : policy?.With(section) ?? GrantRules.WithoutPolicy;
+            policy?.With(section) ?? (trusted.Contains(section) ? SessionGrant.All : GrantRules.WithoutPolicy);
     }
 }

@@ -1,3 +1,4 @@
+using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Platform.Settings;
 using Wetware.Protocol.Changes;
@@ -10,7 +11,14 @@ namespace Wetware.Host.Access;
 /// <param name="watch">Parses and validates the text of a policy.</param>
 /// <param name="book">The policy of the cluster.</param>
 /// <param name="level">Returns the cluster level: the version of the replicated behaviour that all members use.</param>
-internal sealed class PolicyHandler(GrantRules rules, PolicyWatch watch, PolicyBook book, Func<int> level)
+/// <param name="listedMembers">Returns the members that only the allow list admits; none if there is a single member.</param>
+internal sealed class PolicyHandler(
+    GrantRules rules,
+    PolicyWatch watch,
+    PolicyBook book,
+    Func<int> level,
+    Func<IEnumerable<PeerId>> listedMembers
+)
 {
     /// <summary>The policy that applies on this node.</summary>
     public ClusterPolicy? Current => rules.Policy;
@@ -48,9 +56,7 @@ internal sealed class PolicyHandler(GrantRules rules, PolicyWatch watch, PolicyB
         catch (WetwareOptionsException failure)
         {
             var message = $"this node cannot tell whether the change would open the cluster, because it cannot read {failure.Message}";
-            effects.Add(
-                new(EffectKind.Unchecked, ConditionSeverity.Critical, "policy", message) { Remedy = "ask another node", IsAdvisory = true }
-            );
+            effects.Add(new(EffectKind.Unchecked, ConditionSeverity.Critical, "policy", message) { Remedy = "ask another node" });
             return new(null, after, effects);
         }
     }
@@ -78,11 +84,24 @@ internal sealed class PolicyHandler(GrantRules rules, PolicyWatch watch, PolicyB
             throw new WetwareException(
                 FailureReason.Conflict,
                 rules.IsOpen
-                    ? "an open cluster has no policy, because every peer can be a node; start the nodes with --authority or --allow (options Authority, Allow)"
+                    ? "an open cluster has no policy, because every peer can be a node; start the nodes with a secret, --authority or --allow, and without --open"
                     : "the application that embeds this node decides about the rights of clients"
             );
         }
 
-        return watch.Check(text, level());
+        var policy = watch.Check(text, level());
+        foreach (var member in listedMembers())
+        {
+            // The other members would refuse it. Without a majority, nobody could correct the policy.
+            if (policy?.Names(member) == false && !policy.OfAnyone.Includes(ServiceNames.Peering))
+            {
+                throw new WetwareException(
+                    FailureReason.Conflict,
+                    $"the new policy would shut out member {NodeName.Of(member)}; each node of the allow list needs {GrantRules.SectionOfNode(member)}"
+                );
+            }
+        }
+
+        return policy;
     }
 }

@@ -1,8 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Wetware.Client;
-using Wetware.Client.Net;
 using Wetware.Core;
-using Wetware.Host.Platform.Settings;
 using Wetware.Host.Platform.Storage;
 using Wetware.Protocol;
 
@@ -32,8 +30,6 @@ internal sealed class PolicyWatch
     private readonly string[] _services;
     private readonly ILogger _logger;
     private readonly string[] _ownServices;
-    private readonly RestrictedPeers _restricted;
-    private readonly bool _guardsSections;
     private readonly Lock _gate = new();
 
     // With a policy file: its stamp at the last read, and whether the next check must read it even with the same stamp.
@@ -63,29 +59,10 @@ internal sealed class PolicyWatch
         (_rules, _folder, _file, _logger) = (rules, folder, options.PolicyFile, logger);
         _services = [.. ServiceNames.All.Union(options.Services.Select(static service => service.Name), StringComparer.Ordinal)];
         _ownServices = [.. options.Services.Select(static service => service.Name)];
-        _restricted = new(folder, rules.Listed);
         if (_file is not null)
         {
             _stamp = FileStamp.Of(_file);
-            // An empty file grants nothing to clients with certificates, but would leave all rights to each peer in the allow list.
-            var policy = PolicyReader.ReadFile(_file, _services);
-            rules.Adopt(rules.Listed.Count > 0 ? PolicyReader.RequireContent(policy) : policy);
-            _guardsSections = rules.Listed.Count > 0 && !options.DropSecurity.Contains(SecurityGuard.Policy);
-            if (_guardsSections)
-            {
-                _restricted.Require(policy, needsPeerSection: options is { Strict: true, Authority: null });
-            }
-
-            var trusted = rules.Listed.Where(peer => !policy.Names(peer)).Select(static peer => $"{peer}").Order(StringComparer.Ordinal);
-            if (!folder.WasUsed && string.Join(", ", trusted) is [_, ..] peers)
-            {
-                Log.PeersUnrestricted(logger, _file, peers);
-            }
-
-            if (rules.Listed.Count > 0 && !FileMarkers.AreIn(policy.Text))
-            {
-                Log.PolicyUnmarked(logger, _file, FileMarkers.Advice);
-            }
+            rules.Adopt(PolicyReader.ReadFile(_file, _services));
         }
         else if ((_cachedText = folder.LoadPolicy()) is { } saved)
         {
@@ -96,7 +73,7 @@ internal sealed class PolicyWatch
         {
             Log.PolicyInvalid(logger, "its copy in the data folder is damaged, so clients wait for that of the cluster");
         }
-        else if (folder.WasUsed && options.Authority is null)
+        else if (folder.WasUsed && !rules.HasAuthority)
         {
             // Start without a policy. Without certificates, nodes cannot be told from clients, so making logins wait for the replicated
             // policy would leave the nodes waiting for each other.
@@ -149,16 +126,12 @@ internal sealed class PolicyWatch
     }
 
     /// <summary>
-    /// Saves in the data folder what the next start needs: the replicated policy or, with a policy file, which peers of the allow list have
-    /// a section. If the write fails, the policy still applies, and the next call tries again.
+    /// Saves the replicated policy in the data folder, for the next start. If the write fails, the policy still applies, and the next call
+    /// tries again.
     /// </summary>
     public void Save()
     {
-        if (_file is not null)
-        {
-            _restricted.Save(_rules.Policy!);
-        }
-        else if (_rules.IsKnown && (_rules.Policy?.Text ?? "") is var current && current != _cachedText)
+        if (_file is null && _rules.IsKnown && (_rules.Policy?.Text ?? "") is var current && current != _cachedText)
         {
             _folder.SavePolicy(current);
             _cachedText = current;
@@ -178,32 +151,6 @@ internal sealed class PolicyWatch
             {
                 AdoptLatest();
             }
-        }
-    }
-
-    /// <summary>
-    /// Compares this node's policy file with a member's policy, before this node joins. Returns the error that forbids the join; null if
-    /// there is none.
-    /// </summary>
-    public async Task<WetwareOptionsException?> CompareAsync(RemoteNode member, CancellationToken limit)
-    {
-        if (!_guardsSections)
-        {
-            return null;
-        }
-
-        try
-        {
-            using var answer = member.Session.Wire.Members.Policy(limit);
-            var text = (await answer.ConfigureAwait(false)).Text.ToString();
-            var theirs = PolicyReader.Read(text, $"the policy of member {NodeName.Of(member.Peer)}", _services, isStored: true);
-            return _restricted.Compare(_rules.Policy!, theirs);
-        }
-        catch (WetwareException failure) when (failure is WetwareOptionsException or { Reason: FailureReason.Denied })
-        {
-            // The member's policy names services that this node does not have, or the member does not return its policy.
-            Log.PolicyNotCompared(_logger, _file!, failure.Message);
-            return null;
         }
     }
 
@@ -286,22 +233,10 @@ internal sealed class PolicyWatch
         if (Interlocked.Exchange(ref _isReloadDue, false) || stamp != _stamp)
         {
             _stamp = stamp;
-            Adopt(() => ReadAgain(file));
-        }
-    }
 
-    /// <summary>
-    /// Reloads the policy file after a change. Throws if the file is empty or has lost a listed peer's section, because a file that is
-    /// being written can be truncated for a moment.
-    /// </summary>
-    private ClusterPolicy ReadAgain(string file)
-    {
-        var policy = PolicyReader.RequireContent(PolicyReader.ReadFile(file, _services));
-        return PolicyOpening.FindLostSection(_rules.Policy, policy, _rules.Listed) is { } opening
-            ? throw new WetwareOptionsException(
-                $"{file} would open the cluster: {opening}. If you intend that, keep the section with 'all = true'"
-            )
-            : policy;
+            // A file that is being written can be empty for a moment.
+            Adopt(() => PolicyReader.RequireContent(PolicyReader.ReadFile(file, _services)));
+        }
     }
 
     private void Adopt(Func<ClusterPolicy?> read)

@@ -34,12 +34,11 @@ internal sealed class SecurityBook(
     public static SecurityRecord Read(Func<QueueQuery, QueueAnswer> ask) =>
         ask(QueueQuery.Get(s_key)).Keys is [var stored]
             ? SecurityRecord.Parse(Encoding.UTF8.GetString(stored.Value.Span))
-            : new()
-            {
-                IsClosed =
-                    ask(QueueQuery.Find(PolicyBook.Queue)).Queue is not null
-                    || ask(QueueQuery.Find(RevocationBook.Queue)).Queue is not null,
-            };
+            : new() { IsClosed = HasRules(ask) };
+
+    /// <summary>Whether a state that is loaded offline has ever had a policy or a revocation.</summary>
+    public static bool HasRules(Func<QueueQuery, QueueAnswer> ask) =>
+        ask(QueueQuery.Find(PolicyBook.Queue)).Queue is not null || ask(QueueQuery.Find(RevocationBook.Queue)).Queue is not null;
 
     /// <summary>
     /// Reads the authority's chain of keys from a state that is loaded offline, starting at <c>recorded</c>, the authority in the security

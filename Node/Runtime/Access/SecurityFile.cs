@@ -10,7 +10,7 @@ internal sealed record SecurityFile(SecurityRecord Record, string Namespace)
 {
     /// <summary>The advice in the error message for a damaged file.</summary>
     public const string Advice =
-        "delete it, and start the node with all its security options (--authority, --allow, --policy, --http-login) to record them again (options Authority, Allow, PolicyFile)";
+        "delete it, and start the node with all its security options (--secret-file, --authority, --allow, --policy) to record them again (options SecretFile, Authority, Allow, PolicyFile)";
 
     private const string NamespacePrefix = "namespace ";
     private const string ChecksumPrefix = "checksum ";

@@ -19,9 +19,8 @@ internal sealed class SecurityGuard
     public const string Authority = "authority";
     public const string Policy = "policy";
 
-    private const string HttpLogin = "http-login";
-
     private readonly RuntimeOptions _options;
+    private readonly AccessMode _mode;
     private readonly DataFolder _folder;
     private readonly PeerKey _key;
     private readonly ILogger _logger;
@@ -32,22 +31,29 @@ internal sealed class SecurityGuard
     /// <summary>Compares the options with what the files of the folder remember.</summary>
     /// <exception cref="WetwareOptionsException">A security option of an earlier start is missing.</exception>
     /// <exception cref="StorageException">The record cannot be read, or is damaged.</exception>
-    public SecurityGuard(RuntimeOptions options, DataFolder folder, FolderHistory history, PeerKey key, ILogger logger)
+    public SecurityGuard(RuntimeOptions options, AccessMode mode, DataFolder folder, FolderHistory history, PeerKey key, ILogger logger)
     {
         _options = options;
+        _mode = mode;
         _folder = folder;
         _key = key;
         _logger = logger;
-        (_now, _stored) = (SecurityRecord.Of(options), Load(folder));
+        (_now, _stored) = (SecurityRecord.Of(options, mode), Load(folder));
 
         // Only the nodes of a closed cluster save a policy or revocations in the folder. These files count even if there is a record:
         // release 0.1.0, which does not update the record, may have saved them later.
         var known = _stored ?? (history.HasHeldLog ? Infer() : new());
-        Require(known with { IsClosed = known.IsClosed || (!known.IsOpened && (folder.HasPolicy || folder.HasRevocations)) }, []);
+        if (known is { IsClosed: false, IsOpened: false } && (folder.HasPolicy || folder.HasRevocations))
+        {
+            // These files do not say what closed the cluster, so it may have been a secret.
+            known = known with { IsClosed = true, HasSecret = true };
+        }
+
+        Require(known, []);
     }
 
     /// <summary>The values of <see cref="RuntimeOptions.DropSecurity"/>.</summary>
-    public static IReadOnlyList<string> Droppable => [Authority, Policy, HttpLogin];
+    public static IReadOnlyList<string> Droppable => [Authority, Policy];
 
     /// <summary>
     /// A task that fails if the node was stopped from joining a cluster because its own options would weaken that cluster's access control.
@@ -80,10 +86,19 @@ internal sealed class SecurityGuard
     /// </param>
     public static void MarkRestored(DataFolder folder, RuntimeOptions options, SecurityRecord recorded)
     {
-        var record = SecurityRecord.Of(options);
+        var mode = new AccessMode(options);
+        var record = SecurityRecord.Of(options, mode);
+        if (mode.HasAutomaticSecret)
+        {
+            // Nobody has chosen this secret, so the first start is bound only by the backup.
+            record = record with { IsClosed = false, HasSecret = false };
+        }
+
+        var earlier = Load(folder);
         var restored = record with
         {
-            IsClosed = record.IsClosed || Load(folder)?.IsClosed == true,
+            IsClosed = record.IsClosed || earlier?.IsClosed == true,
+            HasSecret = record.HasSecret || (!record.IsClosed && earlier?.HasSecret == true),
             Authority = recorded.Authority.IsNone ? record.Authority : PeerId.None,
             IsRestored = true,
         };
@@ -111,8 +126,7 @@ internal sealed class SecurityGuard
             Require(known, chain.Successions);
         }
 
-        var hasHttpLogin = _options.HasHttpLogin ?? (_stored is { HasHttpLogin: true } && !Drops(HttpLogin, _stored));
-        var next = _now with { IsOpened = IsOpened, HasHttpLogin = hasHttpLogin };
+        var next = _now with { IsOpened = IsOpened };
         try
         {
             if (next != _stored)
@@ -129,17 +143,14 @@ internal sealed class SecurityGuard
 
     /// <summary>
     /// Compares this node's security options with a member's, before the node joins with an empty log. The member would admit the node even
-    /// if the node has no access control or a truncated policy file.
+    /// if the node has no access control.
     /// </summary>
     /// <exception cref="WetwareException">The node would open the cluster. <see cref="Refused"/> has failed.</exception>
-    public async Task RequireJoinAsync(RemoteNode member, PolicyWatch policy, CancellationToken limit)
+    public async Task RequireJoinAsync(RemoteNode member, PolicyWatch _, CancellationToken limit)
     {
-        var refusal =
-            !_now.IsClosed && !IsOpened && await IsClosedAsync(member, limit).ConfigureAwait(false)
-                ? StillClosed($"the cluster of member {member.Peer} is closed")
-                : await policy.CompareAsync(member, limit).ConfigureAwait(false);
-        if (refusal is not null)
+        if (!_now.IsClosed && !IsOpened && await IsClosedAsync(member, limit).ConfigureAwait(false))
         {
+            var refusal = StillClosed($"the cluster of member {member.Peer} is closed");
             _refused.TrySetException(refusal);
             throw new WetwareException(FailureReason.Denied, refusal.Message);
         }
@@ -184,7 +195,7 @@ internal sealed class SecurityGuard
 
     private static WetwareOptionsException StillClosed(string what) =>
         new(
-            $"{what}, and this node would let every peer in. Start it with the cluster's --authority or --allow, or reopen it with --open (options Authority, Allow, Open)"
+            $"{what}, and this node would let every peer in. Start it with the cluster's secret, --authority or --allow, or reopen it with --open (options SecretFile, Authority, Allow, Open)"
         );
 
     /// <summary>Infers the record from the files of a data folder that release 0.1.0 wrote. That release stored no record.</summary>
@@ -203,21 +214,21 @@ internal sealed class SecurityGuard
         if (known.IsClosed && !_now.IsClosed)
         {
             var what = $"{folder} belongs to a closed cluster" + (known.Authority.IsNone ? "" : $" (authority {known.Authority})");
-            Log.SecurityDropped(_logger, _options.Open ? "its authority or allow list" : throw StillClosed(what));
+            Log.SecurityDropped(_logger, _options.Open ? "its secret, authority or allow list" : throw StillClosed(what));
         }
         else if (!known.Authority.IsNone && !Continues(known.Authority, successions))
         {
             Drop(Authority, $"--authority {known.Authority} (option Authority)");
         }
+        else if (known is { IsClosed: true, HasSecret: false } && _mode.HasAutomaticSecret)
+        {
+            // The automatic secret would keep strangers out, but also the cluster's own members and clients.
+            Drop(Authority, "--allow or --authority (options Allow, Authority)");
+        }
 
         if (known.HasPolicy && !_now.HasPolicy)
         {
             Drop(Policy, "--policy or a session policy (options PolicyFile, SessionPolicy)");
-        }
-
-        if (known.HasHttpLogin && _options.HasHttpLogin == false)
-        {
-            Drop(HttpLogin, "--http-login");
         }
 
         void Drop(string name, string option) =>

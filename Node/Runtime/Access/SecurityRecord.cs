@@ -14,10 +14,13 @@ internal sealed record SecurityRecord
     private const string Open = "access open";
     private const string Opened = "access open by option";
     private const string Policy = "policy";
+    private const string Secret = "secret";
+
+    /// <summary>A line of releases up to 0.9.0, whose HTTP port could be without tokens.</summary>
     private const string HttpLogin = "http-login";
     private const string Restored = "restored";
 
-    /// <summary>Whether an authority or an allow list decides who belongs to the cluster.</summary>
+    /// <summary>Whether a secret, an authority or an allow list decides who belongs to the cluster.</summary>
     public bool IsClosed { get; init; }
 
     /// <summary>
@@ -32,15 +35,17 @@ internal sealed record SecurityRecord
     /// <summary>Whether a policy file or a session policy applies instead of the cluster's policy.</summary>
     public bool HasPolicy { get; init; }
 
-    public bool HasHttpLogin { get; init; }
+    /// <summary>Whether a secret closes the cluster. Nothing records which, so a new secret locks nobody out of their data.</summary>
+    public bool HasSecret { get; init; }
 
     /// <summary>Whether the log comes from a backup, whose record has not been read yet.</summary>
     public bool IsRestored { get; init; }
 
-    public static SecurityRecord Of(RuntimeOptions options) =>
+    public static SecurityRecord Of(RuntimeOptions options, AccessMode mode) =>
         new()
         {
-            IsClosed = options.Authority is not null || options.Allow.Count > 0,
+            IsClosed = !mode.IsOpen,
+            HasSecret = !mode.IsOpen && mode.HasSecret,
             Authority = options.Authority is { } authority ? PeerId.Parse(authority) : PeerId.None,
             HasPolicy = options.PolicyFile is not null || !ReferenceEquals(options.SessionPolicy, SessionPolicies.AllowAll),
         };
@@ -58,7 +63,7 @@ internal sealed record SecurityRecord
             Authority =
                 named is not null && PeerId.TryParse(named.AsSpan(AuthorityPrefix.Length), out var authority) ? authority : PeerId.None,
             HasPolicy = lines.Contains(Policy),
-            HasHttpLogin = lines.Contains(HttpLogin),
+            HasSecret = lines.Contains(Secret),
             IsRestored = lines.Contains(Restored),
         };
     }
@@ -72,7 +77,7 @@ internal sealed record SecurityRecord
             : Open,
             Authority.IsNone ? null : AuthorityPrefix + Authority.ToString(),
             HasPolicy ? Policy : null,
-            HasHttpLogin ? HttpLogin : null,
+            HasSecret ? Secret : null,
             IsRestored ? Restored : null,
         ];
         return string.Join('\n', lines.OfType<string>()) + '\n';

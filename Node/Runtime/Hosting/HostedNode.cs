@@ -4,7 +4,6 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Wetware.Client.Hosting;
-using Wetware.Host.Access;
 using Wetware.Host.Health;
 using Wetware.Host.Services.Queues.Recurring;
 using Wetware.Host.Startup;
@@ -134,7 +133,7 @@ internal sealed class HostedNode : HostedConnection
             data[kind.Key.ToString()] = kind.First().Remedy;
         }
 
-        if (_supervisor.Running is { } run && Exposure.FindPublic(run.Options) is { } address)
+        if (_supervisor.Running?.Layers.Access.Mode.Exposure is { } address)
         {
             data["open"] = address;
         }

@@ -16,9 +16,9 @@ internal interface IAccounts
     /// </summary>
     Task RefreshAsync();
 
-    /// <summary>Returns the current rights of an account.</summary>
+    /// <summary>Returns the current rights of the owner of stored work; see <c>ClusterAdmission.Adopts</c>.</summary>
     /// <exception cref="WetwareException">The account is not admitted, or has no rights.</exception>
-    Task<SessionRights> AdmitAsync(PeerId account, ReadOnlyMemory<byte> certificate);
+    Task<SessionRights> AdmitOwnerAsync(PeerId account, ReadOnlyMemory<byte> certificate);
 
     /// <summary>Opens a session. The caller must dispose it.</summary>
     HeldSession OpenSession(SessionRights rights);

@@ -16,6 +16,9 @@ internal sealed record LoginToken(PeerId Account, DateTimeOffset End, ReadOnlyMe
 {
     private const string Domain = "ww-http/";
 
+    /// <summary>How long a token lasts unless its user chooses: a working day.</summary>
+    public static TimeSpan ValidityDefault => TimeSpan.FromHours(12);
+
     private static ReadOnlySpan<byte> PayloadType => "token"u8;
 
     public static string Sign(PeerKey key, string ns, DateTimeOffset end)
@@ -33,7 +36,7 @@ internal sealed record LoginToken(PeerId Account, DateTimeOffset End, ReadOnlyMe
         const string Bearer = "Bearer ";
         var token = header.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase)
             ? Open(header[Bearer.Length..], ns) ?? throw Invalid("the token is damaged, or belongs to another namespace")
-            : throw Invalid("this node asks for a bearer token; 'ww auth token --identity FILE' prints one");
+            : throw Invalid("this node asks for a bearer token; 'ww auth token' prints one");
         return token.End > time.GetUtcNow() ? token : throw Invalid($"the token expired at {token.End:u}");
 
         static WetwareException Invalid(string why) => new(FailureReason.Invalid, why);

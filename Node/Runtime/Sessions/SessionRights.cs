@@ -1,4 +1,5 @@
 using Wetware.Client;
+using Wetware.Client.Identity;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Protocol;
@@ -61,6 +62,9 @@ internal sealed class SessionRights
 
     /// <summary>The certificate on which the rights depend; null if there is none.</summary>
     public MembershipCertificate? Certificate { get; }
+
+    /// <summary>Whether the account has proved that it holds the cluster's secret.</summary>
+    public bool HoldsSecret => SecretAuthority.IsOfHolder(Certificate);
 
     /// <summary>The grants to which the session has restricted itself; empty if it has all rights of its account.</summary>
     public IReadOnlyList<string> PartTexts { get; }
@@ -186,7 +190,7 @@ internal sealed class SessionRights
         TextList.Write(wire.InitGrants(grants.Count), grants);
         if (Certificate is { } certificate)
         {
-            wire.End = certificate.End.ToUnixTimeSeconds();
+            wire.End = HoldsSecret ? 0 : certificate.End.ToUnixTimeSeconds();
             TextList.Write(wire.InitRoles(certificate.Roles.Count), certificate.Roles);
         }
     }

@@ -44,6 +44,7 @@ internal sealed class ConnectionAcceptor
             )
             {
                 IsMember = IsMember,
+                Accepted = access.Open.Note,
             }),
         ];
         _running = new(() => Task.WhenAll(Servers.Select(server => server.RunAsync(env.Stopping))));

@@ -53,13 +53,9 @@ internal sealed class NodeRun : IAsyncDisposable
         _damage = damage;
         _session = session;
         _isHosted = isHosted;
-        if (Exposure.FindPublic(Options) is { } open)
+        if (layers.Access.Open.Applies)
         {
-            HealthCondition[] exposure =
-            [
-                new(ConditionKind.OpenAccess, default, Exposure.Describe(open)) { Replica = Consensus.Self.Node },
-            ];
-            Consensus.Health.Add(() => exposure);
+            Consensus.Health.Add(() => [DescribeOpenAccess(acceptor.Servers)]);
         }
 
         if (session.Owner.Conditions is { } application)
@@ -249,6 +245,13 @@ internal sealed class NodeRun : IAsyncDisposable
         {
             // The Raft loop has stopped, which is reported elsewhere.
         }
+    }
+
+    private HealthCondition DescribeOpenAccess(ConnectionServer[] servers)
+    {
+        PeerId[] members = [.. Consensus.Group.Directory.Members.Select(static member => member.Peer)];
+        var message = Layers.Access.Open.Describe(members, servers.SelectMany(static server => server.Peers));
+        return new(ConditionKind.OpenAccess, default, message) { Replica = Consensus.Self.Node };
     }
 
     private AdmissionWatch NewAdmissionWatch(ConnectionServer[] servers)

@@ -84,6 +84,7 @@ internal sealed class NodeSupervisor(bool isHosted, ILogger logger)
             PackageVersions.RequireSame();
             WarmUp.Begin();
             options.Validate();
+            new Access.AccessMode(options).RequireProtection();
             Session.Owner.Log = SessionLog.For(logger);
             Session.Owner.Time = options.Clock ?? options.Time;
             Session.Owner.ExpectFounding(options.FoundAfter);

@@ -21,22 +21,34 @@ internal sealed class TemporaryNode : IAsyncDisposable
             Votes = true,
             LeaveOnStop = false,
             IdentityFile = null,
+            IsIsolated = true,
+            Secret = null,
+            SecretFile = null,
             Authority = null,
             Allow = [],
             PolicyFile = null,
         };
 
-    /// <summary>Starts a node for a host that has only a client, and returns its addresses. It blocks, as a factory of services must.</summary>
-    public string[] StartFor(WetwareClientOptions client)
+    /// <summary>Starts a node for a host that has only a client, and returns how to connect to it. It blocks, as a factory of services must.</summary>
+    public (string[] Addresses, WetwareClientOptions Options) StartFor(WetwareClientOptions client)
     {
         var options = WetwareOptions.Default with
         {
             DataFolder = _folder.FullName,
             Namespace = client.Namespace,
             Insecure = client.Insecure,
+            IsIsolated = true,
         };
         _beside = Task.Run(() => WetwareNode.StartAsync(options)).GetAwaiter().GetResult();
-        return [.. _beside.Addresses.Select(static address => address.ToString())];
+        return (
+            [.. _beside.Addresses.Select(static address => address.ToString())],
+            client with
+            {
+                IsIsolated = true,
+                Secret = null,
+                SecretFile = null,
+            }
+        );
     }
 
     public async ValueTask DisposeAsync()

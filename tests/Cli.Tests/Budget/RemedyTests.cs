@@ -136,6 +136,7 @@ public sealed class RemedyTests : IDisposable
         await using var client = await WetwareClient.ConnectAsync([node.Address], WetwareClientOptions.Default, Limit);
         var queues = client.Session.Queues;
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = new(node.Http!) };
+        http.DefaultRequestHeaders.Authorization = new("Bearer", node.Token);
         await Task.WhenAll(Enumerable.Range(0, QueueLimits.QueuesMax).Select(TryCreateAsync));
         for (var i = QueueLimits.AccountQueuesMax; i < QueueLimits.QueuesMax; i++)
         {

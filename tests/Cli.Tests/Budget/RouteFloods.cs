@@ -146,6 +146,7 @@ internal static class RouteFloods
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, ConnectCallback = ConnectAsync })
         {
             BaseAddress = new(flood.Node.Http!),
+            DefaultRequestHeaders = { Authorization = new("Bearer", flood.Node.Token) },
         };
         var responses = await Task.WhenAll(
             Enumerable

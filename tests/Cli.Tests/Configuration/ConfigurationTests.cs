@@ -66,17 +66,12 @@ public sealed class ConfigurationTests : IDisposable
         (await Ww.RunAsync([("WW_JOIN", "90000")], "ls")).Refused(2, "WW_JOIN: --join: address '90000'");
 
     [Fact]
-    public async Task An_empty_variable_of_the_policy_is_a_warning_unless_the_node_is_strict()
+    public async Task An_empty_variable_of_the_policy_is_an_error()
     {
         const string Peer = "QmYyQSo1c1Ym7orWxLYvCrM2EmxFTANf8wXmmE7DWjhx5N";
         (string, string)[] empty = [("WW_POLICY_FILE", "")];
-        (await Ww.RunAsync(empty, "config", "check")).Succeeded();
-        var warned = (await Ww.RunAsync(empty, "config", "check", "--allow", Peer)).Succeeded();
-        Assert.Contains("WW_POLICY_FILE is empty", warned.Error, StringComparison.Ordinal);
-        (await Ww.RunAsync(empty, "start", "--strict", "--data", _folder.File("a"), "--authority", Peer)).Refused(
-            2,
-            "WW_POLICY_FILE is empty"
-        );
+        (await Ww.RunAsync(empty, "config", "check")).Refused(2, "WW_POLICY_FILE is empty");
+        (await Ww.RunAsync(empty, "start", "--data", _folder.File("a"), "--authority", Peer)).Refused(2, "WW_POLICY_FILE is empty");
     }
 
     [Fact]

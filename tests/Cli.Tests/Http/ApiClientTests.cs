@@ -25,7 +25,7 @@ public sealed class ApiClientTests
         var isMissing = installed.Error.Contains("ENOTCACHED", StringComparison.Ordinal);
         Assert.SkipWhen(isMissing && Environment.GetEnvironmentVariable("CI") != "true", "run .ci/npm-cache to get the client generator");
         installed.Succeeded();
-        using var trio = await Trio.StartAsync(new Dictionary<string, string> { ["WW_HTTP"] = "http://127.0.0.1:0" });
+        using var trio = await Trio.StartAsync(new Dictionary<string, string> { ["WW_HTTP"] = "http://127.0.0.1:0", ["WW_OPEN"] = "true" });
         await CurlAsync(trio.Nodes[0].Http + "/v1/openapi.json", "-o", folder.File("openapi.json"));
         await RunAsync("npm", "run", "build", "--prefix", folder.FullPath);
         var leader = await trio.LeaderAsync();

@@ -23,8 +23,9 @@ public sealed class DashboardTests(ServedNode served) : IClassFixture<ServedNode
         var errors = new ConcurrentQueue<string>();
         page.PageError += (_, error) => errors.Enqueue(error);
         page.SetDefaultTimeout((float)Patience.Limit.TotalMilliseconds);
-        await page.GotoAsync(served.Node.Http!);
+        await page.GotoAsync($"{served.Node.Http}/#token={served.Node.Token}");
         await page.GetByText("<b>north</b>").WaitForAsync();
+        Assert.DoesNotContain("token", page.Url, StringComparison.Ordinal);
         foreach (var section in new[] { "Keys", "Crawls", "Programs", "Detached", "Topics", "Log", "Queues" })
         {
             await page.GetByRole(AriaRole.Link, new() { Name = section }).PressAsync("Enter");
@@ -80,7 +81,7 @@ public sealed class DashboardTests(ServedNode served) : IClassFixture<ServedNode
         var errors = new ConcurrentQueue<string>();
         page.PageError += (_, error) => errors.Enqueue(error);
         page.SetDefaultTimeout((float)Patience.Limit.TotalMilliseconds);
-        await page.GotoAsync(first.Http!);
+        await page.GotoAsync($"{first.Http}/#token={first.Token}");
         await page.GetByRole(AriaRole.Link, new() { Name = "Health" }).PressAsync("Enter");
         await page.Locator(".card:has-text('Links') td:has-text('ms')").Nth(1).WaitForAsync();
         Assert.Equal(2, await page.Locator(".card:has-text('Members') td:has-text('free')").CountAsync());

@@ -60,24 +60,22 @@ public sealed class HttpLoginTests
         using var alice = PeerKey.Create();
         await node.StartAsync(null, "--http", "http://127.0.0.1:0", "--allow", $"{alice.Peer}", $"--http-anonymous-dashboard={isOpened}");
         await Patience.Until(() => SendAsync(node, "GET /readyz"), static answer => answer.IsSuccessStatusCode, "readiness");
-        foreach (var route in (string[])["keys", "queues", "recurring", "machines", "crawls", "programs", "detached", "registry", "logs"])
+        foreach (
+            var route in (string[])
+                ["cluster", "keys", "queues", "recurring", "machines", "crawls", "programs", "detached", "registry", "logs"]
+        )
         {
-            var body = await ExpectAsync(isOpened ? 200 : 401, node, "GET /api/" + route);
-            Assert.True(isOpened || body.Contains("--http-anonymous-dashboard", StringComparison.Ordinal), body);
+            await ExpectAsync(isOpened ? 200 : 401, node, "GET /api/" + route);
         }
 
         await ExpectAsync(isOpened ? 404 : 401, node, "POST /api/queue/retry?name=absent");
         await ExpectAsync(401, node, "GET /v1/keys");
-        await ExpectAsync(200, node, "GET /api/cluster");
-        await ExpectAsync(
-            200,
-            node,
-            "GET /api/keys",
-            "Authorization: Bearer " + LoginToken.Sign(alice, "ww", DateTimeOffset.UtcNow.AddDays(1))
-        );
+        await ExpectAsync(isOpened ? 200 : 401, node, "GET /metrics");
+        var login = "Authorization: Bearer " + LoginToken.Sign(alice, "ww", DateTimeOffset.UtcNow.AddDays(1));
+        await ExpectAsync(200, node, "GET /api/keys", login);
         Assert.Matches(
             """wetware_http_request_duration_seconds_count{.*"401",http_route="/v1/keys".*} 1""",
-            await ExpectAsync(200, node, "GET /metrics")
+            await ExpectAsync(200, node, "GET /metrics", login)
         );
     }
 
@@ -117,11 +115,18 @@ public sealed class HttpLoginTests
     }
 
     [Theory]
-    [InlineData("http://0.0.0.0:0", "--open")]
     [InlineData("ftp://127.0.0.1:8823", "such as http://127.0.0.1:8823")]
     [InlineData("https://127.0.0.1:0", "--http-certificate")]
     public async Task An_unsafe_or_malformed_address_is_refused(string url, string advice) =>
         (await Ww.RunAsync("config", "check", "--http", url)).Refused(2, advice);
+
+    [Fact]
+    public async Task A_port_without_tokens_is_offered_to_other_hosts_only_with_a_confirmation()
+    {
+        (await Ww.RunAsync("config", "check", "--http", "http://0.0.0.0:0", "--insecure")).Refused(2, "--open");
+        (await Ww.RunAsync("config", "check", "--http", "http://0.0.0.0:0", "--insecure", "--open")).Succeeded();
+        (await Ww.RunAsync("config", "check", "--http", "http://0.0.0.0:0")).Succeeded();
+    }
 
     [Fact]
     public async Task A_node_without_the_port_loads_no_web_server()

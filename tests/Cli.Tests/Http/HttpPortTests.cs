@@ -7,9 +7,9 @@ using static Wetware.Cli.Tests.Http.ServedNode;
 
 namespace Wetware.Cli.Tests.Http;
 
-/// <summary>The HTTP port on loopback, where it has no login.</summary>
+/// <summary>The HTTP port of an open cluster, where it has no login.</summary>
 [Long]
-public sealed class HttpPortTests(ServedNode served) : IClassFixture<ServedNode>
+public sealed class HttpPortTests(OpenServedNode served) : IClassFixture<OpenServedNode>
 {
     [Theory]
     [InlineData(200, "GET /healthz", "Host: any.example")]

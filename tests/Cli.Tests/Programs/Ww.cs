@@ -74,9 +74,6 @@ internal static class Ww
     {
         var start = ChildProcess.Describe("dotnet", [s_program, .. arguments]);
         ChildProcess.RemoveVariables(start, "WW_");
-
-        // The developer's own ww configuration, such as saved contexts, must not apply.
-        start.Environment["XDG_CONFIG_HOME"] = Path.Combine(AppContext.BaseDirectory, "no-configuration");
         return start;
     }
 

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Fuzz.Processes;
+using Wetware.Host.Sessions;
 using Wetware.Protocol;
 
 namespace Wetware.Cli.Tests.Programs;
@@ -25,6 +26,12 @@ internal sealed class WwNode(string name, string folder, string? join = null, bo
 
     /// <summary>The address of its HTTP port, if it has one.</summary>
     public string? Http { get; private set; }
+
+    /// <summary>A token of the tests' user; null unless that user's automatic secret closes the node.</summary>
+    public string? Token { get; private set; }
+
+    /// <summary>The <see cref="Token"/> as a header.</summary>
+    public string? Login => Token is null ? null : $"Authorization: Bearer {Token}";
 
     public int Port => _port;
 
@@ -97,6 +104,12 @@ internal sealed class WwNode(string name, string folder, string? join = null, bo
         using var announced = JsonDocument.Parse(line);
         Address = announced.RootElement.GetProperty("addresses")[0].GetString()!;
         Http = announced.RootElement.GetProperty("http").GetString()?.Replace("0.0.0.0", "127.0.0.1", StringComparison.Ordinal);
+        Token = null;
+        if (Http is not null && !arguments.Any(static word => word is "--allow" or "--authority" or "--open" or "--insecure"))
+        {
+            using var key = WetwareClientOptions.Default.LoadKey();
+            Token = LoginToken.Sign(key, "ww", DateTimeOffset.UtcNow.AddDays(1));
+        }
     }
 
     public int ProcessId => _process!.Id;

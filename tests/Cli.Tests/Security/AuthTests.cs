@@ -54,7 +54,7 @@ public sealed class AuthTests : IDisposable
         var authority = Assert.Single((await Ww.RunAsync("auth", "init", "--key", key)).Succeeded().OutputLines);
         using var node = new WwNode("a", _folder.FullPath);
         var identity = Path.Combine(node.Data, "identity.pem");
-        (await Ww.RunAsync("auth", "issue", identity, "--key", key, "--days", "1")).Succeeded();
+        (await Ww.RunAsync("auth", "issue", identity, "--key", key, "--role", "node", "--days", "1")).Succeeded();
         var operatorId = await IssueAsync(key, admin, "admin");
 
         // A copy of the authority's key file has its own ledger of issued certificates, so the original's ledger lacks this one.
@@ -88,7 +88,7 @@ public sealed class AuthTests : IDisposable
         Assert.All(ledger.Read(DateTimeOffset.UtcNow), static entry => Assert.Equal("revoked", entry.State));
         Assert.Contains(
             "was revoked",
-            (await Ww.RunAsync("auth", "issue", _folder.File("late.pem"), "--key", key)).Error,
+            (await Ww.RunAsync("auth", "issue", _folder.File("late.pem"), "--key", key, "--role", "shop")).Error,
             StringComparison.Ordinal
         );
     }
@@ -100,8 +100,8 @@ public sealed class AuthTests : IDisposable
         var authority = Assert.Single((await Ww.RunAsync("auth", "init", "--key", key)).Succeeded().OutputLines);
         using var node = new WwNode("a", _folder.FullPath);
         var (identity, alice, policy) = (Path.Combine(node.Data, "identity.pem"), _folder.File("alice.pem"), _folder.File("policy.toml"));
-        (await Ww.RunAsync("auth", "issue", identity, "--key", key, "--namespace", "lab")).Succeeded();
-        (await Ww.RunAsync("auth", "issue", alice, "--key", key, "--namespace", "lab")).Succeeded();
+        (await Ww.RunAsync("auth", "issue", identity, "--key", key, "--role", "node", "--namespace", "lab")).Succeeded();
+        (await Ww.RunAsync("auth", "issue", alice, "--key", key, "--role", "shop", "--namespace", "lab")).Succeeded();
         await File.WriteAllTextAsync(policy, "[anyone]");
         await node.StartAsync(null, "--authority", authority);
 
@@ -171,14 +171,8 @@ public sealed class AuthTests : IDisposable
 
         join[^1] = admin;
         (await Ww.RunAsync(["policy", "set", policy, .. join])).Succeeded();
-        (await Ww.RunAsync(["policy", "clear", "--strict", .. join])).Refused(1, "every client could read and change all data", "--open");
-        (await Ww.RunAsync(["policy", "clear", "--strict", "--open", .. join])).Succeeded();
-        (await Ww.RunAsync(["policy", "set", policy, .. join])).Succeeded();
-        Assert.Contains(
-            "warning: this change",
-            (await Ww.RunAsync(["policy", "clear", .. join])).Succeeded().Error,
-            StringComparison.Ordinal
-        );
+        (await Ww.RunAsync(["policy", "clear", .. join])).Refused(1, "every client could read and change all data", "--open");
+        (await Ww.RunAsync(["policy", "clear", "--open", .. join])).Succeeded();
     }
 
     [Fact]
@@ -201,7 +195,10 @@ public sealed class AuthTests : IDisposable
         bytes[^1] ^= 1;
         bytes[^5] ^= 1;
         Assert.True(PeerId.TryFromBytes(bytes, out var twin));
-        (await Ww.RunAsync("auth", "issue", twin.ToString(), "--key", next)).Refused(1, $"would share the account of {peer}");
+        (await Ww.RunAsync("auth", "issue", twin.ToString(), "--key", next, "--role", "shop")).Refused(
+            1,
+            $"would share the account of {peer}"
+        );
         (await Ww.RunAsync("config", "check", "--allow", peer, "--allow", twin.ToString())).Refused(2, "would share one account");
 
         string[] again = ["auth", "issue", alice, "--key", key, "--role"];

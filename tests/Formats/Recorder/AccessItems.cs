@@ -7,8 +7,8 @@ using static Wetware.Formats.ItemText;
 namespace Wetware.Formats;
 
 /// <summary>
-/// What only a cluster with an authority, a policy file and a second member stores: the certificates of clients, the peers that the file
-/// restricts, and that a member is drained. It has an archive of its own, with the data folder and the keys of the clients.
+/// What only a cluster with an authority, a policy file and a second member stores: the certificates of clients,
+/// and that a member is drained. It has an archive of its own, with the data folder and the keys of the clients.
 /// </summary>
 internal static class AccessItems
 {
@@ -16,8 +16,7 @@ internal static class AccessItems
     public const int FormatMin = 10;
 
     private const string Restricted = "12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA";
-    private const string CutPolicy = "[role.shop]\nview = true\n";
-    private const string Policy = CutPolicy + $"[peer.{Restricted}]\nview = true\n";
+    private const string Policy = $"[role.shop]\nview = true\n[peer.{Restricted}]\nview = true\n";
 
     public static async Task WriteAsync(string folder, CancellationToken limit)
     {
@@ -26,7 +25,7 @@ internal static class AccessItems
         Certify("data/identity", end, MembershipCertificate.NodeRole);
         Certify("drained/identity", end, MembershipCertificate.NodeRole);
         await File.WriteAllTextAsync(Path.Combine(folder, "authority"), $"{authority.Peer}", limit);
-        var options = await OptionsAsync(folder, Policy, limit);
+        var options = await OptionsAsync(folder, limit);
         await using (var node = await WetwareNode.StartAsync(options, cancellationToken: limit))
         {
             var joining = options with { DataFolder = Path.Combine(folder, "drained"), Join = [$"{node.Addresses[0]}"] };
@@ -81,12 +80,8 @@ internal static class AccessItems
     /// <summary>Starts the node, and lists what it does because of these items.</summary>
     public static async Task<List<string>> ListAsync(string folder, CancellationToken limit)
     {
-        var cut = await OptionsAsync(folder, CutPolicy, limit);
-        List<string> items =
-        [
-            $"a start with a policy that is cut off {await TryAsync(async () => await WetwareNode.StartAsync(cut, cancellationToken: limit))}",
-        ];
-        await using var node = await WetwareNode.StartAsync(await OptionsAsync(folder, Policy, limit), cancellationToken: limit);
+        List<string> items = [];
+        await using var node = await WetwareNode.StartAsync(await OptionsAsync(folder, limit), cancellationToken: limit);
         await node.WhenReadyAsync(limit);
         items.AddRange(
             (await node.Session.Members.ListAsync(limit))
@@ -116,10 +111,10 @@ internal static class AccessItems
         }
     }
 
-    private static async Task<WetwareOptions> OptionsAsync(string folder, string policy, CancellationToken limit)
+    private static async Task<WetwareOptions> OptionsAsync(string folder, CancellationToken limit)
     {
         var file = Path.Combine(folder, "policy.toml");
-        await File.WriteAllTextAsync(file, policy, limit);
+        await File.WriteAllTextAsync(file, Policy, limit);
         return new()
         {
             DataFolder = Path.Combine(folder, "data"),

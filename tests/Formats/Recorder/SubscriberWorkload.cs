@@ -10,7 +10,7 @@ internal static class SubscriberWorkload
 {
     public static async Task WriteAsync(WetwareNode node, string identityFile, string prefix, CancellationToken limit)
     {
-        await node.Session.Members.SetPolicyAsync("[anyone]\nqueues = true\n", limit);
+        await node.Session.Members.Forced.SetPolicyAsync("[anyone]\nqueues = true\n", limit);
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(new());
         builder.Configuration["Wetware:Join:0"] = $"{node.Addresses[0]}";
         builder

@@ -23,6 +23,7 @@ public sealed class AdmissionTests : IAsyncDisposable
     /// <summary>The first case proves that the stranger knows the protocol: an open cluster gives it everything.</summary>
     [Theory]
     [InlineData("open")]
+    [InlineData("secret")]
     [InlineData("allowed")]
     [InlineData("policy")]
     public async Task A_stranger_can_neither_read_nor_send_gossip(string how)
@@ -204,7 +205,13 @@ public sealed class AdmissionTests : IAsyncDisposable
         using var next = PeerKey.Create();
         var (peer, end) = (_cluster.Identity("peer").Peer, DateTimeOffset.UtcNow.AddDays(1));
         var options = WetwareOptions.Default with { Authority = _cluster.Authority.Peer.ToString() };
-        var admission = new Access.ClusterAdmission(PeerId.None, options, TimeProvider.System);
+        var admission = new Access.ClusterAdmission(
+            PeerId.None,
+            options,
+            new(options),
+            new("ww", _cluster.Authority.Peer),
+            TimeProvider.System
+        );
         foreach (var issuer in new[] { _cluster.Authority, next })
         {
             Assert.Null(admission.Refuse(peer, MembershipCertificate.Issue(issuer, "ww", peer, end, ["node"]), asNode: true));
@@ -232,8 +239,9 @@ public sealed class AdmissionTests : IAsyncDisposable
         return how switch
         {
             "allowed" => options with { Allow = [_cluster.Authority.Peer.ToString()] },
-            "policy" => options with { SessionPolicy = SessionPolicies.Deny },
-            _ => options,
+            "policy" => options with { SessionPolicy = SessionPolicies.Deny, Open = true },
+            "secret" => options,
+            _ => options with { Open = true },
         };
     }
 

@@ -67,7 +67,15 @@ public sealed class DetourTests : IAsyncDisposable
     {
         using var stranger = PeerKey.Create();
         var folder = Path.GetDirectoryName(_cluster.Identity("false", KeyKind.Ecdsa, stranger, MembershipCertificate.NodeRole).File)!;
-        await using var node = await WetwareNode.StartAsync(WetwareOptions.Default with { DataFolder = folder }, cancellationToken: Limit);
+        await using var node = await WetwareNode.StartAsync(
+            WetwareOptions.Default with
+            {
+                DataFolder = folder,
+                IsIsolated = true,
+                Open = true,
+            },
+            cancellationToken: Limit
+        );
         var refused = await Assert.ThrowsAnyAsync<WetwareException>(() => ConnectAsync(node, "shop"));
         Assert.Contains("not a node of this client's cluster", refused.Message, StringComparison.Ordinal);
     }

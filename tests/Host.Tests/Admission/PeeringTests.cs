@@ -25,7 +25,14 @@ public sealed class PeeringTests : IDisposable
     [Fact]
     public async Task A_node_speaks_only_for_itself()
     {
-        await using var node = await WetwareNode.StartAsync(WetwareOptions.Default with { DataFolder = _folder }, cancellationToken: Limit);
+        await using var node = await WetwareNode.StartAsync(
+            WetwareOptions.Default with
+            {
+                DataFolder = _folder,
+                Open = true,
+            },
+            cancellationToken: Limit
+        );
         using var security = Dialer.NewSecurity(_key, "ww", isInsecure: false);
         var dialer = new Dialer(_key, "ww", security, TimeSpan.FromSeconds(30)) { IsPeer = true };
         await using var other = await dialer.DialAsync(node.Addresses[0], PeerId.None, Limit);
@@ -56,7 +63,14 @@ public sealed class PeeringTests : IDisposable
     [Fact]
     public async Task A_failed_message_of_Raft_or_gossip_stops_no_later_call()
     {
-        await using var node = await WetwareNode.StartAsync(WetwareOptions.Default with { DataFolder = _folder }, cancellationToken: Limit);
+        await using var node = await WetwareNode.StartAsync(
+            WetwareOptions.Default with
+            {
+                DataFolder = _folder,
+                Open = true,
+            },
+            cancellationToken: Limit
+        );
         using var security = Dialer.NewSecurity(_key, "ww", isInsecure: false);
         var dialer = new Dialer(_key, "ww", security, TimeSpan.FromSeconds(30)) { IsPeer = true };
         await using var other = await dialer.DialAsync(node.Addresses[0], PeerId.None, Limit);

@@ -32,7 +32,7 @@ public sealed class PolicyOpeningTests : IAsyncDisposable
     [InlineData("[anyone]\nall = true", "[anyone]\nall = true\n[role.shop]", null)]
     public void A_change_opens_the_cluster_if_every_client_gains_all_data(string? before, string? after, string? effect)
     {
-        var opening = PolicyOpening.Find(Read(before), Read(after), []);
+        var opening = PolicyOpening.Find(Read(before), Read(after));
         Assert.Equal(effect is null, opening is null);
         Assert.Contains(effect ?? "", opening ?? "", StringComparison.Ordinal);
     }
@@ -62,43 +62,19 @@ public sealed class PolicyOpeningTests : IAsyncDisposable
             ClusterPolicy? cut = null;
             var failure = Record.Exception(() => cut = Read(length == 0 ? null : text[..length]));
             Assert.True(failure is null or WetwareOptionsException, $"{failure}");
-            if (failure is null && PolicyOpening.Find(whole, cut, [listed.Peer]) is null)
-            {
-                accepted++;
-                Assert.True(cut!.Names(listed.Peer));
-            }
-
+            accepted += failure is null ? 1 : 0;
             Assert.Subset(granted, cut?.Decide(listed.Peer, ["shop"]).Describe(ServiceNames.All).ToHashSet() ?? []);
         }
 
-        // Only two truncations are accepted: just before and just after the line break that follows the last header.
-        Assert.Equal(2, accepted);
+        Assert.InRange(accepted, 1, text.Length - 1);
     }
 
     [Fact]
     [Simulated]
-    public async Task A_removal_or_a_grant_states_its_intent_and_a_missing_section_does_not()
-    {
-        var peer = _cluster.Identity("client").Peer;
-        var options = await ListingAsync("one", "", peer);
-        await using var node = await WetwareNode.StartAsync(options with { PolicyFile = null }, cancellationToken: Limit);
-        await node.WhenReadyAsync(Limit);
-        var members = node.Session.Members;
-        await members.SetPolicyAsync($"[anyone]\nall = true\n[peer.{peer}]", Limit);
-        await PolicyTests.UntilPolicyAsync(node);
-        var refusal = await Assert.ThrowsAnyAsync<WetwareException>(() => members.SetPolicyAsync("[anyone]", Limit));
-        Assert.Equal(FailureReason.Conflict, refusal.Reason);
-
-        await members.SetPolicyAsync("", Limit);
-        await Eventually.TrueAsync(async () => (await members.GetPolicyAsync(Limit)).Source.Length == 0);
-    }
-
-    [Fact]
-    [Simulated]
-    public async Task A_strict_node_removes_the_policy_only_when_that_is_confirmed()
+    public async Task A_node_opens_its_policy_only_when_that_is_confirmed()
     {
         var options = await ListingAsync("one", "", _cluster.Identity("client").Peer);
-        await using var node = await WetwareNode.StartAsync(options with { PolicyFile = null, Strict = true }, cancellationToken: Limit);
+        await using var node = await WetwareNode.StartAsync(options with { PolicyFile = null }, cancellationToken: Limit);
         await node.WhenReadyAsync(Limit);
         var members = node.Session.Members;
         await members.SetPolicyAsync("", Limit);
@@ -106,6 +82,8 @@ public sealed class PolicyOpeningTests : IAsyncDisposable
 
         // The node has not applied the policy yet.
         var refusal = await Assert.ThrowsAnyAsync<WetwareException>(() => members.SetPolicyAsync("", Limit));
+        Assert.Equal(FailureReason.Conflict, refusal.Reason);
+        refusal = await Assert.ThrowsAnyAsync<WetwareException>(() => members.SetPolicyAsync("[anyone]\nall = true", Limit));
         Assert.Equal(FailureReason.Conflict, refusal.Reason);
         refusal = await Assert.ThrowsAnyAsync<WetwareException>(() => members.Forced.SetPolicyAsync(" \n", Limit));
         Assert.Equal(FailureReason.Invalid, refusal.Reason);
@@ -121,82 +99,45 @@ public sealed class PolicyOpeningTests : IAsyncDisposable
         await Eventually.TrueAsync(async () => (await members.GetPolicyAsync(Limit)).Source.Length == 0);
     }
 
-    [Fact]
-    [Simulated]
-    public async Task A_listed_peer_does_not_get_all_rights_from_an_empty_or_cut_off_file()
-    {
-        var peer = _cluster.Identity("client").Peer;
-        var (file, text) = (Path.Combine(_cluster.Folder, "policy.toml"), $"[anyone]\nview = true\n[peer.{peer}]\n");
-        var options = WetwareOptions.Default with
-        {
-            Allow = [$"{peer}"],
-            DataFolder = Path.Combine(_cluster.Folder, "one"),
-            PolicyFile = file,
-        };
-        await File.WriteAllTextAsync(file, "", Limit);
-        var refusal = await Assert.ThrowsAsync<WetwareOptionsException>(() => WetwareNode.StartAsync(options, cancellationToken: Limit));
-        Assert.Contains("policy.toml is empty", refusal.Message, StringComparison.Ordinal);
-
-        await File.WriteAllTextAsync(file, text, Limit);
-        var log = new Warnings();
-        var node = await WetwareNode.StartAsync(options, log, Limit);
-        await File.WriteAllTextAsync(file, "[anyone]\nview = true\n", Limit);
-        await Eventually.TrueAsync(() => log.Lines.Any(line => line.Contains($"it lacks [peer.{peer}]", StringComparison.Ordinal)));
-        Assert.Equal(text, (await node.Session.Members.GetPolicyAsync(Limit)).Text);
-
-        // The file is still cut off at the next start.
-        await Eventually.TrueAsync(() => File.Exists(Path.Combine(options.DataFolder, "restricted")));
-        await node.DisposeAsync();
-        refusal = await Assert.ThrowsAsync<WetwareOptionsException>(() => WetwareNode.StartAsync(options, cancellationToken: Limit));
-        Assert.Contains($"may be cut off, and would open the cluster: it lacks [peer.{peer}]", refusal.Message, StringComparison.Ordinal);
-        await using var confirmed = await WetwareNode.StartAsync(options with { DropSecurity = ["policy"] }, cancellationToken: Limit);
-    }
-
     [Theory]
-    [InlineData("[anyone]")]
-    [InlineData("[anyone]\nview = true\n")]
+    [InlineData("", null)]
+    [InlineData("[anyone]", null)]
+    [InlineData("[anyone]\nview = true\n", "view")]
+    [InlineData("[role.shop]\nall = true\n", null)]
     [Simulated]
-    public async Task Only_a_strict_first_start_refuses_a_file_that_ends_before_its_first_peer(string text)
+    public async Task A_listed_peer_without_a_section_gets_only_what_anyone_gets(string text, string? grant)
     {
-        var options = await ListingAsync("one", text, _cluster.Identity("client").Peer);
-        for (var start = 0; start < 2; start++)
+        var (file, peer) = _cluster.Identity("client");
+        File.Delete(Path.ChangeExtension(file, ".cert"));
+        await using var node = await WetwareNode.StartAsync(await ListingAsync("one", text, peer), cancellationToken: Limit);
+        if (grant is null)
         {
-            var refusal = await Assert.ThrowsAsync<WetwareOptionsException>(() =>
-                WetwareNode.StartAsync(options with { Strict = true }, cancellationToken: Limit)
-            );
-            Assert.Contains("may be cut off, and would open the cluster: it has no section", refusal.Message, StringComparison.Ordinal);
+            var refusal = await Assert.ThrowsAnyAsync<WetwareException>(() => ClosedNodes.ConnectAsync(node, file));
+            Assert.Contains("grants it nothing", refusal.Message, StringComparison.Ordinal);
+            return;
         }
 
-        var log = new Warnings();
-        await (await WetwareNode.StartAsync(options, log, Limit)).DisposeAsync();
-        Assert.Contains(log.Lines, line => line.Contains($"they have all rights: {options.Allow[0]}", StringComparison.Ordinal));
-        await using var again = await WetwareNode.StartAsync(options, cancellationToken: Limit);
+        await using var client = await ClosedNodes.ConnectAsync(node, file);
+        Assert.Equal([grant], client.Session.Account.Grants);
     }
 
     [Fact]
     [Simulated]
-    public async Task A_new_node_does_not_join_with_a_file_that_lacks_a_section_of_the_member()
+    public async Task A_listed_node_joins_only_with_the_section_that_its_refusal_names()
     {
-        PeerId[] peers = [.. ((string[])["shop", "clerk", "one", "two"]).Select(name => _cluster.Identity(name).Peer)];
-        var cut = $"[peer.{peers[0]}]\nview = true\n";
-        var whole = cut + $"[peer.{peers[1]}]\nview = true\n";
-        await using var one = await WetwareNode.StartAsync(await ListingAsync("one", whole, peers), cancellationToken: Limit);
-        for (var start = 0; start < 2; start++)
-        {
-            var refusal = await Assert.ThrowsAsync<WetwareOptionsException>(() => JoinAsync(cut));
-            Assert.Contains($"it lacks [peer.{peers[1]}]", refusal.Message, StringComparison.Ordinal);
-        }
+        PeerId[] peers = [_cluster.Identity("one").Peer, _cluster.Identity("two").Peer];
+        var text = $"[anyone]\nview = true\n[peer.{peers[0]}]\nall = true\n";
+        await using var one = await WetwareNode.StartAsync(await ListingAsync("one", text, peers), cancellationToken: Limit);
+        var second = await ListingAsync("two", text, peers) with { Join = [$"{one.Addresses[0]}"], JoinTimeout = TimeSpan.FromSeconds(5) };
+        var refusal = await Assert.ThrowsAnyAsync<WetwareException>(() => WetwareNode.StartAsync(second, cancellationToken: Limit));
+        Assert.Contains($"a section [peer.{peers[1]}] with 'all = true'", refusal.Message, StringComparison.Ordinal);
 
-        await using var two = await JoinAsync(whole);
-
-        async Task<WetwareNode> JoinAsync(string text) =>
-            await WetwareNode.StartAsync(
-                await ListingAsync("two", text, peers) with
-                {
-                    Join = [$"{one.Addresses[0]}"],
-                },
-                cancellationToken: Limit
-            );
+        text += $"[peer.{peers[1]}]\nall = true\n";
+        await ListingAsync("one", text, peers);
+        await ListingAsync("two", text, peers);
+        await Eventually.TrueAsync(async () => (await one.Session.Members.GetPolicyAsync(Limit)).Text == text);
+        await using var two = await WetwareNode.StartAsync(second, cancellationToken: Limit);
+        await two.WhenReadyAsync(Limit);
     }
 
     private async Task<WetwareOptions> ListingAsync(string name, string policy, params PeerId[] listed)

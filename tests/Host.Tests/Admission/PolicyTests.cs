@@ -352,7 +352,9 @@ public sealed class PolicyTests : IAsyncDisposable
 
         await using var client = await ClosedNodes.ConnectAsync(two, file);
         var closed = client.Closed;
-        await one.Session.Members.SetPolicyAsync($"[peer.{peer}]\n", Limit);
+        var refusal = await Assert.ThrowsAnyAsync<WetwareException>(() => one.Session.Members.Forced.SetPolicyAsync("[anyone]", Limit));
+        Assert.Contains("would shut out member", refusal.Message, StringComparison.Ordinal);
+        await one.Session.Members.SetPolicyAsync($"[peer.{one.Peer}]\nall = true\n[peer.{two.Peer}]\nall = true\n", Limit);
         await closed.WaitAsync(TimeSpan.FromSeconds(60), Limit);
         await Assert.ThrowsAnyAsync<WetwareException>(() => ClosedNodes.ConnectAsync(two, file));
     }

@@ -71,7 +71,6 @@ public sealed class PolicyTruncationTests : IAsyncDisposable
     /// In each of these policies, a truncation grants more rights. This also shows that the property test above can fail.
     /// </summary>
     [Theory]
-    [InlineData("[peer.ONE]\nview = true\n[peer.TWO]\n")]
     [InlineData("[peer.ONE]\n[peer.TWO]\n[role.shop]\nqueues.publish = 'a/*'\nqueues.bytes-max = 100\n")]
     [InlineData("[peer.ONE]\n[peer.TWO]\nprocesses.count-max = 4\nprocesses.memory-bytes-max = '64MiB'\n")]
     [InlineData("[peer.ONE]\n[peer.TWO]\npubsub.subscribe = 2024\n")]
@@ -122,11 +121,6 @@ public sealed class PolicyTruncationTests : IAsyncDisposable
             Assert.Contains((await node.Session.DryRun.SetPolicyAsync(cut[Begin.Length..], Limit)).Effects, IsUnmarked);
         }
 
-        var log = new Warnings();
-        await File.WriteAllTextAsync(options.PolicyFile!, cut[Begin.Length..], Limit);
-        await using var unmarked = await WetwareNode.StartAsync(options, log, Limit);
-        Assert.Contains(log.Lines, static line => line.Contains("cannot be checked for truncation", StringComparison.Ordinal));
-
         static bool IsUnmarked(Effect effect) => effect.Remedy.Contains("wetware-begin", StringComparison.Ordinal);
 
         static async Task IsCutOffAsync(Task use) =>
@@ -149,7 +143,7 @@ public sealed class PolicyTruncationTests : IAsyncDisposable
     private List<int> FindWideningCuts(string text, Encoding encoding, PeerId[] peers, bool hasAuthority)
     {
         var options = Listing(peers, hasAuthority);
-        var rules = new GrantRules(options, peers.ToHashSet());
+        var rules = new GrantRules(options, new(options), peers.ToHashSet());
         var client = _cluster.Authority.Peer;
         var shop = MembershipCertificate.Issue(_cluster.Authority, "ww", client, DateTimeOffset.UtcNow.AddDays(1), ["shop"]);
         Assert.True(MembershipCertificate.TryRead(shop, "ww", out var certificate));

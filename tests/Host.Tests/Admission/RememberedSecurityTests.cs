@@ -148,24 +148,21 @@ public sealed class RememberedSecurityTests : IAsyncDisposable
     public void A_restore_warns_if_nothing_closes_or_opens_the_cluster()
     {
         var report = new RestoreReport(1, 0, [], new(), Open("one"));
-        Assert.Contains("will be open", Assert.Single(report.Warnings), StringComparison.Ordinal);
-        Assert.Empty((report with { Options = Open("one") with { Open = true } }).Warnings);
-        var closed = report with { Options = Open("one") with { Allow = [Authority] } };
+        Assert.Contains("records no secret", Assert.Single(report.Warnings), StringComparison.Ordinal);
+        Assert.Empty(new RestoreReport(1, 0, [], new(), Open("one") with { Open = true }).Warnings);
+        var closed = new RestoreReport(1, 0, [], new(), Open("one") with { Allow = [Authority] });
         Assert.Contains("revocations", Assert.Single(closed.Warnings), StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_policy_file_and_the_http_login_are_remembered()
+    public async Task A_policy_file_is_remembered()
     {
         var policy = Path.Combine(_cluster.Folder, "policy.toml");
         await File.WriteAllTextAsync(policy, "[role.shop]\nview = true\n", Limit);
-        var all = Open("one") with { Authority = Authority, PolicyFile = policy, HasHttpLogin = true };
-        await RunAsync(all);
-        await RefusedAsync(all with { PolicyFile = null, DropSecurity = ["http-login"] }, "--drop-security policy");
-        await RunAsync(all with { HasHttpLogin = null });
-        await RefusedAsync(all with { HasHttpLogin = false }, "--drop-security http-login");
-        var none = all with { PolicyFile = null, HasHttpLogin = false };
-        await RunAsync(none with { DropSecurity = ["policy", "http-login"] });
+        var none = Open("one") with { Authority = Authority };
+        await RunAsync(none with { PolicyFile = policy });
+        await RefusedAsync(none with { DropSecurity = ["authority"] }, "--drop-security policy");
+        await RunAsync(none with { DropSecurity = ["policy"] });
         await RunAsync(none);
     }
 
@@ -235,6 +232,7 @@ public sealed class RememberedSecurityTests : IAsyncDisposable
         WetwareOptions.Default with
         {
             DataFolder = Path.Combine(_cluster.Folder, name),
+            IsIsolated = true,
             RaftTick = TimeSpan.FromMilliseconds(10),
         };
 }

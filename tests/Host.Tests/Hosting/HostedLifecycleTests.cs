@@ -252,13 +252,13 @@ public sealed class HostedLifecycleTests : IDisposable
     {
         // The node advertises a relay with a DNS name, so it counts as reachable by others, although it listens on loopback.
         using var relay = Core.Identity.PeerKey.Create();
-        var options = Options("a") with { Advertise = [$"/dns4/localhost/tcp/{Ports.Take()}/p2p/{relay.Peer}/p2p-circuit"] };
+        var options = Options("a") with { Advertise = [$"/dns4/localhost/tcp/{Ports.Take()}/p2p/{relay.Peer}/p2p-circuit"], Open = true };
         using var host = Build(services => services.AddWetware(_ => options));
         await host.StartAsync(Limit);
         await host.Services.GetRequiredService<WetwareNode>().WhenReadyAsync(Limit);
         var check = (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(Limit)).Entries["wetware"];
         Assert.Equal((HealthStatus.Healthy, options.Advertise[0]), (check.Status, check.Data["open"]));
-        Assert.Equal(Exposure.Describe(options.Advertise[0]), check.Description);
+        Assert.Equal(AccessMode.Describe(options.Advertise[0]), check.Description);
         await host.StopAsync(Limit);
     }
 

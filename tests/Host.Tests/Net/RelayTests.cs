@@ -63,6 +63,7 @@ public sealed class RelayTests
         var options = WetwareOptions.Default with
         {
             Votes = false,
+            Open = true,
             DataFolder = Path.Combine(cluster.Folder, "behind"),
             Join = [relay.Addresses[0].ToString()],
             Advertise = [$"{relay.Addresses[0]}/p2p-circuit"],

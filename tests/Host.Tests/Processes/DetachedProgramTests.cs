@@ -53,6 +53,25 @@ public sealed class DetachedProgramTests
         await SaysAsync(programs, "a", "run 1");
     }
 
+    /// <summary>The client that has started it had a key for one run, and no certificate or that of the earlier secret.</summary>
+    [Theory]
+    [InlineData(null)]
+    [InlineData("0123456789abcdefghijklmnopqrstuv")]
+    public async Task A_program_goes_on_when_its_cluster_gets_a_new_secret(string? before)
+    {
+        await using var cluster = new TestCluster();
+        cluster[0] = await WetwareNode.StartAsync(cluster.Options(0) with { Secret = before });
+        await using (var client = await WetwareClient.ConnectAsync(cluster.Addresses, new() { Secret = before, IsIsolated = true }))
+        {
+            await client.Session.Programs.StartAsync(new("a") { Arguments = ["count"], FolderBytes = 1 << 20 }, s_service);
+            await SaysAsync(client.Session.Programs, "a", "run 1");
+        }
+
+        await cluster[0].DisposeAsync();
+        cluster[0] = await WetwareNode.StartAsync(cluster.Options(0) with { Secret = ClusterSecret.Generate() });
+        await SaysAsync(cluster[0].Session.Programs, "a", "run 2");
+    }
+
     [Fact]
     public async Task The_restart_policy_decides_and_a_crash_loop_is_a_condition()
     {

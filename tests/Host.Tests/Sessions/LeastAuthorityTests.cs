@@ -24,7 +24,14 @@ public sealed class LeastAuthorityTests : IDisposable
     [Fact]
     public async Task A_client_has_no_access_to_the_services_between_nodes()
     {
-        await using var node = await WetwareNode.StartAsync(WetwareOptions.Default with { DataFolder = _folder }, cancellationToken: Limit);
+        await using var node = await WetwareNode.StartAsync(
+            WetwareOptions.Default with
+            {
+                DataFolder = _folder,
+                Open = true,
+            },
+            cancellationToken: Limit
+        );
         using var security = Dialer.NewSecurity(_key, "ww", isInsecure: false);
         await using var client = await new Dialer(_key, "ww", security, s_timeout).DialAsync(node.Addresses[0], PeerId.None, Limit);
         Assert.True(client.Consensus.Capability.IsNull);

@@ -170,6 +170,7 @@ public sealed class LoginTests : IDisposable
             WetwareOptions.Default with
             {
                 DataFolder = Path.Combine(_folder, isInsecure ? "plain" : "tls"),
+                Open = true,
                 Insecure = isInsecure,
                 SessionPolicy = SessionPolicies.AllowOnly(_alice.Peer),
             },

@@ -68,6 +68,7 @@ public class SettingTests
             options with
             {
                 PolicyFile = "policy",
+                Open = true,
             },
             options with
             {

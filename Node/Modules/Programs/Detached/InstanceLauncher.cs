@@ -40,7 +40,7 @@ internal sealed class InstanceLauncher(
     {
         var (program, spec) = (slot.Program, slot.Program.Spec);
         var module = await LoadAsync(program, stop).ConfigureAwait(false);
-        var owner = await node.Accounts.AdmitAsync(program.Owner, program.Certificate).WaitAsync(stop).ConfigureAwait(false);
+        var owner = await node.Accounts.AdmitOwnerAsync(program.Owner, program.Certificate).WaitAsync(stop).ConfigureAwait(false);
         new Delegator(owner).RequireStart(slot);
         using var anchors = slot.Anchor is null ? null : node.Accounts.OpenSession(owner.Restrict([ServiceNames.Anchors]));
         var path = $"/{node.Peer}/{slot.Anchor}";

@@ -104,7 +104,7 @@ internal sealed class ApiServer(HttpGate gate)
         }
 
         var rights = await HttpGate.LogInAsync(
-            run.Services.AdmitAsync(token?.Account ?? IdempotencyKeys.Anonymous, token?.Certificate ?? default)
+            token is null ? run.Services.AdmitAnonymousAsync() : run.Services.AdmitAsync(token.Account, token.Certificate)
         );
         return _accounts.GetValue(token is null ? run : rights.Life, _ => new(() => new ApiAccount(run, rights))).Value;
     }

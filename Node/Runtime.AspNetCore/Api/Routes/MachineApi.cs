@@ -56,7 +56,7 @@ internal static class MachineApi
 
         // A state machine has one set of idempotency keys for all callers. So the key is hashed with the account, which keeps the keys of
         // different accounts apart.
-        var account = call.Account.Rights.Account;
+        var account = IdempotencyKeys.OwnerOf(call.Account.Rights);
         var hash = IdempotencyRules.HashOf(key);
         hash = account == IdempotencyKeys.Anonymous ? hash : IdempotencyRules.OfAccount(account, hash);
         var (status, bytes, isReplayed) = await handle.Machine.ExecuteOnceAsync(call.Body, hash, version, call.Stop);

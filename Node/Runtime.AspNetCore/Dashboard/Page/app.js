@@ -108,6 +108,12 @@ function askForLogin() {
 }
 
 function navigate() {
+  // A link can log in. Its token must not stay in the address bar or the history.
+  const [, token] = location.hash.match(/^#token=([\w-]+)$/) ?? [];
+  if (token) {
+    sessionStorage.token = token;
+    history.replaceState(null, "", location.pathname + location.search);
+  }
   const [wanted, query] = location.hash.slice(1).split("?");
   const name = wanted in views ? wanted : "cluster";
   const [view, before, subject] = [views[name], page?.view, page?.parameters.name];

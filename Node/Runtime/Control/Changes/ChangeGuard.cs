@@ -43,7 +43,7 @@ internal sealed class ChangeGuard(
         {
             var change = await policies.CompareAsync(text, stop).ConfigureAwait(false);
             RequireHarmless(new(change.Effects), "--open");
-            if (isStrict && change.After is null)
+            if (change.After is null)
             {
                 // Removing an existing policy was refused above, so there is none to remove. Storing the removal could remove one that
                 // another operator sets at this moment.

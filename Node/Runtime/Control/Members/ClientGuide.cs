@@ -19,12 +19,14 @@ namespace Wetware.Host.Control.Members;
 /// <param name="loop">All groups of this node.</param>
 /// <param name="table">The known nodes.</param>
 /// <param name="certificate">Returns the membership certificate of this node.</param>
+/// <param name="further">The certificates of the further entries of its secret.</param>
 /// <param name="authorities">The keys that have signed certificates.</param>
 internal sealed class ClientGuide(
     RaftGroup group,
     RaftLoop loop,
     TableView table,
     Func<ReadOnlyMemory<byte>> certificate,
+    IReadOnlyList<ReadOnlyMemory<byte>> further,
     Authorities authorities
 ) : Guide.IServer
 {
@@ -39,7 +41,12 @@ internal sealed class ClientGuide(
         using var guide = Guide.Client.Serve(this);
         login.SetGuide(guide);
         Look().Write(login.InitDirections());
-        ReadOnlyMemory<byte>[] credentials = [certificate(), .. authorities.Successions.TakeLast(NodeCredentials.SuccessionsMax)];
+        ReadOnlyMemory<byte>[] credentials =
+        [
+            certificate(),
+            .. further,
+            .. authorities.Successions.TakeLast(NodeCredentials.SuccessionsMax),
+        ];
         var wire = login.InitCredentials(credentials.Length);
         for (var i = 0; i < credentials.Length; i++)
         {

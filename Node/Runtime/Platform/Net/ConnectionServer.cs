@@ -49,6 +49,12 @@ internal sealed class ConnectionServer(
     /// <summary>Returns whether a peer is a member of the consensus.</summary>
     public required Func<PeerId, bool> IsMember { get; init; }
 
+    /// <summary>Is told the peer and the remote address of each new connection.</summary>
+    public Action<PeerId, string>? Accepted { get; init; }
+
+    /// <summary>The peer and the remote address of each connection.</summary>
+    public IEnumerable<(PeerId Peer, string Remote)> Peers => _connections.Select(static one => (one.Value.Peer, one.Value.Remote));
+
     /// <summary>Runs until it is cancelled, and then closes all connections.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
@@ -188,6 +194,7 @@ internal sealed class ConnectionServer(
 
         Invariant.Check(_connections.TryAdd(connection, (secured.Peer, remote, pace)));
         Metrics.ConnectionsAccepted.Add(1);
+        Accepted?.Invoke(secured.Peer, remote);
         CloseIfUnwanted(connection, secured.Peer, remote, stop);
         pending.Expect(Limits.LoginSecondsMax);
         Task first = Task.WhenAny(login.Task, connection.Closed);

@@ -41,6 +41,9 @@ internal sealed class Setting
 
     public string Help => _attribute.Help;
 
+    /// <inheritdoc cref="SettingAttribute.IsSecret"/>
+    public bool IsSecret => _attribute.IsSecret;
+
     /// <summary>Short aliases of the command-line flag.</summary>
     public IReadOnlyList<string> Aliases => _attribute.Aliases;
 
@@ -101,6 +104,12 @@ internal sealed class Setting
         if (Kind == SettingKind.Map)
         {
             return ReadMap(texts, out value);
+        }
+
+        if (IsSecret)
+        {
+            value = string.Join(',', texts);
+            return null;
         }
 
         if (texts.Count != 1)

@@ -16,6 +16,9 @@ internal sealed class SettingAttribute(string help, params string[] aliases) : A
     /// <summary>The placeholder for the value in help texts; derived from the type if null.</summary>
     public string? Value { get; init; }
 
+    /// <summary>Whether the value must never be shown. The entries of an array become one list with commas.</summary>
+    public bool IsSecret { get; init; }
+
     /// <summary>The smallest value as text; null for no limit.</summary>
     public string? Min { get; init; }
 

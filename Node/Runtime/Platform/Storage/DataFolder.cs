@@ -11,13 +11,15 @@ namespace Wetware.Host.Platform.Storage;
 /// Layout: <c>identity.pem</c> (PKCS #8), <c>peers</c> (a sample of the cluster, see pex.capnp), <c>revocations</c> (lines of
 /// base64), <c>policy</c> (of the cluster), <c>alone</c> (when this node was last the only voter),
 /// <c>security</c> (the security options, which a later start must not omit), <c>new</c> (see <see cref="FolderHistory"/>),
-/// <c>restricted</c> (the allowed peers with a section in the policy file), <c>sequence</c> (the first gossip sequence number of the last
+/// <c>restricted</c> (of earlier versions), <c>sequence</c> (the first gossip sequence number of the last
 /// run), <c>superseded</c> (present once a recovery has replaced the cluster), <c>log/</c>, <c>blobs/</c>, <c>payloads/</c> (scratch files
-/// of earlier versions, which a start deletes), <c>lock</c>.
+/// of earlier versions, which a start deletes), <c>secret</c> (the automatic one, if the user has no writable home),
+/// <c>.gitignore</c>, <c>lock</c>.
 /// </summary>
 internal sealed class DataFolder : IDisposable
 {
     private const string LockName = "lock";
+    private const string IgnoreName = ".gitignore";
 
     /// <summary>
     /// If the clock was set back, this run's gossip sequence numbers start this far after the start of the last run's. That is more than
@@ -141,8 +143,9 @@ internal sealed class DataFolder : IDisposable
     }
 
     /// <summary>
-    /// Removes the permissions of other users. The folder itself keeps its permissions if it contains files that are not the node's, or is
-    /// public like /tmp. The key file, which can be elsewhere, is left to the code that loads it.
+    /// Removes the permissions of other users, and hides the folder from git. The folder itself stays as it is if it contains files that
+    /// are not the node's, or is public like /tmp.
+    /// The key file, which can be elsewhere, is left to the code that loads it.
     /// </summary>
     /// <returns>
     /// The number of files and folders that others could use, and why their permissions could not be changed, if that failed.
@@ -152,6 +155,8 @@ internal sealed class DataFolder : IDisposable
         string[] own =
         [
             LockName,
+            IgnoreName,
+            SecretFiles.Name,
             "peers",
             "sequence",
             "revocations",
@@ -165,14 +170,38 @@ internal sealed class DataFolder : IDisposable
             "payloads",
             "blobs",
         ];
-        var entries = own.Select(name => Path.Combine(FullPath, name)).Where(Path.Exists).ToList();
-        entries.AddRange(entries.ToArray().SelectMany(FolderModes.Within));
         var isShared =
             FolderModes.IsPublic(FullPath)
             || _before.Any(entry =>
                 Path.ChangeExtension(entry, ".pem") != IdentityFile && !own.Append("programs").Contains(Path.GetFileName(entry))
             );
+        if (!isShared)
+        {
+            HideFromGit();
+        }
+
+        // The .gitignore of a shared folder is the user's.
+        var names = isShared ? own.Except([IgnoreName]) : own;
+        var entries = names.Select(name => Path.Combine(FullPath, name)).Where(Path.Exists).ToList();
+        entries.AddRange(entries.ToArray().SelectMany(FolderModes.Within));
         return FolderModes.Close(isShared ? entries : entries.Prepend(FullPath));
+    }
+
+    /// <summary>Keeps the node's key and data out of a repository around the folder, where the default data folder often is.</summary>
+    private void HideFromGit()
+    {
+        var file = Path.Combine(FullPath, IgnoreName);
+        try
+        {
+            if (!File.Exists(file))
+            {
+                PrivateFile.Write(file, "*\n");
+            }
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // A node must start on a full disk. The next start tries again.
+        }
     }
 
     /// <summary>Loads the remembered peers of the last run; null if there are none, or if the file is too large.</summary>

@@ -38,7 +38,7 @@ internal sealed class MachineServer(
     private string _lastName = "";
 
     /// <summary>Returns whether an account shares the key namespace <see cref="IdempotencyKeys.Anonymous"/> with other accounts.</summary>
-    public required Func<PeerId, bool> SharesIdempotencyKeys { get; init; }
+    public required Func<SessionRights, bool> SharesIdempotencyKeys { get; init; }
 
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
     public async ValueTask CallAsync(CallContext<MachineService.CallParams.Reader, MachineService.CallResults.Builder> call)
@@ -163,7 +163,7 @@ internal sealed class MachineServer(
                 await locator
                     .RequireLevelAsync(FeatureLevel.MachineChecksums, "a command with a version or an idempotency key")
                     .ConfigureAwait(false);
-                if (!SharesIdempotencyKeys(rights.Account) && locator.HasLevel(FeatureLevel.IdempotencyAliases))
+                if (!SharesIdempotencyKeys(rights) && locator.HasLevel(FeatureLevel.IdempotencyAliases))
                 {
                     request = request with { Bytes = AddAliases(bytes) };
                 }

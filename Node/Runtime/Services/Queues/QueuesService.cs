@@ -36,7 +36,7 @@ internal sealed class QueuesService(
     /// <summary>
     /// Returns whether an account shares its idempotency keys with other accounts, under <see cref="IdempotencyKeys.Anonymous"/>.
     /// </summary>
-    public required Func<PeerId, bool> SharesIdempotencyKeys { get; init; }
+    public required Func<SessionRights, bool> SharesIdempotencyKeys { get; init; }
 
     public required RecentConsumers Consumers { get; init; }
 
@@ -53,8 +53,8 @@ internal sealed class QueuesService(
                 quota
             )
             : queues;
-        var isShared = session.ReservedKeys is null && SharesIdempotencyKeys(session.Rights.Account);
-        var recordOwner = SessionRights.NumberOf(isShared ? IdempotencyKeys.Anonymous : session.Rights.Account);
+        var isShared = session.ReservedKeys is null && SharesIdempotencyKeys(session.Rights);
+        var recordOwner = SessionRights.NumberOf(isShared ? IdempotencyKeys.Anonymous : IdempotencyKeys.OwnerOf(session.Rights));
         var gate = new QueueGate(_names, _placed, session.Rights, commandBudget)
         {
             ReservedKeys = session.ReservedKeys,

@@ -21,10 +21,15 @@ internal sealed class AccessLayer
         Key = env.Own(IdentityFile.LoadOrCreate(identity, options.KeyType, options.Crypto, isOfNode: true));
         Report(env, identity, FolderModes.Close([identity]));
         History = FolderHistory.Open(env.Folder);
-        Guard = new(options, env.Folder, History, Key, env.Logger);
+        Mode = new(options);
+        Guard = new(options, Mode, env.Folder, History, Key, env.Logger);
+        var authorities = Mode.LoadSecret(env.Folder.FullPath) is { } secret
+            ? Certify(env, secret)
+            : new Authorities(options.Namespace, options.Authority is { } first ? PeerId.Parse(first) : PeerId.None);
         Certificate = new(identity, Key, options.Namespace, env.Time, env.Logger);
-        Admission = new(Key.Peer, options, env.Time);
-        foreach (var statement in env.Folder.LoadRevocations())
+        Admission = new(Key.Peer, options, Mode, authorities, env.Time);
+        Open = new(Mode, Admission, options.Listen[0], env.Logger, env.Time);
+        foreach (var statement in Mode.IsOpen ? [] : env.Folder.LoadRevocations())
         {
             Admission.Authorities.Accept(statement);
         }
@@ -56,6 +61,13 @@ internal sealed class AccessLayer
 
     public FolderHistory History { get; }
 
+    public AccessMode Mode { get; }
+
+    public OpenAccess Open { get; }
+
+    /// <summary>This node's certificates of the further entries of its secret, by which clients with those entries know it.</summary>
+    public IReadOnlyList<ReadOnlyMemory<byte>> FurtherCertificates { get; private set; } = [];
+
     public SecurityGuard Guard { get; }
 
     public CertificateWatch Certificate { get; }
@@ -86,16 +98,36 @@ internal sealed class AccessLayer
         }
     }
 
-    private static void WarnOfExposure(NodeEnvironment env)
+    /// <summary>Gives the key the certificate of a node that holds the secret, and returns the secret's authorities.</summary>
+    private Authorities Certify(NodeEnvironment env, ClusterSecret secret)
+    {
+        var ns = env.Options.Namespace;
+        ReadOnlyMemory<byte>[] own =
+        [
+            .. Enumerable
+                .Range(0, secret.Count)
+                .Select(index => SecretAuthority.Certify(Key, secret, ns, MembershipCertificate.NodeRole, index)),
+        ];
+        Key.Certificate = own[0];
+        FurtherCertificates = own[1..];
+        if (secret.IsAutomatic && Path.GetDirectoryName(secret.Source) == env.Folder.FullPath)
+        {
+            Access.Log.SecretInFolder(env.Logger, secret.Source);
+        }
+
+        return new(ns, [.. own.Select(static certificate => MembershipCertificate.SignerOf(certificate.Span))]);
+    }
+
+    private void WarnOfExposure(NodeEnvironment env)
     {
         if (env.Options.Insecure)
         {
             Log.PlainText(env.Logger);
         }
 
-        if (Exposure.Find(env.Options) is { } address)
+        if (env.Options.Open)
         {
-            Access.Log.Open(env.Logger, address);
+            Access.Log.Open(env.Logger, Mode.NetworkAddress ?? env.Options.Listen[0]);
         }
     }
 }

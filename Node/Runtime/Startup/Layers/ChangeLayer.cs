@@ -1,4 +1,5 @@
 using Wetware.Client;
+using Wetware.Core;
 using Wetware.Host.Access;
 using Wetware.Host.Control.Changes;
 using Wetware.Host.Membership;
@@ -46,7 +47,7 @@ internal sealed class ChangeLayer
             first,
             members,
             new(first, groups.Surveyor, members, all, access.Admission, revocations, Holdings, env.Options.Namespace, env.Time),
-            new(access.Admission.Rules, access.Policy, book, () => first.Status.Level),
+            new(access.Admission.Rules, access.Policy, book, () => first.Status.Level, ListedMembers),
             revocations,
             pins,
             all,
@@ -54,6 +55,14 @@ internal sealed class ChangeLayer
             env.Options.Strict,
             env.Logger
         );
+
+        IEnumerable<PeerId> ListedMembers() =>
+            first.Directory.Members.Select(static member => member.Peer).Distinct().ToArray() is [_, _, ..] several
+                ? several.Where(peer => access.Admission.Rules.Listed.Contains(peer) && !HasCertificate(peer))
+                : [];
+
+        bool HasCertificate(PeerId peer) =>
+            peer == access.Peer ? !access.Key.Certificate.IsEmpty : access.Admission.CertificateOf(peer) is not null;
     }
 
     public HoldingsReader Holdings { get; }

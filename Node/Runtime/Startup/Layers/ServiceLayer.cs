@@ -61,7 +61,13 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
             env.Time,
             env.Logger
         );
-        Security = new(SecurityRecord.Of(env.Options), replication.Commands, replication.First.QueryAsync, env.Logger, env.Time);
+        Security = new(
+            SecurityRecord.Of(env.Options, access.Mode),
+            replication.Commands,
+            replication.First.QueryAsync,
+            env.Logger,
+            env.Time
+        );
         Copy = new(_admission, Revocations, access.Policy, Policies, () => consensus.Group.Status.IsReady);
 
         var hosts = new ClusterHosts(access.Peer, membership.Gossip.Table, access.Pool, () => consensus.Group.Directory.ListLeaving());
@@ -81,7 +87,14 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
             new ConsumerSurvey(consensus.Group, replication.Peers)
         );
         _peerEndpoint = new(peer => new ConsensusServer(peer, route: null, consensus, _peerHandlers), membership.Gossip, access.Pool);
-        _guide = new(consensus.Group, consensus.Loop, membership.Gossip.Table, () => access.Key.Certificate, _admission.Authorities);
+        _guide = new(
+            consensus.Group,
+            consensus.Loop,
+            membership.Gossip.Table,
+            () => access.Key.Certificate,
+            access.FurtherCertificates,
+            _admission.Authorities
+        );
 
         _recurring = new(replication.KeysOf(RecurringStore.Service), Router, consensus.Loop, consensus.Group);
         Modules = env.Own(new ModuleSet(env.Jobs));
@@ -133,6 +146,9 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
 
     /// <inheritdoc cref="ClusterAdmission.IsOpen"/>
     public bool IsOpen => _admission.IsOpen;
+
+    /// <inheritdoc cref="ClusterAdmission.AllowsAnonymous"/>
+    public bool AllowsAnonymous => _admission.AllowsAnonymous;
 
     /// <summary>Canceled when the node stops serving calls.</summary>
     public CancellationToken Stopped => _ownLife.Over;
@@ -191,9 +207,10 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
     {
         await Revocations.ReadAsync(isLinear: true).ConfigureAwait(false);
         await Certificates.ReadAsync().ConfigureAwait(false);
-        if (!IsOpen && await Policies.ReadAsync(0, isLinear: false).ConfigureAwait(false) is ({ } text, var version))
+        if (!IsOpen)
         {
-            _node.Access.Policy.Offer(new(text, version));
+            var (text, version) = await Policies.ReadAsync(0, isLinear: false).ConfigureAwait(false);
+            _node.Access.Policy.Offer(new(text ?? "", version));
         }
     }
 
@@ -220,6 +237,18 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
         _node.Consensus.Census.NoteAccount(rights.Certificate);
         return rights;
     }
+
+    public Task<SessionRights> AdmitOwnerAsync(PeerId account, ReadOnlyMemory<byte> certificate) =>
+        _admission.Adopts(account, certificate.Span) ? AdmitAsync(_node.Access.Peer, default) : AdmitAsync(account, certificate);
+
+    /// <summary>Returns the rights of HTTP requests without a token.</summary>
+    /// <exception cref="WetwareException">The application's session policy grants them nothing.</exception>
+    public Task<SessionRights> AdmitAnonymousAsync() =>
+        _admission.RightsOfAnonymous() is { IsNone: false } rights
+            ? Task.FromResult(rights)
+            : Task.FromException<SessionRights>(
+                new WetwareException(FailureReason.Denied, "the session policy grants nothing to requests without a token")
+            );
 
     private static ModuleParts PartsOf(NodeLayers node) =>
         new(
@@ -349,6 +378,6 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
             ),
         ];
 
-        bool SharesIdempotencyKeys(PeerId account) => IsOpen || account == access.Peer;
+        bool SharesIdempotencyKeys(SessionRights rights) => IsOpen || rights.HoldsSecret || rights.Account == access.Peer;
     }
 }

@@ -38,6 +38,8 @@ internal sealed class Deployment(SimulatedCluster cluster)
         {
             Namespace = Options.Namespace,
             Insecure = Options.Insecure,
+            Secret = Options.Secret,
+            IsIsolated = true,
         };
 
     public SimulatedHost? Leader =>
@@ -57,7 +59,8 @@ internal sealed class Deployment(SimulatedCluster cluster)
             DataFolder = ContentFiles.DataFolder,
             Listen = [AddressOf(host)],
             Join = [.. Nodes.Where(other => other != host).Select(AddressOf)],
-            Open = options.Open || (options.Authority is null && options.Allow.Count == 0),
+            IsIsolated = true,
+            Open = options.Open || options is { Secret: null, SecretFile: null, Authority: null, Allow: [] },
             FoundAfter = Nodes.Count == 1 ? TimeSpan.Zero : options.FoundAfter,
         };
 
@@ -198,6 +201,8 @@ internal sealed class Deployment(SimulatedCluster cluster)
             IdentityFile = lean.IdentityFile,
             KeyType = lean.KeyType,
             Crypto = lean.Crypto,
+            Secret = lean.Secret,
+            SecretFile = lean.SecretFile,
             Authority = lean.Authority,
             Allow = lean.Allow,
             BlobBytesMax = lean.BlobBytesMax,
