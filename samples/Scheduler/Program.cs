@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Samples.Scheduler;
 
@@ -7,6 +8,9 @@ if (args is ["--help" or "-h"])
     return 0;
 }
 
+using var logs = LoggerFactory.Create(logging =>
+    logging.SetMinimumLevel(LogLevel.Warning).AddConsole(console => console.LogToStandardErrorThreshold = LogLevel.Warning)
+);
 using var stop = new CancellationTokenSource();
 Console.CancelKeyPress += (_, press) =>
 {
@@ -15,7 +19,7 @@ Console.CancelKeyPress += (_, press) =>
 };
 try
 {
-    await using var scheduler = await SchedulerNode.StartAsync(SchedulerOptions.Parse(args), stop.Token);
+    await using var scheduler = await SchedulerNode.StartAsync(SchedulerOptions.Parse(args), logs, stop.Token);
     Console.WriteLine($"peer    {scheduler.Node.Peer}");
     Console.WriteLine($"join    {scheduler.Node.Addresses[0]}");
     Console.WriteLine($"tasks   {new Uri(scheduler.Url, "tasks")}");

@@ -43,7 +43,7 @@ internal sealed class SchedulerNode : IAsyncDisposable
     public Uri Url => new(_app.Urls.First());
 
     /// <summary>Starts all parts. When this method returns, tasks can be submitted.</summary>
-    public static async Task<SchedulerNode> StartAsync(SchedulerOptions options, CancellationToken cancellationToken)
+    public static async Task<SchedulerNode> StartAsync(SchedulerOptions options, ILoggerFactory? logs, CancellationToken cancellationToken)
     {
         Limits.Check();
         var node = await WetwareNode
@@ -63,7 +63,8 @@ internal sealed class SchedulerNode : IAsyncDisposable
                     Votes = options.Dial.IsNone,
                     Processes = new() { Engines = [new WasmtimeEngine()] },
                 },
-                cancellationToken: cancellationToken
+                logs,
+                cancellationToken
             )
             .ConfigureAwait(false);
         WebApplication? app = null;

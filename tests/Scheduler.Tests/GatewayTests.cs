@@ -136,6 +136,7 @@ public sealed class GatewayTests : IDisposable
                 "--discover",
                 $"/ip4/127.0.0.0/udp/{_port}/cidr/30",
             ]),
+            logs: null,
             _patience.Token
         );
 }

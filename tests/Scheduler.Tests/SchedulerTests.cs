@@ -135,6 +135,7 @@ public sealed class SchedulerTests : IDisposable
             {
                 Join = [scheduler.Node.Addresses[0].ToString()],
             },
+            logs: null,
             Limit
         );
         Assert.Equal(1, (await DoneAsync(scheduler, "one")).GetProperty("completions").GetInt32());
@@ -228,6 +229,7 @@ public sealed class SchedulerTests : IDisposable
             {
                 Join = [gateway.Node.Addresses[0].ToString()],
             },
+            logs: null,
             Limit
         );
         using var submitted = await SubmitAsync(gateway, ("id", "far"), ("arg", "echo"), ("input", "over there"));
@@ -243,7 +245,7 @@ public sealed class SchedulerTests : IDisposable
         Assert.DoesNotContain('\n', json.RootElement.GetProperty("error").GetString()!);
     }
 
-    private Task<SchedulerNode> StartAsync(int workers) => SchedulerNode.StartAsync(Options("a", workers), Limit);
+    private Task<SchedulerNode> StartAsync(int workers) => SchedulerNode.StartAsync(Options("a", workers), logs: null, Limit);
 
     private SchedulerOptions Options(string name, int workers) =>
         new()

@@ -212,7 +212,7 @@ internal sealed class RemoteNode : IAsyncDisposable
 
         if (!hasNodeSecret || MembershipCertificate.SignerOf(ofNode) == certificate?.Issuer)
         {
-            return $"it may not let peer {dialer.Key.Peer} in, whose key this is";
+            return $"it may not let peer {dialer.Key.Peer} in, whose key this is; that key must be listed, or have a valid certificate";
         }
 
         var cause =
