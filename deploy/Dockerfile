@@ -28,7 +28,8 @@ ENTRYPOINT ["scheduler", "--data", "/data", "--urls", "http://0.0.0.0:8080", "--
 
 FROM runtime AS ww
 COPY --from=build /out/ww /app
-# The node does not start until WW_AUTHORITY, WW_ALLOW or WW_OPEN says who may connect.
+# The node does not start until WW_SECRET_FILE, WW_SECRET or WW_AUTHORITY says who may connect.
+# Other machines get only the probes from the HTTP port, unless it has TLS or WW_HTTP_TRUSTED_NETWORK is true.
 ENV WW_DATA_FOLDER=/data WW_LISTEN=/ip4/0.0.0.0/tcp/8822 WW_HTTP=http://0.0.0.0:8823
 # A node runs long enough to gain from dynamic PGO.
 ENV DOTNET_TieredPGO=1

@@ -1,4 +1,5 @@
 # Nodes without volumes, replaced by surge. The data lasts as long as a majority of the pods.
+# docs/operate/deploy.md shows how to create the secret ww-secret.
 # This file has never run on a kubelet; see "What has been tested" in docs/operate/deploy.md.
 apiVersion: v1
 kind: Service
@@ -20,18 +21,6 @@ spec:
   ports:
     - { name: rpc, port: 8822 }
     - { name: http, port: 8823 }
----
-# The pods have no keys that could be issued ahead, so only this policy closes the cluster.
-apiVersion: networking.k8s.io/v1
-kind: NetworkPolicy
-metadata: { name: ww }
-spec:
-  podSelector:
-    matchLabels: { app.kubernetes.io/name: ww }
-  ingress:
-    - from:
-        - podSelector: { matchLabels: { app.kubernetes.io/name: ww } }
-        - podSelector: { matchLabels: { ww-client: "true" } }
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -78,7 +67,7 @@ spec:
           env:
             - { name: WW_JOIN, value: /dns4/ww-peers/tcp/8822 }
             - { name: WW_EXPECTED_NODES, value: "3" }
-            - { name: WW_OPEN, value: "true" }
+            - { name: WW_SECRET_FILE, value: /keys/secret }
             - { name: WW_LEAVE_ON_STOP, value: "true" }
             - { name: WW_STOP_TIMEOUT, value: 5m }
             - { name: WW_DATA_FOLDER, value: /data/ww }
@@ -99,7 +88,9 @@ spec:
             capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: data, mountPath: /data }
+            - { name: keys, mountPath: /keys, readOnly: true }
             - { name: tmp, mountPath: /tmp }
       volumes:
         - { name: data, emptyDir: {} }
+        - { name: keys, secret: { secretName: ww-secret } }
         - { name: tmp, emptyDir: { medium: Memory, sizeLimit: 64Mi } }

@@ -36,16 +36,16 @@ _http = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 @dataclass(frozen=True)
 class Configuration:
     is_embedded: bool
-    is_closed: bool
+    has_authority: bool
     pushes: bool
 
 
 CONFIGURATIONS = {
-    "ww-open": Configuration(is_embedded=False, is_closed=False, pushes=False),
-    "ww-closed": Configuration(is_embedded=False, is_closed=True, pushes=False),
-    "ww-otlp": Configuration(is_embedded=False, is_closed=True, pushes=True),
-    "embedded-scraped": Configuration(is_embedded=True, is_closed=True, pushes=False),
-    "embedded-otlp": Configuration(is_embedded=True, is_closed=True, pushes=True),
+    "ww-secret": Configuration(is_embedded=False, has_authority=False, pushes=False),
+    "ww-authority": Configuration(is_embedded=False, has_authority=True, pushes=False),
+    "ww-otlp": Configuration(is_embedded=False, has_authority=True, pushes=True),
+    "embedded-scraped": Configuration(is_embedded=True, has_authority=True, pushes=False),
+    "embedded-otlp": Configuration(is_embedded=True, has_authority=True, pushes=True),
 }
 
 
@@ -103,12 +103,13 @@ class Site:
         self.environment = {name: value for name, value in os.environ.items() if not name.startswith(("WW_", "OTEL_"))}
         self.environment |= {"XDG_CONFIG_HOME": str(folder), "XDG_CACHE_HOME": str(folder), "no_proxy": "*"}
         self.authority: str | None = None
-        self.token: str | None = None
         self.list_targets()
-        if configuration.is_closed:
+        if configuration.has_authority:
             self.authority = self.ww("auth", "init")
             self.ww("auth", "issue", "operator.pem", "--role", "admin")
             self.token = self.ww("auth", "token", "--identity", "operator.pem")
+        else:
+            self.token = self.ww("auth", "token")
 
     def ww(self, *arguments: str) -> str:
         ran = subprocess.run([*WW, *arguments], cwd=self.folder, env=self.environment, capture_output=True, text=True)
@@ -172,7 +173,7 @@ class Node:
         self.disk.mkdir()
         subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={DISK_BYTES}", "tmpfs", self.disk], check=True)
         if self.site.authority:
-            self.site.ww("auth", "issue", str(self.data / "identity.pem"), "--days", str(certificate_days))
+            self.site.ww("auth", "issue", str(self.data / "identity.pem"), "--role", "node", "--days", str(certificate_days))
 
     def start(self, **more: str) -> None:
         configuration = self.site.configuration
@@ -190,7 +191,7 @@ class Node:
             command = ["dotnet", APP, f"--urls=http://{self.http}", "--Logging:LogLevel:Default=Warning"]
             command += [f"--Wetware:{name}{':0' if name in lists else ''}={value}" for name, value in options.items()]
         else:
-            command = [*WW, "start", "--http", f"http://{self.http}", *(["--http-login"] if configuration.is_closed else [])]
+            command = [*WW, "start", "--http", f"http://{self.http}"]
             command += [f"--{name}={value}" for name, value in options.items()]
         with self.log.open("a") as log:
             self.process = subprocess.Popen(command, cwd=self.disk, env=environment, stdout=log, stderr=log)

@@ -35,9 +35,11 @@ class Prometheus:
         if site.configuration.pushes:
             start_collector(COLLECTOR)
             job = {"job_name": "collector", "honor_labels": True, "static_configs": [{"targets": [COLLECTOR]}]}
-        elif site.configuration.is_closed:
+        elif site.configuration.has_authority:
             site.ww("auth", "issue", "prometheus.pem", "--role", "monitor")
             job["authorization"] = {"credentials": site.ww("auth", "token", "--identity", "prometheus.pem")}
+        else:
+            job["authorization"] = {"credentials": site.ww("auth", "token", "--metrics")}
         settings = {"global": {"scrape_interval": "2s", "evaluation_interval": "1s"}, "rule_files": ["alerts.yml"], "scrape_configs": [job]}
         (site.folder / "alerts.yml").write_text(shorten(RULES))
         (site.folder / "prometheus.yml").write_text(json.dumps(settings))

@@ -207,7 +207,7 @@ def second_cluster(trio: Cluster, _: Prometheus) -> Steps:
     yield trio
 
 
-@scenario("WetwareCertificateExpiring", "WetwareCertificateExpiryImminent", occurs=lambda configuration: configuration.is_closed)
+@scenario("WetwareCertificateExpiring", "WetwareCertificateExpiryImminent", occurs=lambda configuration: configuration.has_authority)
 def node_certificate(trio: Cluster, _: Prometheus) -> Steps:
     # A running node keeps the certificate that ends last.
     single = Cluster(trio.site)
@@ -219,7 +219,7 @@ def node_certificate(trio: Cluster, _: Prometheus) -> Steps:
     single.nodes[0].discard()
 
 
-@scenario("WetwareCertificateExpiring", occurs=lambda configuration: configuration.is_closed)
+@scenario("WetwareCertificateExpiring", occurs=lambda configuration: configuration.has_authority)
 def client_certificate(trio: Cluster, _: Prometheus) -> Steps:
     yield trio
     for days in ("20", "365"):

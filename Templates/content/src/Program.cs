@@ -37,7 +37,7 @@ if (app.Environment.IsDevelopment())
             new()
             {
                 Dashboard = true,
-                AllowAnonymous = true,
+                LogDashboardToken = true,
                 LoopbackOnly = true,
             }
         );

@@ -26,7 +26,7 @@ public sealed class ContainerTests : IDisposable
         var command = (List<object>)Find(Read("compose.yaml")[0], "services", "scheduler", "command");
         string[] arguments = [.. JsonSerializer.Deserialize<string[]>(entry["ENTRYPOINT".Length..])![1..], .. command.Cast<string>()];
         Assert.Equal(2, SchedulerOptions.Parse(arguments).Workers);
-        Assert.Throws<FormatException>(() => SchedulerOptions.Parse([.. arguments.Where(static text => text != "--open")]));
+        Assert.Throws<FormatException>(() => SchedulerOptions.Parse([.. arguments.Where(static text => text != "--anonymous")]));
     }
 
     [Theory]
@@ -103,6 +103,8 @@ public sealed class ContainerTests : IDisposable
             .Split(' ')[1..]
             .Select(static pair => (pair.Split('=')[0], pair.Split('=')[1]));
         (string, string)[] all = [.. ofImage, .. variables.Where(static one => one.Name.StartsWith("WW_", StringComparison.Ordinal))];
+        await File.WriteAllTextAsync(_folder.File("secret"), Core.Identity.ClusterSecret.Generate(), TestContext.Current.CancellationToken);
+        all = Array.ConvertAll(all, one => one.Item2 == "/keys/secret" ? (one.Item1, _folder.File("secret")) : one);
         (await Ww.RunAsync(all, ["config", "check", "--data", _folder.File("data"), .. arguments])).Succeeded();
     }
 }
