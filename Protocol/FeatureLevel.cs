@@ -199,4 +199,7 @@ internal static class FeatureLevel
     /// A JSON machine refuses a command that looks renamed, and a reply or message that would not arrive whole. It translates flags.
     /// </summary>
     public const int ClosedTypes = ClusterLevel.Eleventh;
+
+    /// <summary>All replicas of a machine can take the state of one of them, which travels through the log.</summary>
+    public const int AdoptedStates = ClusterLevel.Eleventh;
 }

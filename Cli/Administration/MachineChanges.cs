@@ -77,7 +77,10 @@ internal static class MachineChanges
 
     public static Command Accept() =>
         Of(
-            new("accept", "Declare the differences between the replicas of a machine so far harmless. No state changes."),
+            new(
+                "accept",
+                "Give all replicas of a machine one state: that of the majority, or else that of the node at --join. What only the others have is lost."
+            ),
             static async (_, machines, name, stop) =>
             {
                 await machines.AcceptAsync(name, stop).ConfigureAwait(false);

@@ -35,7 +35,7 @@ public sealed record MachineReplicaInfo(NodeId Node)
     internal ulong Build { get; init; }
 
     /// <summary>Whether it runs the machine, and has passed the checks after its start.</summary>
-    internal bool IsSound => Version > 0 && Severity < ConditionSeverity.Error;
+    internal bool IsSound => Version > 0 && Severity < ConditionSeverity.Error && Condition != ConditionKind.MachineDiverged;
 
     /// <summary>Returns a copy that reports the given condition as the replica's worst; null stands for a healthy replica.</summary>
     internal MachineReplicaInfo With(HealthCondition? worst) =>

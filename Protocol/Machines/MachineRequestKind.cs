@@ -93,4 +93,13 @@ public enum MachineRequestKind
     /// Session field holds the machine's version, and Number its checksum.
     /// </summary>
     InitialState = 17,
+
+    /// <summary>Asks the member in the Number field for its replica's state at this entry, which all replicas will adopt.</summary>
+    Adopt = 18,
+
+    /// <summary>
+    /// Has a part of that state. The Session field holds the log index of the <see cref="Adopt"/> entry, Number the offset of the part,
+    /// and Account 1 for the last part.
+    /// </summary>
+    AdoptedPart = 19,
 }

@@ -67,6 +67,13 @@ internal static class MachineRequests
     /// <summary>Accepts the differences between the replicas, and begins a checkpoint of this many voters.</summary>
     public static MachineRequest Accept(int voters) => new(MachineRequestKind.Accept, Number: (ulong)voters);
 
+    /// <summary>Makes all replicas take the state of one member's replica.</summary>
+    public static MachineRequest Adopt(NodeId source) => new(MachineRequestKind.Adopt, Number: source.Value);
+
+    /// <summary>Carries a part of the state that an <see cref="Adopt"/> entry has asked for.</summary>
+    public static MachineRequest AdoptedPart(LogIndex asked, int offset, bool isLast) =>
+        new(MachineRequestKind.AdoptedPart, asked.Value, (ulong)offset, isLast ? 1U : 0);
+
     /// <summary>Asks a replica which commands it can read. It answers only if its build has this version of the machine.</summary>
     public static MachineRequest Validate(int version) => new(MachineRequestKind.Validate, Number: (ulong)version);
 

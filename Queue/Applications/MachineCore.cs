@@ -174,6 +174,12 @@ public sealed class MachineCore
     /// <summary>How this replica differs from other replicas; null while no difference is known. Not replicated.</summary>
     internal Divergence? Divergence => Comparison is null ? _leaderMismatch : Comparison.Divergence;
 
+    /// <summary>
+    /// A known difference that no majority has settled in this replica's favour; null if there is none. While there is one, nothing that
+    /// this replica computes may leave it. Not replicated.
+    /// </summary>
+    internal Divergence? Doubt => Divergence ?? Comparison?.Dispute;
+
     /// <inheritdoc cref="MachineEffects.Checksum"/>
     internal ulong Checksum => _effects.Checksum;
 

@@ -48,6 +48,9 @@ internal sealed class ReplicaComparison
     /// <summary>How this replica differs from other replicas; null while no difference is known.</summary>
     public Divergence? Divergence { get; private set; }
 
+    /// <summary>How this replica differs from a report at a checkpoint that is not decided yet; null if it does not.</summary>
+    public Divergence? Dispute => Decided == Checkpoint ? null : _dispute;
+
     /// <summary>Whether an operator has accepted <see cref="Divergence"/>, so that the next decided checkpoint replaces it.</summary>
     public bool IsAccepted { get; private set; }
 

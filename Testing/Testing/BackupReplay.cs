@@ -62,9 +62,42 @@ public static class BackupReplay
         return StoredMachine.Cut(state, out _);
     }
 
+    /// <summary>Loads the saved state, or the latest one that all replicas have adopted since.</summary>
+    private static void Load(StoredMachine stored, MachineCore core)
+    {
+        StateAdoption? open = null;
+        StateAdoption? adopted = null;
+        foreach (var (index, time, entry) in stored.ReadEntries())
+        {
+            if (MachineRequest.Read(entry).Kind == MachineRequestKind.Adopt)
+            {
+                open = new(index, time);
+            }
+            else if (open?.TryAdd(index, time, entry) == false)
+            {
+                open = null;
+            }
+            else if (open is { IsComplete: true })
+            {
+                adopted = open;
+                open = null;
+            }
+        }
+
+        if (adopted is null)
+        {
+            stored.LoadInto(core);
+            return;
+        }
+
+        using var state = adopted.OpenState();
+        core.Restore(state);
+    }
+
     private static BackupReplaySummary Replay(StoredMachine stored, MachineCore core)
     {
-        stored.LoadInto(core);
+        Load(stored, core);
+        var first = core.Applied.Next;
         var accepted = stored
             .ReadEntries()
             .LastOrDefault(static one => MachineRequest.Read(one.Entry).Kind == MachineRequestKind.Accept)
@@ -73,7 +106,7 @@ public static class BackupReplay
         var uncompared = loaded;
         var atCheckpoint = loaded;
         var compared = 0UL;
-        foreach (var (index, time, entry) in stored.ReadEntries())
+        foreach (var (index, time, entry) in stored.ReadEntries().Where(one => one.Index >= first))
         {
             core.Apply(index, time, entry);
             if (index > accepted && core is { Divergence: { } divergence, Comparison: not { IsAccepted: true } })

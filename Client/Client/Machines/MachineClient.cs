@@ -76,8 +76,8 @@ public sealed class MachineClient : IMachineClient
         ChangeAsync(MachineChange.Remove, name, "", cancellationToken);
 
     /// <summary>
-    /// Declares all past differences between the replicas of a machine harmless, and resets the running checksums that they compare to
-    /// detect divergence. It does not repair or change the machine's state.
+    /// Gives all replicas of a machine the state of one, and resets the running checksums that they compare. That is a replica that still
+    /// answers, or else the one on the node of this session. What only the others have computed is lost.
     /// </summary>
     /// <remarks>Needs the right <c>member-admin.change</c>.</remarks>
     /// <exception cref="WetwareException">The machine is unknown, or has no quorum.</exception>

@@ -6,6 +6,7 @@ using Wetware.Host.Replication;
 using Wetware.Host.Services.Machines;
 using Wetware.Host.Services.Machines.Runner;
 using Wetware.Protocol.Machines;
+using Wetware.Queue.Applications;
 
 namespace Wetware.Host.Startup;
 
@@ -79,14 +80,12 @@ internal static class LocalReads
             found is not var (replica, runner)
             || !MachineReplica.IsResponsive(runner)
             || runner.Latest.Version == 0
-            || runner.IsOutvoted
             || !(isStale || runner.IsChecked)
         )
         {
             throw new WetwareException(
                 FailureReason.Unavailable,
-                found?.Runner.Fault?.Message
-                    ?? $"this node's replica of machine '{name}' is starting, is behind, or differs from the others"
+                found?.Runner.Fault?.Message ?? $"this node's replica of machine '{name}' is starting, or is behind"
             )
             {
                 NeedsOperator = found?.Runner.Fault is not null,
@@ -100,7 +99,10 @@ internal static class LocalReads
             await replica.ReadAsync(static () => { }, Resumption.Inline).ConfigureAwait(false);
         }
 
-        return await runner.CallAsync(core => Try(core.Machine)).ConfigureAwait(false);
+        return await runner.CallAsync(core => core.Doubt is { } doubt ? Refuse(doubt) : Try(core.Machine)).ConfigureAwait(false);
+
+        ExceptionDispatchInfo Refuse(Divergence doubt) =>
+            ExceptionDispatchInfo.Capture(new WetwareException(FailureReason.Unavailable, DivergenceAdvice.Refusal(name, doubt)));
 
         ExceptionDispatchInfo? Try(IReplicatedMachine machine)
         {

@@ -82,13 +82,12 @@ internal static class BuildDrills
         await node.RestartAsync(node.Options with { Machines = drill.Options.Machines });
 
         // If a snapshot was taken between the wrong result and the next comparison of the replicas' states, it contains the wrong state.
-        // Replaying the log with the good build cannot repair that, so the node needs an empty disk.
+        // Replaying the log with the good build cannot repair that, so the node takes the state of the others.
         await Task.Delay(10_000);
         if (flaw == ConditionKind.MachineDiverged && (await node.GetConditionsAsync()).FirstOrDefault(one => one.Kind == flaw) is { } left)
         {
-            Expect.Says("restart it with an empty data folder", left.Remedy);
-            node.LoseDisk();
-            await node.RestartAsync(node.Options with { Join = [drill.Besides(node)[0].Address] });
+            Expect.Says($"ww machine accept {Tally.Name}", left.Remedy);
+            await drill.Session.Machines.AcceptAsync(Tally.Name);
         }
 
         await drill.SettleAsync(seconds: 40);

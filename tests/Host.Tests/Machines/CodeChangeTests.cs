@@ -85,7 +85,7 @@ public sealed class CodeChangeTests : ShopCluster
     }
 
     [Fact]
-    public async Task A_build_that_replays_to_other_replies_is_reported_until_an_operator_accepts_it()
+    public async Task A_build_that_replays_to_other_replies_does_not_answer_until_an_operator_accepts_it()
     {
         await DeployAsync(new Shop());
         await SellAsync(5);
@@ -93,6 +93,8 @@ public sealed class CodeChangeTests : ShopCluster
         await DeployAsync(new Shop { DoubledSeat = 3 });
         var replica = await CheckedAsync();
         Assert.Equal((ConditionKind.MachineDiverged, ConditionSeverity.Error), (replica.Condition, replica.Severity));
+        await FailsAsync(FailureReason.Unavailable, $"its runtime (now .NET {Environment.Version}) has changed", () => SoldAsync());
+        await FailsAsync(FailureReason.Unavailable, "ww machine accept sum", () => SellAsync(1));
 
         await Session.Machines.AcceptAsync("sum", Limit);
         await UntilAsync(0, static one => one.Condition is null);

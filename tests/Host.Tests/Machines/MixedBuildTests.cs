@@ -47,7 +47,7 @@ public sealed class MixedBuildTests : ShopCluster
     }
 
     [Fact]
-    public async Task Accepting_does_not_clear_a_replica_with_another_digest()
+    public async Task Accepting_gives_a_replica_that_differs_the_state_of_the_majority()
     {
         await FoundThreeAsync(new Shop { HasDigest = true }.Registration);
         await SellAsync(5);
@@ -55,7 +55,10 @@ public sealed class MixedBuildTests : ShopCluster
         Assert.StartsWith("checksum mismatch", (await CheckedAsync()).Trouble, StringComparison.Ordinal);
         await Session.Machines.AcceptAsync("sum", Limit);
         Assert.Equal(5, await SoldAsync());
-        await UntilAsync(0, static one => one.Trouble.StartsWith("digest mismatch", StringComparison.Ordinal));
+        Assert.Null((await CheckedAsync()).Condition);
+        await new Shop().At(Session).ExecuteAsync(new Buy(9), Limit);
+        await Nodes.StopAsync(2);
+        Assert.Equal(6, await SoldAsync());
     }
 
     [Fact]

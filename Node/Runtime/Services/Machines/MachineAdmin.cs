@@ -22,6 +22,7 @@ internal sealed class MachineAdmin(
     GroupRouter router,
     VersionSwitch versions,
     MachineLocator locator,
+    MachinePeers peers,
     TimeSpan timeout
 )
 {
@@ -89,17 +90,58 @@ internal sealed class MachineAdmin(
             _ when record.Switched < record.Version => Task.FromResult(false),
             MachineChange.Upgrade => UpgradeAsync(record, hosts.FindAll(host => record.Has(host.Name)), retry, stop),
             MachineChange.Rename => RenameAsync(record, newName, hosts, revision, stop),
-            MachineChange.Accept => AcceptAsync(record, revision, stop),
+            MachineChange.Accept => AcceptAsync(record, revision, retry, stop),
             _ => throw new WetwareException(FailureReason.Unsupported, $"this node does not know change {change} of a machine"),
         };
         return await attempt.ConfigureAwait(false) ? record.Group : null;
     }
 
-    private async Task<bool> AcceptAsync(MachineRecord record, ulong revision, CancellationToken stop)
+    private async Task<bool> AcceptAsync(MachineRecord record, ulong revision, Retry retry, CancellationToken stop)
     {
-        var voters = (await groups.ReadAsync().ConfigureAwait(false)).First(one => one.Id == record.Group).Wanted.Length;
-        var entry = MachineRequests.Accept(voters).Encode();
-        return await machines.ReplaceAsync(record, record, entry, revision, stop).ConfigureAwait(false);
+        var place = (await groups.ReadAsync().ConfigureAwait(false)).First(one => one.Id == record.Group);
+        var replicas = await peers.DescribeAsync(place, stop).ConfigureAwait(false);
+        if (Array.TrueForAll(replicas, static one => one.IsSound) || router.LevelOf(record.Group) < FeatureLevel.AdoptedStates)
+        {
+            var entry = MachineRequests.Accept(place.Wanted.Length).Encode();
+            return await machines.ReplaceAsync(record, record, entry, revision, stop).ConfigureAwait(false);
+        }
+
+        // A replica that still answers comes first, because clients have seen its state. Otherwise, the operator chooses by the node.
+        var source = replicas
+            .Where(one => place.Wanted.Contains(one.Node) && (one.IsSound || one.Condition == ConditionKind.MachineDiverged))
+            .MaxBy(one => (one.IsSound, one.Node == router.Peers.Self, one.IsLeader));
+        if (source is null || Array.Exists(replicas, static one => one.Condition == ConditionKind.MachineBehind && !one.IsSound))
+        {
+            return false;
+        }
+
+        var request = new GroupRequest(record.Group, RequestKind.Command, MachineRequests.Adopt(source.Node).Encode());
+        if (await router.SendAsync(request, stop).ConfigureAwait(false) is not { Kind: OutcomeKind.Committed, Index: var asked })
+        {
+            return false;
+        }
+
+        while (!await HaveAgreedAsync(place, asked, stop).ConfigureAwait(false))
+        {
+            if (!await retry.TryAgainAsync(stop).ConfigureAwait(false))
+            {
+                throw new WetwareException(
+                    FailureReason.TimedOut,
+                    $"the replicas of machine '{record.Name}' do not have the state of member {source.Node} yet; a large state takes longer, "
+                        + "so see 'ww machine ls', and that member's log"
+                );
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>Whether the replicas that run have passed an entry, and none of them is in doubt.</summary>
+    private async Task<bool> HaveAgreedAsync(GroupPlace place, LogIndex entry, CancellationToken stop)
+    {
+        var replicas = await peers.DescribeAsync(place, stop).ConfigureAwait(false);
+        return Array.Exists(replicas, static one => one.IsSound)
+            && !Array.Exists(replicas, one => one.Condition == ConditionKind.MachineDiverged || (one.IsSound && one.Applied <= entry));
     }
 
     private async Task<bool> UpgradeAsync(MachineRecord record, List<MachineHost> hosts, Retry retry, CancellationToken stop)

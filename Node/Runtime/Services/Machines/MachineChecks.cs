@@ -40,6 +40,7 @@ internal sealed class MachineChecks : IDisposable
     private readonly ILogger _logger;
     private readonly BackgroundJob _checking;
     private readonly BackgroundJob _comparing;
+    private readonly BackgroundJob _offering;
 
     // Guards the last observed progress, and the time of the first change since the last checkpoint.
     private readonly Lock _gate = new();
@@ -62,6 +63,7 @@ internal sealed class MachineChecks : IDisposable
         _logger = logger;
         _checking = new($"the checks of the machine in group {replica.Group.Id}", s_interval, CheckAsync, loop.Jobs);
         _comparing = new($"the comparisons of the machine in group {replica.Group.Id}", s_interval, CompareAsync, loop.Jobs);
+        _offering = new($"the offer of the state of the machine in group {replica.Group.Id}", s_interval, OfferAsync, loop.Jobs);
     }
 
     private RaftGroup Group => _replica.Group;
@@ -96,6 +98,11 @@ internal sealed class MachineChecks : IDisposable
             _comparing.Wake();
         }
 
+        if (runner.Offered is not null)
+        {
+            _offering.Wake();
+        }
+
         if (!runner.IsChecked || (runner.NeedsTrial && _trialAt is null))
         {
             _checking.Wake();
@@ -104,11 +111,7 @@ internal sealed class MachineChecks : IDisposable
         if (now.Divergence is { } divergence && before.Divergence is null)
         {
             Health.DigestMismatches.Count.Add(1);
-            Health.DigestMismatches.Log(
-                _logger,
-                Group.Id.Value,
-                $"machine '{_slot.Name}': {divergence.Finding}; nothing is overwritten; {MachineConditions.DivergenceCauses}"
-            );
+            Health.DigestMismatches.Log(_logger, Group.Id.Value, DivergenceAdvice.Refusal(_slot.Name, divergence));
         }
     }
 
@@ -145,6 +148,50 @@ internal sealed class MachineChecks : IDisposable
     {
         _ = _checking.DisposeAsync().AsTask();
         _ = _comparing.DisposeAsync().AsTask();
+        _ = _offering.DisposeAsync().AsTask();
+    }
+
+    /// <summary>Proposes the state that all replicas are to adopt, and then the entry from which they are compared anew.</summary>
+    private async Task<bool> OfferAsync(CancellationToken stop)
+    {
+        if (Working is not { Offered: { } offer } runner)
+        {
+            return false;
+        }
+
+        if (!runner.IsChecked)
+        {
+            // The rest of the log may show that the adoption is over.
+            return true;
+        }
+
+        for (var offset = 0; offset < offer.State.Length; offset += StateAdoption.PartBytes)
+        {
+            var part = offer.State[offset..Math.Min(offer.State.Length, offset + StateAdoption.PartBytes)];
+            var header = MachineRequests.AdoptedPart(offer.Asked, offset, isLast: offset + part.Length == offer.State.Length);
+            if (!await CommitAsync(header.Encode(part.Span), stop).ConfigureAwait(false))
+            {
+                return false;
+            }
+        }
+
+        _ = await CommitAsync(MachineRequests.Accept(Group.Topology.Voters.Length).Encode(), stop).ConfigureAwait(false);
+        return false;
+    }
+
+    /// <summary>Proposes an entry that may be repeated, until it is committed or the time is up.</summary>
+    private async Task<bool> CommitAsync(byte[] entry, CancellationToken stop)
+    {
+        var retry = new Retry(s_interval, _loop.Time) { Timeout = _replica.Timeout };
+        while ((await ProposeAsync(entry, stop).ConfigureAwait(false)).Kind != OutcomeKind.Committed)
+        {
+            if (!await retry.TryAgainAsync(stop).ConfigureAwait(false))
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     private async Task<bool> CheckAsync(CancellationToken stop)

@@ -12,9 +12,6 @@ namespace Wetware.Host.Services.Machines;
 /// </summary>
 internal sealed class MachineConditions(RaftGroup group, MachineSlot slot)
 {
-    public const string DivergenceCauses =
-        "its code has changed, or is not deterministic (for an intended change, see 'ww machine accept')";
-
     /// <summary>The present conditions, causes before their effects; none if the group has no machine.</summary>
     public IEnumerable<HealthCondition> Read() =>
         slot.State switch
@@ -41,22 +38,20 @@ internal sealed class MachineConditions(RaftGroup group, MachineSlot slot)
         ];
     }
 
-    private HealthCondition? OfDivergence(in MachineProgress progress) =>
-        progress.Divergence switch
+    private HealthCondition? OfDivergence(in MachineProgress progress)
+    {
+        if (progress.Doubt is not { } doubt)
         {
-            null => null,
-            { IsOutvoted: true } outvoted => New(
-                ConditionKind.MachineDiverged,
-                $"{outvoted.Finding} (machine '{slot.Name}'); {DivergenceCauses}"
-            ) with
-            {
-                Remedy =
-                    "roll back, and make the change under a new version; if this node then still differs, restart it with an empty data folder; "
-                    + $"if all copies run this build and it is right, run 'ww machine accept {slot.Name}'",
-            },
-            // Only a warning: without a majority no build is known to be right, and the rollout of a fix must be able to proceed.
-            var disputed => Warn(ConditionKind.MachineDiverged, $"{disputed.Finding} (machine '{slot.Name}'); {DivergenceCauses}"),
+            return null;
+        }
+
+        // Without a majority it is only a warning: no build is known to be right, and the rollout of a fix must be able to proceed.
+        return New(ConditionKind.MachineDiverged, DivergenceAdvice.Finding(slot.Name, doubt)) with
+        {
+            Severity = doubt.IsOutvoted ? ConditionSeverity.Error : ConditionSeverity.Warning,
+            Remedy = DivergenceAdvice.Remedy(slot.Name, doubt),
         };
+    }
 
     private HealthCondition? OfSnapshots(MachineRunner runner) =>
         runner.Saver switch

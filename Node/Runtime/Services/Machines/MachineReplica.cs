@@ -44,6 +44,7 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
                 : new(Outcome.Refused("the query is of an unknown kind")),
             (_, { Fault: { } fault }) => new(Outcome.Refused(fault.Message)),
             (_, MachineRunner runner) when !IsResponsive(runner) => new(Outcome.Dropped(Behind(runner))),
+            (_, MachineRunner { Doubt: { } doubt } runner) => RefuseAsync(runner, doubt),
             (_, MachineRunner { IsTrusted: false } runner) => ServeAsLastResortAsync(runner, header, request, recipient, stop),
             (_, MachineRunner runner) => CallAsync(runner, header, request, recipient, stop),
             _ => new(Outcome.Dropped($"{Subject} has not caught up")),
@@ -75,6 +76,15 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
             : Outcome.Dropped($"{Subject} does not run version {header.Version()}");
     }
 
+    /// <summary>Turns a call away. The refusal is final, unless another replica can answer, or a checkpoint may yet end the doubt.</summary>
+    private async ValueTask<Outcome> RefuseAsync(MachineRunner runner, Divergence doubt)
+    {
+        var reason = DivergenceAdvice.Refusal(slot.Name, doubt);
+        var isSettled = doubt.IsOutvoted || runner.Latest.Decided == runner.Latest.Checkpoint;
+        var isFinal = isSettled && !await others.HasSoundVoterAsync().ConfigureAwait(false) && runner.Doubt is not null;
+        return isFinal ? Outcome.Refused(reason) : Outcome.Dropped(reason);
+    }
+
     private async ValueTask<Outcome> ServeAsLastResortAsync(
         MachineRunner runner,
         MachineRequest header,
@@ -83,7 +93,7 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
         CancellationToken stop
     ) =>
         await others.HasSoundVoterAsync().ConfigureAwait(false)
-            ? Outcome.Dropped($"{Subject} is starting, or differs from the others")
+            ? Outcome.Dropped($"{Subject} is starting")
             : await CallAsync(runner, header, request, recipient, stop).ConfigureAwait(false);
 
     private ValueTask<Outcome> CallAsync(
@@ -171,8 +181,11 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
         waiter.Return();
         return outcome.Kind != OutcomeKind.Committed ? outcome
             : !reply.IsEmpty ? Outcome.Committed(outcome.Index, reply)
-            : Outcome.Unknown(runner.Fault?.Message ?? Behind(runner));
+            : Outcome.Unknown(WhyNoReply(runner));
     }
+
+    private string WhyNoReply(MachineRunner runner) =>
+        runner.Fault?.Message ?? (runner.Doubt is { } doubt ? DivergenceAdvice.Refusal(slot.Name, doubt) : Behind(runner));
 
     /// <summary>
     /// Proposes a command. After the proposal, this method continues inline on the Raft loop, which saves a change of threads. The

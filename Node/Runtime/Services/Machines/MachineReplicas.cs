@@ -60,7 +60,7 @@ internal sealed class MachineReplicas(WriteAheadLog log, MachinePublisher publis
     private Served Serve(GroupReplica replica, MachineSlot slot)
     {
         var others = new OtherReplicas(replica.Loop, replica.Group, peers);
-        var upkeep = new MachineUpkeep(replica.Loop, replica, slot, publisher, others);
+        var upkeep = new MachineUpkeep(replica.Loop, replica, slot, publisher);
         var checks = new MachineChecks(replica.Loop, replica, slot, others, logger);
         replica.Loop.Jobs.Guard.Register(upkeep.Dispose, replica.Ended);
         replica.Loop.Jobs.Guard.Register(checks.Dispose, replica.Ended);

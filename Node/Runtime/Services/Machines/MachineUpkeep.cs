@@ -35,7 +35,6 @@ internal sealed class MachineUpkeep : IDisposable
     private readonly GroupReplica _replica;
     private readonly MachineSlot _slot;
     private readonly MachinePublisher _publisher;
-    private readonly OtherReplicas _others;
     private readonly BackgroundJob _timing;
     private readonly BackgroundJob _publishing;
     private readonly ITimer _alarm;
@@ -43,13 +42,12 @@ internal sealed class MachineUpkeep : IDisposable
     private long _transferAt;
     private (ulong Number, long Since) _oldest = (ulong.MaxValue, 0);
 
-    public MachineUpkeep(RaftLoop loop, GroupReplica replica, MachineSlot slot, MachinePublisher publisher, OtherReplicas others)
+    public MachineUpkeep(RaftLoop loop, GroupReplica replica, MachineSlot slot, MachinePublisher publisher)
     {
         _loop = loop;
         _replica = replica;
         _slot = slot;
         _publisher = publisher;
-        _others = others;
         _timing = new BackgroundJob($"the timers of the machine in group {replica.Group.Id}", s_interval, TimeAsync, loop.Jobs);
         _publishing = new BackgroundJob($"the messages of the machine in group {replica.Group.Id}", s_interval, PublishAsync, loop.Jobs);
         _alarm = loop.Jobs.Guard.CreateTimer(loop.Time, _timing.Wake);
@@ -154,14 +152,19 @@ internal sealed class MachineUpkeep : IDisposable
             return false;
         }
 
-        // A replica that is down, or has not finished its start checks, publishes nothing, because its messages may be wrong. An untrusted
-        // replica, whose results differ from those of the majority, publishes only if no other voter is healthy.
-        if (IsDown(runner) || !runner.IsChecked || (!runner.IsTrusted && await _others.HasSoundVoterAsync().ConfigureAwait(false)))
+        // A replica that is down, has not finished its start checks, or differs from the others publishes nothing: its messages may be wrong.
+        if (IsDown(runner) || !runner.IsTrusted)
         {
             return true;
         }
 
-        if (await runner.CallAsync(MachinePublisher.Next).WaitAsync(stop).ConfigureAwait(false) is [var oldest, ..] messages)
+        if (
+            await runner
+                .CallAsync(static core => core.Doubt is null ? MachinePublisher.Next(core) : [])
+                .WaitAsync(stop)
+                .ConfigureAwait(false)
+            is [var oldest, ..] messages
+        )
         {
             _oldest = _oldest.Number == oldest.Number ? _oldest : (oldest.Number, _loop.Now);
             if (Group.Status.IsLeader || _loop.Now - _oldest.Since >= GraceMilliseconds)

@@ -55,4 +55,10 @@ internal static partial class Log
 
     [LoggerMessage(3256, LogLevel.Warning, "the disposal of an instance of machine '{Name}' has failed")]
     public static partial void DisposalFailed(ILogger logger, string name, Exception failure);
+
+    [LoggerMessage(12303, LogLevel.Warning, "machine '{Name}' has adopted the state that one replica had at entry {Index}")]
+    public static partial void Adopted(ILogger logger, string name, ulong index);
+
+    [LoggerMessage(12304, LogLevel.Error, "the other replicas of machine '{Name}' cannot adopt the state of this one: {Reason}")]
+    public static partial void NotOffered(ILogger logger, string name, string reason);
 }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Wetware.Core;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.Host.Services.Machines.Runner;
@@ -9,6 +10,9 @@ namespace Wetware.Host.Services.Machines.Runner;
 /// <param name="Logger">The logger of the node.</param>
 internal sealed record MachineCatalog(IReadOnlyList<MachineRegistration> Machines, TimeProvider Time, ILogger Logger)
 {
+    /// <summary>The member that the node is.</summary>
+    public NodeId Self { get; init; }
+
     public MachineRegistration? Find(MachineNames names) => Find(names.Current) ?? Find(names.Former);
 
     private MachineRegistration? Find(string? name) => Machines.FirstOrDefault(machine => machine.Name == name);

@@ -20,6 +20,7 @@ internal readonly record struct MachineProgress
         RecordsExpire = core.Records.NextExpiry;
         TableBytes = core.TableBytes;
         Divergence = core.Divergence;
+        Doubt = core.Doubt;
         Unreadable = core.Unreadable;
         Checksum = core.Checksum;
         HasChecksums = core.Comparison is not null;
@@ -57,6 +58,9 @@ internal readonly record struct MachineProgress
     public long TableBytes { get; }
 
     public Divergence? Divergence { get; }
+
+    /// <inheritdoc cref="MachineCore.Doubt"/>
+    public Divergence? Doubt { get; }
 
     public UnreadableEntries? Unreadable { get; }
 

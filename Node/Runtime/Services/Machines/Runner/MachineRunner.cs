@@ -36,7 +36,9 @@ internal sealed class MachineRunner : IMachineState
     private volatile Stage _stage;
     private volatile SaveJob? _lastSave;
     private volatile bool _isChecked;
-    private volatile bool _isOutvoted;
+    private volatile Divergence? _doubt;
+    private volatile StateAdoption? _adoption;
+    private volatile Offer? _offered;
     private volatile bool _hasOldCommands;
 
     // The last entry that the thread has taken from the mailbox. Invariant: it only grows, so no entry is applied twice.
@@ -135,19 +137,25 @@ internal sealed class MachineRunner : IMachineState
     }
 
     /// <summary>
-    /// Whether the checks after the replica's start have ended, and no majority of the replicas has other results. Only then may its saved
+    /// Whether the checks after the replica's start have ended, and it has no <see cref="Doubt"/>. Only then may its saved
     /// state replace the log.
     /// </summary>
     /// <remarks>
     /// Node 3 starts with a faulty build, which computes a wrong result for entry 20. If it saved that state and dropped the log up to 20,
     /// going back to the old build would load the wrong result. With the log, the old build computes the right one.
     /// </remarks>
-    public bool IsTrusted => _isChecked && !_isOutvoted;
+    public bool IsTrusted => _isChecked && _doubt is null;
 
-    /// <summary>Whether a majority of the replicas has recorded other results for the same entries than this one.</summary>
-    public bool IsOutvoted => _isOutvoted;
+    /// <inheritdoc cref="MachineCore.Doubt"/>
+    public Divergence? Doubt => _doubt;
 
-    public bool CanCapture => IsTrusted && Fault is null && !NeedsTrial && Liveness != MachineLiveness.Hung;
+    /// <summary>The member that has this replica.</summary>
+    public NodeId Self { get; init; }
+
+    /// <summary>The state that this replica is to propose, so that all adopt it; null if there is none.</summary>
+    public Offer? Offered => _offered;
+
+    public bool CanCapture => IsTrusted && _adoption is null && Fault is null && !NeedsTrial && Liveness != MachineLiveness.Hung;
 
     /// <summary>Whether no state is saved until <see cref="TrySnapshotAsync"/> has succeeded.</summary>
     public bool NeedsTrial => Saver.Fault is not null || Saver.IsInDoubt;
@@ -267,16 +275,16 @@ internal sealed class MachineRunner : IMachineState
         {
             using (stored?.Bytes)
             {
-                core = new(Registration, new RecordLog(_files, NodeEnvironment.NewSeed()));
+                core = NewCore();
                 Build = MachineInstance.BuildOf(core.Machine);
                 Validator = core.Machine as ICommandValidator;
-                Load(core, stored);
+                Load(ref core, stored);
             }
 
             BecomeRunning(core);
             while (_mailbox.Take() is { } batch)
             {
-                Work(core, batch);
+                Work(ref core, batch);
                 if (Saver.Verifier.IsReviewDue(core))
                 {
                     Review(core);
@@ -299,13 +307,20 @@ internal sealed class MachineRunner : IMachineState
         BecomeEnded();
         core?.Records.Clear();
         _files.Dispose();
-        if (MachineInstance.Dispose(core?.Machine) is { } thrown)
+        DisposeInstance(core?.Machine);
+    }
+
+    private MachineCore NewCore() => new(Registration, new RecordLog(_files, NodeEnvironment.NewSeed()));
+
+    private void DisposeInstance(IReplicatedMachine? machine)
+    {
+        if (MachineInstance.Dispose(machine) is { } thrown)
         {
             Log.DisposalFailed(_logger, Registration.Name, thrown);
         }
     }
 
-    private void Load(MachineCore core, StoredMachine? stored)
+    private void Load(ref MachineCore core, StoredMachine? stored)
     {
         using (var saved = stored is { SavedBytes: > 0 } ? stored.OpenSaved() : null)
         {
@@ -316,7 +331,7 @@ internal sealed class MachineRunner : IMachineState
         BecomeReplaying(core);
         foreach (var (index, time, entry) in stored?.ReadEntries().TakeWhile(_ => Fault is null) ?? [])
         {
-            Apply(core, index, time, entry);
+            Apply(ref core, index, time, entry);
         }
     }
 
@@ -346,7 +361,7 @@ internal sealed class MachineRunner : IMachineState
         _stage = Stage.Ended;
     }
 
-    private void Work(MachineCore core, MachineInbox batch)
+    private void Work(ref MachineCore core, MachineInbox batch)
     {
         Invariant.Check(_stage == Stage.Running);
         var started = Stopwatch.GetTimestamp();
@@ -358,7 +373,17 @@ internal sealed class MachineRunner : IMachineState
             {
                 Invariant.Check(index > _taken);
                 _taken = index;
-                Apply(core, index, time, batch[range]);
+                Apply(ref core, index, time, batch[range]);
+            }
+            else if (job is SaveJob && _adoption is not null)
+            {
+                job.Fail("the replicas are adopting one state");
+            }
+            else if (job is QueryJob && _doubt is { } doubt)
+            {
+                // The query was queued before the entry that has shown the difference.
+                job.Fail(DivergenceAdvice.Refusal(Registration.Name, doubt));
+                job.Run(core);
             }
             else if (job is SaveJob save)
             {
@@ -372,11 +397,11 @@ internal sealed class MachineRunner : IMachineState
             }
         }
 
-        Metrics.Commands.Add((long)(core.Commands - commands), _tag);
+        Metrics.Commands.Add(Math.Max(0, (long)(core.Commands - commands)), _tag);
         Metrics.ApplyTime.Add(Stopwatch.GetElapsedTime(started).TotalSeconds, _tag);
     }
 
-    private void Apply(MachineCore core, LogIndex index, ulong time, ReadOnlySpan<byte> entry)
+    private void Apply(ref MachineCore core, LogIndex index, ulong time, ReadOnlySpan<byte> entry)
     {
         var request = MachineRequest.Read(entry);
         var version = core.Version;
@@ -389,10 +414,11 @@ internal sealed class MachineRunner : IMachineState
         }
 
         Saver.Verifier.AfterEntry();
-        _isOutvoted = core.Divergence is { IsOutvoted: true };
+        _doubt = core.Doubt;
         if (request.HasCommands || request.Kind == MachineRequestKind.OpenSession)
         {
-            Waiters.Answer(request, reply);
+            // Without a reply, the caller asks another replica.
+            Waiters.Answer(request, _doubt is null ? reply : default);
         }
 
         if (request.HasCommands && core.Comparison is null)
@@ -414,6 +440,89 @@ internal sealed class MachineRunner : IMachineState
         {
             Log.Unreadable(_logger, Registration.Name, index.Value);
         }
+
+        if (request.Kind == MachineRequestKind.Adopt)
+        {
+            _adoption = new(index, time);
+            _offered = request == MachineRequests.Adopt(Self) ? MakeOffer(core) : null;
+        }
+        else if (_adoption is { } adoption)
+        {
+            ContinueAdoption(ref core, adoption, adoption.TryAdd(index, time, entry));
+        }
+    }
+
+    /// <summary>Saves the state for all replicas. Returns null if it would not load, because that would stop them all.</summary>
+    private Offer? MakeOffer(MachineCore core)
+    {
+        try
+        {
+            using var state = new MemoryStream();
+            core.Capture(out _)(state);
+            state.Position = 0;
+            var trouble = state.Length > StateAdoption.StateBytesMax ? "it exceeds 1 GiB" : Saver.Fault?.Message;
+            if (trouble is null)
+            {
+                Saver.Verifier.Reload(core.Machine, state, core.Machine.Digest(), loaded: null);
+                return new(core.Applied, state.GetBuffer().AsMemory(0, (int)state.Length));
+            }
+
+            Log.NotOffered(_logger, Registration.Name, trouble);
+        }
+        catch (Exception failure)
+        {
+            Log.NotOffered(_logger, Registration.Name, MachineText.Describe(failure));
+        }
+
+        return null;
+    }
+
+    private void ContinueAdoption(ref MachineCore core, StateAdoption adoption, bool goesOn)
+    {
+        if (adoption.HasBegun || !goesOn)
+        {
+            // The sender has the offer by now. After a restart, the saved bytes may differ from the parts so far, and must not follow them.
+            _offered = null;
+        }
+
+        if (goesOn && adoption.IsComplete)
+        {
+            Adopt(ref core, adoption);
+        }
+
+        if (!goesOn || adoption.IsComplete)
+        {
+            _adoption = null;
+        }
+    }
+
+    private void Adopt(ref MachineCore core, StateAdoption adoption)
+    {
+        _lastSave?.Written.Wait(Limits.DisposalTimeout, CancellationToken.None);
+        var former = core;
+        former.Records.Clear();
+        core = NewCore();
+        Validator = core.Machine as ICommandValidator;
+        if (!ReferenceEquals(former.Machine, core.Machine))
+        {
+            DisposeInstance(former.Machine);
+        }
+
+        // As at a start, the load may take any time.
+        _watched = null;
+        using (var state = adoption.OpenState())
+        {
+            Saver.Verifier.Start(core, state);
+        }
+
+        _watched = core;
+        foreach (var (index, time, entry) in adoption.Between)
+        {
+            _ = core.Apply(index, time, entry);
+        }
+
+        _doubt = core.Doubt;
+        Log.Adopted(_logger, Registration.Name, adoption.Asked.Value);
     }
 
     private void Review(MachineCore core)
@@ -471,4 +580,7 @@ internal sealed class MachineRunner : IMachineState
         _ = _ended.CancelAsync();
         return wasRunning;
     }
+
+    /// <summary>The saved state of this replica after the entry that has asked for it.</summary>
+    internal sealed record Offer(LogIndex Asked, ReadOnlyMemory<byte> State);
 }

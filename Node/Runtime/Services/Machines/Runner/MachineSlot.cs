@@ -164,7 +164,7 @@ internal sealed class MachineSlot(MachineCatalog? catalog, PayloadOptions payloa
     }
 
     private MachineRunner NewRunner(MachineRegistration registration, StoredMachine? stored) =>
-        new(registration, stored, new(payloads.Open?.Invoke()), Report, catalog!.Time, catalog.Logger);
+        new(registration, stored, new(payloads.Open?.Invoke()), Report, catalog!.Time, catalog.Logger) { Self = catalog.Self };
 
     private void Run(MachineRunner runner)
     {

@@ -35,7 +35,7 @@ internal sealed class SaveJob(MachineSaver saver, Action<long, long> saved, ISta
 
     public void Run(MachineCore core)
     {
-        if (core.Divergence is { IsOutvoted: true } divergence)
+        if (core.Doubt is { } divergence)
         {
             Fail($"a replica that differs from the others saves no state: {divergence.Finding}");
         }
