@@ -21,18 +21,17 @@ internal static class SectionCheck
     ];
 
     /// <summary>
-    /// Refuses a configuration that is certainly a mistake. One that an existing application might intend is refused only with the strict
-    /// option, or if the host has the <see cref="OnBuilder"/> marker service.
+    /// Refuses a configuration in which <c>Join</c> is empty or misplaced. Other stray keys are refused only with the strict option, or if
+    /// the host has the <see cref="OnBuilder"/> marker service.
     /// </summary>
     /// <param name="options">The options of the node.</param>
     /// <param name="host">The services of the host, with its configuration and its log.</param>
     /// <exception cref="WetwareOptionsException">
-    /// An option is in a section whose name is misspelt, or <c>Join</c> is present but empty in a strict host.
+    /// An option is in a section whose name is misspelt, or <c>Join</c> is present but empty.
     /// </exception>
     public static RuntimeOptions Run(RuntimeOptions options, IServiceProvider host)
     {
         var builder = host.GetService<OnBuilder>();
-        var isStrict = options.Strict || builder is not null;
         if (builder is not null && host.GetService<IConfiguration>() is { } configuration)
         {
             RequireNoStrays(options, builder.Defaults, configuration);
@@ -60,14 +59,14 @@ internal static class SectionCheck
 
         // Refuse only a likely mistake: two nodes may well read the sections NodeA and NodeB of one file.
         var isLikely = stray.Key is not null && (!section.Exists() || IsUsual(stray.Path) || IsUsual(section.Path));
-        if (isLikely && (isStrict || IsTypo(stray.Path, section.Path)))
+        if (isLikely)
         {
             throw new WetwareOptionsException(
                 $"{doubt}, and the node would found a cluster of its own. Correct the name; for a single node, set ExpectedNodes to 1"
             );
         }
 
-        if (isStrict && isEmpty)
+        if (isEmpty)
         {
             throw new WetwareOptionsException(
                 $"{doubt}, so the node would found a cluster of its own. "
@@ -107,7 +106,8 @@ internal static class SectionCheck
         var problem =
             $"the node does not read the section '{Usual}', so '{string.Join("', '", keys)}' has no effect; "
             + "call AddWetware or AddWetwareRuntime on the builder, and not on its Services";
-        if (options.Strict || Client.Hosting.HostedConnection.IsConfiguredStrict(host))
+        var isOfCluster = options is { Join: [], Discover: [], ExpectedNodes: 0 } && keys.Any(static key => SectionOf(key) is not null);
+        if (isOfCluster || options.Strict || Client.Hosting.HostedConnection.IsConfiguredStrict(host))
         {
             throw new WetwareOptionsException(problem);
         }

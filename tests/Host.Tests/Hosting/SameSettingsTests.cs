@@ -56,8 +56,8 @@ public sealed class SameSettingsTests : IDisposable
     [InlineData("'Wetwar:Join:0' has no effect", "Wetwar:Join:0=127.0.0.1:1")]
     [InlineData("'Wetware_Join' has no effect", "Wetware_Join=127.0.0.1:1", "Wetware:Namespace=shop")]
     [InlineData("'Wetwear:ExpectedNodes' has no effect", "Wetwear:ExpectedNodes=3")]
-    [InlineData("'WetwareEu:Join' has no effect", "WetwareEu:Join=127.0.0.1:1", "Wetware:Strict=true")]
-    [InlineData("'Wetware:Join' is empty", "Wetware:Join=", "Wetware:Strict=true")]
+    [InlineData("'WetwareEu:Join' has no effect", "WetwareEu:Join=127.0.0.1:1")]
+    [InlineData("'Wetware:Join' is empty", "Wetware:Join=")]
     public async Task A_certain_mistake_fails_the_start(string message, params string[] settings) =>
         Assert.Contains(
             message,
@@ -67,10 +67,8 @@ public sealed class SameSettingsTests : IDisposable
 
     [Theory]
     [InlineData("no section 'Wetware'", "Shop:Join=x")]
-    [InlineData("'Wetware:Join' is empty", "Wetware:Join=")]
     [InlineData(null, "Wetware:Join=", "Wetware:ExpectedNodes=1")]
     [InlineData(null, "Wetware:Namespace=shop", "Wetware2:Join=127.0.0.1:1")]
-    [InlineData("'WetwareEu:Join' has no effect", "WetwareEu:Join=127.0.0.1:1")]
     [InlineData(null, "Wetware:Strict=true")]
     public async Task A_node_that_may_be_meant_to_be_alone_starts(string? warning, params string[] settings)
     {
