@@ -132,6 +132,35 @@ public struct Message
         set => (Context, RejectHint) = (((ulong)value.Run << 32) | value.Sequence, new(value.Term.Value));
     }
 
+    /// <summary>
+    /// A committed entry that a member has had on its disk. In a report, that is the sender. In a request for a vote, a granted vote, or an
+    /// answer to a roll call without a leader, it is the recipient. It is stored in <see cref="RejectHint"/> and <see cref="Commit"/>.
+    /// </summary>
+    internal (Term Term, LogIndex Index) Mark
+    {
+        readonly get => (new(RejectHint.Value), Commit);
+        set => (RejectHint, Commit) = (new(value.Term.Value), value.Index);
+    }
+
+    /// <summary>Whether the message is from <see cref="Report"/>.</summary>
+    internal readonly bool IsReport => this is { Type: MessageType.MsgPreVoteResp, Context: RollCall, Reject: true, Commit.Value: > 0 };
+
+    /// <summary>
+    /// Tells another voter how far this one has got. It has the form of the answer "there is a leader" to a roll call, which is all that a
+    /// member without marks reads in it.
+    /// </summary>
+    internal static Message Report(NodeId from, NodeId to, Term term, (Term Term, LogIndex Index) mark) =>
+        new()
+        {
+            Type = MessageType.MsgPreVoteResp,
+            Context = RollCall,
+            Reject = true,
+            From = from,
+            To = to,
+            Term = term,
+            Mark = mark,
+        };
+
     /// <summary><see cref="Context"/> of a MsgAppResp that rejects an append because acknowledged entries were lost.</summary>
     public const ulong LostEntries = 1;
 

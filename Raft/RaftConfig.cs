@@ -146,6 +146,9 @@ public sealed record RaftConfig
     /// </summary>
     public bool WaitsAlone { get; init; }
 
+    /// <summary>Where the member keeps evidence of old copies of disks; null if its host stores none. Requires <see cref="AsksAfterRestart"/>.</summary>
+    internal Consensus.Marks? Marks { get; init; }
+
     /// <summary>Checks the values.</summary>
     /// <exception cref="RaftConfigException">A value is invalid, or two values contradict each other. The message names them.</exception>
     public void Validate()

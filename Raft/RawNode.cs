@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Wetware.Core;
 using Wetware.Raft.Consensus;
 using Wetware.Raft.Log;
@@ -107,6 +108,12 @@ public sealed class RawNode
         || Core.ReadStates.Count > 0;
 
     internal RaftCore Core { get; }
+
+    /// <summary>The voters without which this member does not vote, because its disk is probably an old copy; empty if it has a leader.</summary>
+    internal ImmutableArray<NodeId> Awaited =>
+        Core.RollCall.IsSuspect && Core.Leader == NodeId.None
+            ? Core.RollCall.Awaited(Core.Log.LastIndex, Core.Log.LastTerm, Core.Tracker)
+            : [];
 
     private bool MayApplyUnstable => !Core.Config.AsyncStorageWrites;
 

@@ -132,6 +132,9 @@ interface Consensus {
 
   consumers @24 (queue :Text) -> (accounts :List(Data));
   # The peer ids that have recently consumed a queue through the callee. Releases up to 0.7.0 lack it.
+
+  voters @25 () -> (history :UInt64, voters :List(Data));
+  # The id of the callee's cluster, and its voters with their addresses, as in `steer`. It needs no leader. Releases up to 0.9.0 lack it.
 }
 
 struct StoredTerm {

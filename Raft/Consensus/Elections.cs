@@ -64,6 +64,7 @@ internal static class Elections
         // would drop an answer with term 3 as outdated.
         ref var grant = ref core.Send(answer, message.From);
         (grant.Term, grant.Context) = (message.Term, isPreVote && core.MayLackVotes ? Message.SkipTerms : 0);
+        core.Marks?.Attach(ref grant);
         if (!isPreVote)
         {
             core.CastVote(message.From);
@@ -150,7 +151,7 @@ internal static class Elections
         core.RollCall.Tick();
         foreach (var member in core.Tracker.Members)
         {
-            if (core.RollCall.IsOpen && member.Id != core.Id && (member.IsIncoming || member.IsOutgoing))
+            if (core.RollCall.IsOpen && member.Id != core.Id && member.IsVoter)
             {
                 core.Send(MessageType.MsgPreVote, member.Id).Context = Message.RollCall;
             }
@@ -169,6 +170,10 @@ internal static class Elections
             (answer.LogTerm, answer.Index) = core.AcknowledgedEnd;
             // A rejection tells the restarted member that a leader is active, and that the member should wait for that leader's append.
             answer.Reject = core.Leader != NodeId.None && core.ElectionElapsed < core.Config.ElectionTicks;
+            if (!answer.Reject)
+            {
+                core.Marks?.Attach(ref answer);
+            }
         }
         else if (message.Reject)
         {
@@ -202,6 +207,7 @@ internal static class Elections
             message.Index = core.Log.LastIndex;
             message.LogTerm = core.Log.LastTerm;
             message.Context = isTransfer ? Message.CampaignTransfer : 0;
+            core.Marks?.Attach(ref message);
         }
     }
 }

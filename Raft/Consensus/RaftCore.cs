@@ -51,6 +51,15 @@ internal sealed class RaftCore
         {
             RollCall.Open();
         }
+
+        if (config.Marks is { } marks)
+        {
+            Marks = new(this, marks);
+            if (marks.Current.IsSuspect)
+            {
+                RollCall.Suspect();
+            }
+        }
     }
 
     public RaftConfig Config { get; }
@@ -135,6 +144,9 @@ internal sealed class RaftCore
     /// The roll call: the check with which a restarted node finds out whether other voters have a longer log than its disk.
     /// </summary>
     public RollCall RollCall { get; }
+
+    /// <summary>Null if the host stores no marks.</summary>
+    public MarkExchange? Marks { get; }
 
     /// <summary>
     /// Whether this node may have forgotten a vote in a restart, because its disk may be an older copy. An election that counts its vote

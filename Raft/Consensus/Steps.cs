@@ -8,6 +8,15 @@ internal static class Steps
     /// <summary>Handles a message from another member or from this node's own storage.</summary>
     public static StepResult Step(RaftCore core, in Message message)
     {
+        if (message.Type is MessageType.MsgPreVote or MessageType.MsgPreVoteResp or MessageType.MsgVote or MessageType.MsgVoteResp)
+        {
+            core.Marks?.Hear(message);
+            if (core.Marks is not null && message.IsReport)
+            {
+                return StepResult.Ok;
+            }
+        }
+
         if (core.IsQuiescent && Quiescence.IsEndedBy(core, message))
         {
             Quiescence.Wake(core);

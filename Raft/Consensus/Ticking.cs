@@ -8,6 +8,7 @@ internal static class Ticking
     public static void Tick(RaftCore core)
     {
         core.CountTick();
+        core.Marks?.Tick();
         if (core.IsQuiescent)
         {
             return;

@@ -28,6 +28,12 @@ internal sealed class MemberLoop(
 
     private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly LostFolderNote _lost = new(folder);
+    private MemberMetrics? _metrics;
+    private bool _awaitsGroup = true;
+
+    // The latest notice of a change of the leader. Each runs on the thread pool, after the one before it.
+    private Task _notice = Task.CompletedTask;
     private Inbox.Batch _batch = new();
     private Replica? _replica;
     private Phase _phase;
@@ -45,6 +51,11 @@ internal sealed class MemberLoop(
         HandingOver,
         Stopped,
     }
+
+    /// <summary>Raised with each new value of <see cref="Leader"/>, in their order, on the thread pool.</summary>
+    public event Action<string?>? LeaderChanged;
+
+    public StatusBoard Board { get; } = new();
 
     /// <summary>Completes when the folder is open, and the machine is loaded.</summary>
     public Task Opened => _opened.Task;
@@ -64,6 +75,28 @@ internal sealed class MemberLoop(
 
     public string StopReason => _stopReason;
 
+    DateTimeOffset IReplicaHost.Now => TimeProvider.System.GetUtcNow();
+
+    /// <summary>Opens a snapshot with all applied entries. Only a read may call it, because reads run on the loop.</summary>
+    public Task<SnapshotReader> OpenSnapshot()
+    {
+        var opened = new TaskCompletionSource<SnapshotReader>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _replica!.OpenSnapshot(
+            (reader, reason) =>
+            {
+                if (reader is null)
+                {
+                    opened.SetException(new WetwareException(FailureReason.Unavailable, $"nothing was exported: {reason}"));
+                }
+                else
+                {
+                    opened.SetResult(reader);
+                }
+            }
+        );
+        return opened.Task;
+    }
+
     public void Start() => Guard.Unowned.CreateThread("wetware-raft", Run).Start();
 
     void IReplicaHost.Send(string address, ReadOnlySpan<byte> frame) => network.Send(address, frame);
@@ -80,7 +113,7 @@ internal sealed class MemberLoop(
 
     void IReplicaHost.Wake() => inbox.Wake();
 
-    private static DiskFileSystem OpenFolder(string path)
+    public static DiskFileSystem OpenFolder(string path)
     {
         try
         {
@@ -98,6 +131,7 @@ internal sealed class MemberLoop(
         {
             try
             {
+                _metrics = new(settings.Address, Board);
                 Open();
                 _opened.SetResult();
                 while (_phase != Phase.Stopped)
@@ -110,6 +144,11 @@ internal sealed class MemberLoop(
             catch (Exception failure)
             {
                 _stopReason = $"the member has stopped, because {failure.Message}";
+                if (failure.InnerException is LostFolderException)
+                {
+                    _lost.Write();
+                }
+
                 throw;
             }
             finally
@@ -136,7 +175,7 @@ internal sealed class MemberLoop(
     private void Open()
     {
         var seed = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
-        _replica = Replica.Open(machine, OpenFolder(folder), settings, this, seed);
+        _replica = Replica.Open(machine, OpenFolder(folder), settings with { HasLostFolder = _lost.Exists }, this, seed);
         _obstacle = _replica.Obstacle;
         _replica.Pump();
     }
@@ -203,6 +242,12 @@ internal sealed class MemberLoop(
         replica.Tick();
         network.Tick();
         _obstacle = replica.Obstacle;
+        if (_awaitsGroup && !replica.Voters.IsEmpty)
+        {
+            _awaitsGroup = false;
+            _lost.Delete();
+        }
+
         _phaseTicks++;
         Volatile.Write(ref _ticks, _ticks + 1);
     }
@@ -231,15 +276,49 @@ internal sealed class MemberLoop(
     {
         if (_replica is { } replica)
         {
-            _leader = replica.Leader;
+            replica.Describe(Board);
             ImmutableInterlocked.InterlockedExchange(ref _voters, replica.Voters);
+            if (!string.Equals(replica.Leader, _leader, StringComparison.Ordinal))
+            {
+                ChangeLeader(replica.Leader);
+            }
+        }
+    }
+
+    private void ChangeLeader(string? leader)
+    {
+        _leader = leader;
+        if (leader is not null)
+        {
+            _metrics!.CountLeader();
+        }
+
+        _notice = NotifyAsync(_notice, leader);
+    }
+
+    private async Task NotifyAsync(Task earlier, string? leader)
+    {
+        await earlier.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        try
+        {
+            LeaderChanged?.Invoke(leader);
+        }
+        catch (Exception failure)
+        {
+            errors.Report(new WetwareException($"a handler of LeaderChanged has failed: {failure.Message}", failure));
         }
     }
 
     private void Close()
     {
         inbox.Close();
-        _leader = null;
+        Board.End();
+        if (_leader is not null)
+        {
+            ChangeLeader(null);
+        }
+
+        _metrics?.Dispose();
         _replica?.FailRequests(_stopReason);
         calls.Abandon(_stopReason);
         _replica?.Dispose();

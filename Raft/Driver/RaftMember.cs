@@ -44,11 +44,21 @@ public sealed class RaftMember : IAsyncDisposable
         _errors = new(settings.Address, options.OnError);
         _network = new(_inbox, options.Connect ?? tcp!.ConnectAsync, tick, _errors.Warn);
         _loop = new(machine, options.Folder, settings, _inbox, _network, _calls, _errors);
+        _loop.LeaderChanged += leader => LeaderChanged?.Invoke(this, leader);
         _timer = Guard.Unowned.CreateTimer(TimeProvider.System, Tick);
         _timer.Change(tick, tick);
         _loop.Start();
         _closed = ServeUntilEndAsync();
     }
+
+    /// <summary>
+    /// Raised with each new value of <see cref="Leader"/>, in their order, on the thread pool. The leader may have changed again by then. A
+    /// handler's exception goes to <see cref="RaftMemberOptions.OnError"/>.
+    /// </summary>
+    public event EventHandler<string?>? LeaderChanged;
+
+    /// <summary>The term, the indexes and the members, as this member knows them now. It needs no leader.</summary>
+    public RaftStatus Status => _loop.Board.Read();
 
     /// <summary>The address of the leader, as far as this member knows; null during an election.</summary>
     public string? Leader => _loop.Leader;
@@ -91,6 +101,35 @@ public sealed class RaftMember : IAsyncDisposable
     }
 
     /// <summary>
+    /// Founds a new group from what is left of an old one, and starts its only member. Add the others with <see cref="AddMemberAsync"/>.
+    /// Call it once, on one host, and only if a majority of the old group is gone for good: commands that the source lacks are lost. Later
+    /// starts use <see cref="StartAsync"/>.
+    /// </summary>
+    /// <param name="machine">The state machine, in its initial state.</param>
+    /// <param name="options">The options of the member. Its folder must be empty.</param>
+    /// <param name="source">
+    /// A file from <see cref="ExportAsync"/>, or the folder of a stopped member. It is not changed. All commands in a folder take effect,
+    /// also those that were never acknowledged.
+    /// </param>
+    /// <param name="cancellationToken">Ends the start. The folder may then have the new group already.</param>
+    /// <exception cref="WetwareException">An option is invalid, or the source, the folder or the port cannot be used.</exception>
+    public static async Task<RaftMember> RecoverAsync(
+        IStateMachine machine,
+        RaftMemberOptions options,
+        string source,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(machine);
+        ArgumentNullException.ThrowIfNull(options);
+        ArgumentException.ThrowIfNullOrEmpty(source);
+        var settings = OptionCheck.Settings(options);
+        var recovery = new MemberRecovery(machine, settings, new(settings.Address, options.OnError));
+        await Task.Run(() => recovery.Run(source, options.Folder), cancellationToken).ConfigureAwait(false);
+        return await StartAsync(machine, options, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>
     /// Replicates a command, and returns the reply of this member's <see cref="IStateMachine.Apply"/>. A majority has synced the command by
     /// then. The call goes on through a change of the leader. The commands of one member take effect in the order of its calls.
     /// </summary>
@@ -123,6 +162,33 @@ public sealed class RaftMember : IAsyncDisposable
         T result = default!;
         await CallAsync(RequestKind.Read, default, new Action(() => result = read()), cancellationToken).ConfigureAwait(false);
         return result;
+    }
+
+    /// <summary>
+    /// Writes a snapshot to a file, for <see cref="RecoverAsync"/>. It has every command that was answered before this call, so the call
+    /// needs a majority, like a read. An existing file is replaced only when the new one is complete and synced.
+    /// </summary>
+    /// <exception cref="WetwareException">The group has no leader, or the file cannot be written.</exception>
+    public async Task ExportAsync(string file, CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(file);
+        var opening = await ReadAsync(_loop.OpenSnapshot, cancellationToken).ConfigureAwait(false);
+
+        // The export goes on until it has the snapshot, because it must close it.
+        await Task.Run(WriteAsync, CancellationToken.None).WaitAsync(cancellationToken).ConfigureAwait(false);
+
+        async Task WriteAsync()
+        {
+            using var snapshot = await opening.ConfigureAwait(false);
+            try
+            {
+                ExportFile.Write(file, snapshot, cancellationToken);
+            }
+            catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+            {
+                throw new StorageException($"cannot export to {file}: {failure.Message}", failure);
+            }
+        }
     }
 
     /// <summary>

@@ -18,7 +18,8 @@ public sealed record RaftMemberOptions
 
     /// <summary>
     /// The addresses of a new group's members, including <see cref="Address"/>. All of them must have the same list, and be up together
-    /// once. Leave it empty for a member that <see cref="RaftMember.AddMemberAsync"/> will add. It counts only while the folder is empty.
+    /// once. Leave it empty for a member that <see cref="RaftMember.AddMemberAsync"/> will add. It counts only while the folder is empty:
+    /// the member then founds a group, or joins one that another of these addresses is in.
     /// </summary>
     public IReadOnlyList<string> Members { get; init; } = [];
 

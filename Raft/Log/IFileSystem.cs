@@ -38,6 +38,12 @@ public interface IFileSystem
     /// <summary>Gives a file of another folder a second name in this one, without a copy. Returns false if that is not possible.</summary>
     internal bool TryLink(string path, string name) => false;
 
+    /// <summary>
+    /// When the file system created a file, in any unit; zero if it does not tell. No program can set it, so a copy has another value. A
+    /// rename, a write, and a change of the owner or the mode keep it.
+    /// </summary>
+    internal long BirthOf(string name) => 0;
+
     /// <summary>Renames a file atomically. Replaces an existing file of the new name.</summary>
     void Rename(string from, string to);
 

@@ -48,6 +48,9 @@ internal sealed class Progress(NodeId id, int inflightMessagesMax, ulong infligh
     /// <summary>Whether the member is among the old voters of a joint configuration.</summary>
     public bool IsOutgoing { get; set; }
 
+    /// <summary>Whether the member votes in either half of the configuration.</summary>
+    public bool IsVoter => IsIncoming || IsOutgoing;
+
     /// <summary>The member's vote in this node's candidacy; null if it has not answered. Only the first answer counts.</summary>
     public bool? Vote { get; set; }
 

@@ -52,6 +52,7 @@ internal static class DefaultMix
         FoundingDrills.SupersededAsync,
         FoundingDrills.SecondClusterAsync,
         FoundingDrills.OldCopyAsync,
+        FoundingDrills.AwaitedVoterAsync,
         FoundingDrills.FoundersCopyAsync,
         FoundingDrills.FoundersCopyWithoutJoinAsync,
         FoundingDrills.UpgradeAsync,

@@ -6,6 +6,7 @@
  *   TERMS, ENTRIES   the highest term, and the length of a log (3 at most)
  *   DAMAGES          how many entries can be damaged, on any members
  *   ROLLBACKS        1 if member OLD can start from an older copy of its disk
+ *   EVIDENCE         what shows the rollback: nothing (0), the STAMP of the copy, or the MARKS of both other members
  *   WIPES            1 if a member can lose its whole disk
  *   POWER_LOSSES     1 if member OLD can lose power while its vote for itself is not yet on disk
  *   IN_DEBT          1 to start after an earlier rollback, which OLD has not repaired yet
@@ -33,7 +34,13 @@
 #define ROLL_CALL_WAITS         14 /* The roll call waits for all answers, until it times out. */
 #define DEBT_NEEDS_TERM         15 /* Only an entry of the reporting leader's term, or of a later one, ends a reported debt. */
 #define OWN_VOTE_IS_DURABLE     16 /* A candidate leads only once its own vote is on disk. */
+#define SUSPECT_WAITS           17 /* With evidence of a rollback, the roll call has no timeout. */
+#define SUSPICION_IS_DURABLE    18 /* The member remembers the evidence through a restart. */
+#define VOTES_CARRY_MARKS       19 /* Votes and their requests carry the mark too, because the roll call may have ended. */
 #define rule(which) (WITHOUT != which)
+
+#define STAMP 1
+#define MARKS 2
 
 /* Assumptions about a rollback, named by what they exclude */
 #define SILENT_HOLDER 1 /* The roll call of the old copy times out before any leader has told it what it lacks. */
@@ -85,6 +92,7 @@ byte matchOfOld[MEMBERS]; /* On a leader: the last index that OLD has acknowledg
 /* The roll call of OLD. That of a member with a current disk only forbids votes, so the model leaves it out. */
 bool isAsking;
 bool hasTimedOut;
+bool isSuspect;
 bool hasAnswered[MEMBERS];
 byte answerTerm[MEMBERS];
 byte answerIndex[MEMBERS];
@@ -137,8 +145,10 @@ hidden Disk spare;
  * electing 2.
  */
 #define hasAllAnswers (hasAnswered[1] && hasAnswered[2])
+#define showsMark (EVIDENCE == MARKS && isUninformed)
+#define hasEvidence (rule(SUSPECT_WAITS) && (isSuspect || (showsMark && rule(VOTES_CARRY_MARKS))))
 #define rollCallAllows(voter, candidate) \
-    (voter != OLD || !isAsking || ((hasAllAnswers || hasTimedOut || !rule(ROLL_CALL_WAITS)) \
+    (voter != OLD || !isAsking || ((hasAllAnswers || (hasTimedOut && !hasEvidence) || !rule(ROLL_CALL_WAITS)) \
         && endsAtOrAfter(candidate, answerTerm[1], answerIndex[1]) && endsAtOrAfter(candidate, answerTerm[2], answerIndex[2])))
 
 /*
@@ -191,7 +201,7 @@ inline forgetAnswers() {
 
 inline setRollCall(m, isOpen) {
     if
-    :: m == OLD -> isAsking = isOpen; hasTimedOut = false; forgetAnswers()
+    :: m == OLD -> isAsking = isOpen; isSuspect = isSuspect && isOpen; hasTimedOut = false; forgetAnswers()
     :: else
     fi
 }
@@ -484,6 +494,7 @@ inline repair(m, source, index) {
 inline restart(m) {
     stepDown(m);
     setRollCall(m, ROLLBACKS);
+    isSuspect = isSuspect && (m != OLD || rule(SUSPICION_IS_DURABLE));
     if
     :: !rule(DEBT_IS_DURABLE) && disk[m].last == disk[m].stored -> clearDebt(disk[m], DAMAGED); clearDebt(disk[m], REPORTED)
     :: else
@@ -497,6 +508,7 @@ inline timeOut() {
 
 inline answer(m) {
     hasAnswered[m] = true;
+    isSuspect = isSuspect || showsMark;
     /* Only OLD has reported debts, and it does not answer itself. */
     answerTerm[m] = (owes(m) && rule(ANSWER_HAS_DEBT) -> disk[m].debtTerm[DAMAGED] : lastTerm(m));
     answerIndex[m] = (owes(m) && rule(ANSWER_HAS_DEBT) -> disk[m].debtIndex[DAMAGED] : disk[m].last)
@@ -566,6 +578,7 @@ inline rollBack() {
     erase(copy);
     hasCopy = false;
     isUninformed = true;
+    isSuspect = (EVIDENCE == STAMP);
     stepDown(OLD);
     setRollCall(OLD, true);
 

@@ -100,7 +100,7 @@ internal sealed class Heartbeats(
     /// not just from its system clock.
     /// </summary>
     public Message FillVote(in Message message) =>
-        message.Type == MessageType.MsgVoteResp || (message.Type == MessageType.MsgPreVoteResp && clock.IsKnown)
+        message.Type == MessageType.MsgVoteResp || (message.Type == MessageType.MsgPreVoteResp && clock.IsKnown && !message.IsReport)
             ? message with
             {
                 Time = clock.Peek(_heardAt),

@@ -165,6 +165,20 @@ internal static partial class Log
     public static partial void FolderIsOld(ILogger logger, ulong group, ulong acknowledged, ulong last);
 
     [LoggerMessage(
+        12301,
+        LogLevel.Information,
+        "the data folder is a copy, or has moved to another disk: the node votes only once a leader or all voters have answered"
+    )]
+    public static partial void FolderIsCopy(ILogger logger);
+
+    [LoggerMessage(
+        12302,
+        LogLevel.Warning,
+        "the stamp of the log could not be renewed, so an old copy of a data folder may go unnoticed: {Reason}"
+    )]
+    public static partial void StampNotSaved(ILogger logger, string reason);
+
+    [LoggerMessage(
         207,
         LogLevel.Error,
         "group {Group}: member {Member} had acknowledged entries up to {Acknowledged}, but no longer has them: its data "

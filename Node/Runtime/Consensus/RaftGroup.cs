@@ -58,6 +58,7 @@ internal sealed class RaftGroup : IAppendOwner
     private readonly ApplyPrefetch _prefetch;
     private volatile HealthCondition? _superseded;
     private volatile DigestMismatch _mismatch = DigestMismatch.None;
+    private volatile NodeId[] _awaited = [];
     private LogIndex _applied;
     private Term _appliedTerm;
 
@@ -140,7 +141,10 @@ internal sealed class RaftGroup : IAppendOwner
 
     /// <summary>Why this member refuses commands and reads; null if it does not. Safe for concurrent use.</summary>
     public HealthCondition? Refusal =>
-        _superseded ?? (_mismatch is { State: DigestState.Diverged } diverged ? diverged.Condition : Fork.Refusal);
+        _superseded ?? (_mismatch is { State: DigestState.Diverged or DigestState.Disputed } diverged ? diverged.Condition : Fork.Refusal);
+
+    /// <summary>The voters without which this member does not vote, because its data folder is a copy. Safe for concurrent use.</summary>
+    public IReadOnlyList<NodeId> Awaited => _awaited;
 
     /// <summary>The hashes of the state after each of the latest entries, for comparing replicas. Must be used on the Raft loop.</summary>
     public DigestHistory Digests { get; } = new();
@@ -275,6 +279,7 @@ internal sealed class RaftGroup : IAppendOwner
         Bytes = _state.Bytes;
         _node.Tick();
         _node.ForgetSilentLeader();
+        _awaited = _node.Awaited is [_, ..] awaited ? [.. awaited] : [];
         _election.Tick();
         _pending.Expire(now);
         _copies.Tick();

@@ -33,6 +33,7 @@ internal static class GroupConditions
             .. group.Fork.Others,
             group.Mismatch.Condition,
             OfProgress(status),
+            status.Leader == NodeId.None ? OfCopy(group) : null,
             status.Group == GroupInfo.First && status.Leader != NodeId.None && (status.AwaitsVote || status.IsJoint)
                 ? New(status, ConditionKind.ReplicaPending, "waiting for a change of the voters")
                 : null,
@@ -53,6 +54,26 @@ internal static class GroupConditions
                 ? New(status, ConditionKind.CatchingUp, $"catching up: {status.Applied} of {status.Commit} entries are applied")
             : null
         );
+
+    /// <summary>Names the voters for which a replica waits because its data folder is a copy; null if there are none.</summary>
+    private static HealthCondition? OfCopy(RaftGroup group)
+    {
+        if (group.Awaited is not [_, ..] awaited)
+        {
+            return null;
+        }
+
+        var names = string.Join(", ", awaited);
+        var message = $"the data folder is a copy, and may lack acknowledged writes, so this node does not vote without voter {names}";
+        var command =
+            group.Id == GroupInfo.First
+                ? "stop the other nodes and run 'ww recover --data FOLDER --with OTHER_FOLDER'"
+                : $"run 'ww group recover {group.Id}'";
+        return New(group.Status, ConditionKind.LogRepairing, message) with
+        {
+            Remedy = $"start voter {names}; if it is gone for good, {command}, which gives up the writes that only it has",
+        };
+    }
 
     private static HealthCondition New(GroupStatus status, ConditionKind kind, string message) =>
         new(kind, new(status.Group), message) { Replica = status.Node };

@@ -104,6 +104,7 @@ internal static class NoLeaderCauses
             == ConditionSeverity.Critical
                 ? DecisiveRank
                 : null,
+            { Kind: ConditionKind.LogRepairing } => DecisiveRank,
             { Kind: ConditionKind.ConsensusStopped or ConditionKind.MajorityLost } => DecisiveRank,
             _ when IsOutsider(condition) => DecisiveRank,
             { Kind: ConditionKind.StateDamaged } => condition.Subject.Group == GroupInfo.First ? 1 : null,

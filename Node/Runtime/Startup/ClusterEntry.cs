@@ -27,6 +27,7 @@ internal sealed class ClusterEntry(
     private readonly ClusterWatch _watch = new(consensus, membership.Gossip.Table, env.Folder, env.Logger)
     {
         IsToldToJoin = env.Options.Join is [_, ..],
+        Pool = access.Pool,
     };
 
     /// <summary>How a starting node gets into its cluster.</summary>
@@ -140,7 +141,7 @@ internal sealed class ClusterEntry(
             consensus.Group,
             consensus.LastAtStart,
             access.Pool,
-            () => env.Folder.LastAlone(env.Time.GetUtcNow()),
+            () => consensus.IsCopy ? TimeSpan.MaxValue : env.Folder.LastAlone(env.Time.GetUtcNow()),
             () => env.Folder.SaveAlone(env.Time.GetUtcNow()),
             env.Logger
         )

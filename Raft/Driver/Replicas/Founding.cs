@@ -18,17 +18,40 @@ internal sealed class Founding(NodeId self, ReplicaSettings settings, Peers peer
     /// </summary>
     private const int ListeningTicks = 3 * DriverLimits.RetryTicks;
 
+    private const string Waits = "it waits for the leader of a group to add it";
+
     private readonly string? _founder = settings.Founders.Min(StringComparer.Ordinal);
     private int _ticks;
     private bool _hasMetGroup;
 
+    // A member of a group that has greeted this one, and that it may not join.
+    private string? _stranger;
+
     /// <summary>Why this member has no group yet; null if it can found one.</summary>
     public string? Obstacle()
     {
-        _hasMetGroup |= peers.Heard.Any(static peer => peer.Group != 0);
-        if (_founder is null || _hasMetGroup)
+        if (_founder is null || peers.Heard.Any(peer => peer.Group != 0 && peers.MayJoin(peer.Group)))
         {
-            return "it waits for the leader of a group to add it";
+            _hasMetGroup = true;
+            return Waits;
+        }
+
+        _stranger ??= peers.Heard.FirstOrDefault(static peer => peer.Group != 0)?.Address;
+        if (_hasMetGroup)
+        {
+            return Waits;
+        }
+
+        if (_stranger is not null)
+        {
+            return $"the group of {_stranger} has a member at this address, and none of the other Members is in that group. To join it, "
+                + "start this member with no Members. To found a new group, remove this address from that one, and restart this member";
+        }
+
+        if (settings.HasLostFolder)
+        {
+            return $"its former folder was refused, so {Waits}. To found a new, empty group instead, delete the file "
+                + $"'*.lost' beside the folder, and restart this member";
         }
 
         foreach (var address in Others())

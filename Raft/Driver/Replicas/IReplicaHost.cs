@@ -5,6 +5,9 @@ namespace Wetware.Raft.Driver.Replicas;
 /// <summary>What a <see cref="Replica"/> needs besides its folder. The threads and sockets of a process implement it, or a simulator.</summary>
 internal interface IReplicaHost
 {
+    /// <summary>The time, for the id of a new group.</summary>
+    DateTimeOffset Now { get; }
+
     /// <summary>Copies a frame for a peer. It does not wait, and may lose the frame.</summary>
     void Send(string address, ReadOnlySpan<byte> frame);
 

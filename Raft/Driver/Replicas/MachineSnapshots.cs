@@ -22,6 +22,7 @@ internal sealed class MachineSnapshots(
     /// <summary>The pause after a snapshot that the disk did not take.</summary>
     private const int PauseTicks = 10 * DriverLimits.ElectionTicks;
 
+    private readonly List<(LogIndex Index, Action<SnapshotReader?, string?> Receive)> _wanted = [];
     private IBackgroundWork? _work;
     private volatile bool _hasWorkEnded;
     private SnapshotOutput? _output;
@@ -124,6 +125,27 @@ internal sealed class MachineSnapshots(
         {
             Finish();
         }
+
+        while (!IsBusy && _wanted is [var (index, receive), ..])
+        {
+            var latest = Log.LatestSnapshot!;
+            if (latest.Metadata.Index < index && _pausedTicks == 0)
+            {
+                IsOutdated = true;
+                return;
+            }
+
+            var reader = latest.Metadata.Index >= index ? Store.Open(Log.Id, latest) : null;
+            _wanted.RemoveAt(0);
+            receive(reader, "a snapshot could not be stored");
+        }
+    }
+
+    /// <summary>Asks for a snapshot at or after an applied entry. <see cref="Poll"/> passes on its reader, or else the reason.</summary>
+    public void Want(LogIndex index, Action<SnapshotReader?, string?> receive)
+    {
+        _wanted.Add((index, receive));
+        host.Wake();
     }
 
     /// <summary>Waits for the background work, and takes its result.</summary>
@@ -138,6 +160,8 @@ internal sealed class MachineSnapshots(
     /// <summary>Ends the background work, and drops its result.</summary>
     public void Dispose()
     {
+        _wanted.ForEach(static one => one.Receive(null, "the member has stopped"));
+        _wanted.Clear();
         _output?.Cancel();
         try
         {

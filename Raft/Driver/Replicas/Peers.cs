@@ -19,6 +19,9 @@ internal sealed class Peers(NodeId self, ReplicaSettings settings, IReplicaHost 
 
     public long Ticks => _ticks;
 
+    /// <summary>Why this member must stop in favour of another group; null if it has met no such group.</summary>
+    public string? Defeat { get; private set; }
+
     /// <summary>The processes that have greeted or answered lately.</summary>
     public IReadOnlyList<Peer> Heard => _heard;
 
@@ -43,6 +46,10 @@ internal sealed class Peers(NodeId self, ReplicaSettings settings, IReplicaHost 
     public bool IsUpSince(NodeId id, long tick) => id == self || (IsUp(id) && Find(id)!.HeardAt > tick);
 
     public string? AddressOf(NodeId id) => Roster.AddressOf(id) ?? Find(id)?.Address;
+
+    /// <summary>The address of a running member of this group that this member's roster lacks; null if there is none.</summary>
+    public string? FindLaterMember() =>
+        _heard.Find(peer => peer.KnowsSeat && peer.Group == Roster.Group && Roster.AddressOf(peer.Id) is null)?.Address;
 
     /// <summary>Whether a peer was started with the same first members as this one.</summary>
     public bool SharesFounders(Peer peer) => peer.Founders == _founders;
@@ -113,19 +120,78 @@ internal sealed class Peers(NodeId self, ReplicaSettings settings, IReplicaHost 
         }
 
         (peer.Id, peer.Group, peer.Founders, peer.HeardAt) = (frame.From, frame.Group, founders, _ticks);
+        peer.KnowsSeat = frame.To == self;
         if (IsForeign(frame.Group))
         {
-            Warn($"{peer.Address} belongs to another group; to add it to this one, start it with an empty folder and no Members");
+            Defeat ??= Judge(peer, isClaimed: !isAnswer && frame.To != NodeId.None);
+            if (Defeat is null)
+            {
+                Warn($"{peer.Address} belongs to another group; to add it to this one, start it with an empty folder and no Members");
+            }
         }
 
-        if (!isAnswer)
+        // An empty member hides from a group that it may not join, whose leader would otherwise give it the seat of its address.
+        if (!isAnswer && (Roster.Group != 0 || MayJoin(frame.Group)))
         {
             Greet(peer.Address, isAnswer: true);
         }
     }
 
-    /// <summary>Whether a group is not this member's. A member without a group talks to any.</summary>
+    /// <summary>Whether a group is not this member's. For a member without a group, none is.</summary>
     public bool IsForeign(ulong group) => group != 0 && Roster.Group != 0 && group != Roster.Group;
+
+    /// <summary>Whether this member takes a frame that is no greeting.</summary>
+    public bool Accepts(in Frame frame)
+    {
+        if (Roster.Group != 0)
+        {
+            return !IsForeign(frame.Group);
+        }
+
+        // A founder campaigns before its next greeting would tell of its group.
+        if (frame.Group != 0 && Find(frame.From) is { } sender)
+        {
+            sender.Group = frame.Group;
+        }
+
+        return MayJoin(frame.Group);
+    }
+
+    /// <summary>
+    /// Whether this member, while it has no group, may join one. With first members, one of the others must be in it. An address alone
+    /// proves nothing: an old group may still have a seat for a process that was retired there.
+    /// </summary>
+    public bool MayJoin(ulong group)
+    {
+        if (group == 0 || settings.Founders.IsEmpty || (settings.HasLostFolder && settings.Founders.Length == 1))
+        {
+            return true;
+        }
+
+        foreach (var address in settings.Founders)
+        {
+            if (At(address)?.Group == group)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <param name="peer">A member of another group.</param>
+    /// <param name="isClaimed">Whether that group has a seat at this member's address.</param>
+    private string? Judge(Peer peer, bool isClaimed)
+    {
+        if (HistoryId.Replaces(peer.Group, Roster.Group))
+        {
+            return $"the group of {peer.Address} was recovered from this member's group, and replaces it";
+        }
+
+        return isClaimed && HistoryId.Yields(Roster.Group, peer.Group)
+            ? $"this member's group is a second one: the group of {peer.Address} is older, and has a member at {settings.Address}"
+            : null;
+    }
 
     private void Warn(string message) => host.Warn(new(FailureReason.Conflict, message));
 
@@ -133,7 +199,9 @@ internal sealed class Peers(NodeId self, ReplicaSettings settings, IReplicaHost 
     {
         if (!string.Equals(address, settings.Address, StringComparison.Ordinal))
         {
-            Begin(FrameKind.Hello, NodeId.None).Flag(isAnswer).Number(_founders).Address(settings.Address).Address(address);
+            // The greeting names the holder of the address's seat. The roster of a removed member is out of date.
+            var seat = Roster.AddressOf(self) is null ? NodeId.None : Roster.IdAt(address);
+            Begin(FrameKind.Hello, seat).Flag(isAnswer).Number(_founders).Address(settings.Address).Address(address);
             host.Send(address, Frame.Seal(_output));
         }
     }
@@ -182,6 +250,9 @@ internal sealed class Peers(NodeId self, ReplicaSettings settings, IReplicaHost 
 
         /// <summary>The hash of the first members with which it was started.</summary>
         public ulong Founders { get; set; }
+
+        /// <summary>Whether it is a member, and knows this member as one.</summary>
+        public bool KnowsSeat { get; set; }
 
         public long HeardAt { get; set; }
     }

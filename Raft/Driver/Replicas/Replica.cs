@@ -59,6 +59,7 @@ internal sealed class Replica : IDisposable
         _folder = folder;
         _host = host;
         _random = random;
+        var marks = folder.Stamp.Of(folder.Log.Id);
         _node = new(
             new()
             {
@@ -74,6 +75,8 @@ internal sealed class Replica : IDisposable
                 ForwardProposals = false,
                 AsksAfterRestart = true,
                 SkipsTerms = true,
+                Marks = marks,
+                WaitsAlone = marks.Current.IsSuspect,
             }
         );
         _memory = new(settings.PoisonsBuffers);
@@ -149,6 +152,7 @@ internal sealed class Replica : IDisposable
         var folder = ReplicaFolder.Open(files, settings, random.Next(), host);
         try
         {
+            folder.RequireCurrent();
             return new(machine, folder, files, settings, host, random);
         }
         catch
@@ -179,7 +183,7 @@ internal sealed class Replica : IDisposable
     public void Receive(ReadOnlySpan<byte> bytes)
     {
         var frame = Frame.Open(bytes, out var fields);
-        if (frame.Kind != FrameKind.Hello && (frame.To != _node.Id || _peers.IsForeign(frame.Group)))
+        if (frame.Kind != FrameKind.Hello && (frame.To != _node.Id || !_peers.Accepts(frame)))
         {
             // It is for the process that had this address before.
             return;
@@ -189,6 +193,11 @@ internal sealed class Replica : IDisposable
         {
             case FrameKind.Hello:
                 _peers.Hear(frame, ref fields);
+                if (_peers.Defeat is { } reason)
+                {
+                    throw _folder.Supersede(reason);
+                }
+
                 break;
             case FrameKind.Proposals:
                 _intake.Accept(frame.From, ref fields);
@@ -211,6 +220,7 @@ internal sealed class Replica : IDisposable
         _node.ForgetSilentLeader();
         _peers.Tick();
         _founding.Tick();
+        LeadAloneIfUnclaimed();
         _proposer.Tick();
         _reads.Tick();
         _changes.Answer();
@@ -251,6 +261,12 @@ internal sealed class Replica : IDisposable
         RequireReadable();
     }
 
+    /// <summary>Opens a snapshot with all applied entries, now or after it is saved. The receiver gets the reader, or else the reason.</summary>
+    public void OpenSnapshot(Action<SnapshotReader?, string?> receive) => _snapshots.Want(_applied, receive);
+
+    /// <summary>Copies the state of this member to a board. It allocates nothing.</summary>
+    public void Describe(StatusBoard board) => board.Set(_node, _peers.Roster, Leader, _applied);
+
     /// <inheritdoc cref="MemberPlanner.TryHandOver"/>
     public bool TryHandOver() => _planner.TryHandOver();
 
@@ -259,6 +275,7 @@ internal sealed class Replica : IDisposable
     {
         _folder.MarkEnd();
         _folder.Commit();
+        _folder.SaveStamp();
     }
 
     /// <summary>Ends all requests, as dropped or unknown.</summary>
@@ -283,6 +300,18 @@ internal sealed class Replica : IDisposable
         }
     }
 
+    /// <summary>
+    /// Lets the only voter lead from a copy of its folder, once it has listened for other members. The copy may be from before they were
+    /// added, and they greet it if they run.
+    /// </summary>
+    private void LeadAloneIfUnclaimed()
+    {
+        if (!_node.Core.MayLeadAlone && _peers.Ticks >= DriverLimits.SilenceTicks && _peers.FindLaterMember() is null)
+        {
+            _node.LeadAlone();
+        }
+    }
+
     private string DescribeElection()
     {
         var voters = _node.ConfState.Voters;
@@ -293,6 +322,19 @@ internal sealed class Replica : IDisposable
             {
                 parts.Add($"{address} has a new folder, and votes only once a leader has added it");
             }
+        }
+
+        if (_node.Awaited is [_, ..] awaited)
+        {
+            parts.Add(
+                $"this member's folder is a copy, which may lack acknowledged commands, so it waits for {string.Join(", ", awaited.Select(_peers.AddressOf))}. "
+                    + "If that is gone for good, RaftMember.RecoverAsync gives up the commands that only it has"
+            );
+        }
+
+        if (!_node.Core.MayLeadAlone && _peers.FindLaterMember() is { } later)
+        {
+            parts.Add($"this member's folder is a copy from before {later} was added, so it waits for a leader");
         }
 
         if (_node.IsRepairing)
@@ -330,9 +372,9 @@ internal sealed class Replica : IDisposable
         RequireReadable();
         if (result == StepResult.Forked)
         {
-            throw new StorageException(
+            throw LostFolderException.Refuse(
                 "the leader's log contradicts entries that this member has committed, because another member has voted with an old or "
-                    + "truncated folder; keep this folder, which may have the only copy of those entries, and start with an empty one"
+                    + $"truncated folder. This folder may have the only copy of those entries, so keep it; {LostFolderException.Advice}"
             );
         }
 
@@ -348,7 +390,7 @@ internal sealed class Replica : IDisposable
         }
         else if (_peers.Roster.Group == 0 && _node.SoftState.Leader == NodeId.None && _founding.Obstacle() is null)
         {
-            var roster = _founding.Found(group: _random.Next() | 1);
+            var roster = _founding.Found(HistoryId.New(_host.Now, _random.Next()));
             var voters = ConfState.OfVoters([.. roster.Seats.Select(static seat => seat.Id)]);
             _download.Dispose();
             Invariant.Check(_node.TryFound(_snapshots.SaveFirst(new(new(1), new(1), voters), roster)));

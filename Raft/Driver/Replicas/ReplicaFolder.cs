@@ -1,3 +1,4 @@
+using System.Text;
 using Wetware.Core;
 using Wetware.Raft.Log;
 using Wetware.Raft.Log.Format;
@@ -11,21 +12,30 @@ internal sealed class ReplicaFolder : IDisposable
     private const ulong Mark = 0x5757_2D52_4146_5401;
 
     private const string Remedy =
-        "move the folder away and start again, and the member gets its data as soon as a majority of the others is up; "
-        + "an old copy of the folder is only a last resort, because it can lose commands";
+        $"{LostFolderException.Advice}. It gets its data as soon as a majority of the others is up. If there is no such majority, "
+        + "found a new group with RaftMember.RecoverAsync, from another member's folder or from an export";
+
+    /// <summary>The file that says why the member's group has stopped in favour of another one.</summary>
+    private const string Superseded = "superseded";
 
     /// <summary>The least time between two marks of the log's end. Each takes three syncs.</summary>
     private const int MarkTicks = 2 * DriverLimits.ElectionTicks;
 
+    private readonly IFileSystem _files;
+    private readonly IReplicaHost _host;
     private readonly int _batchOverheadBytes;
     private bool _hasSyncedSinceTick;
     private bool _hasUnmarkedPromises;
     private int _ticksSinceMark;
+    private int _ticksSinceStamp;
 
-    private ReplicaFolder(WriteAheadLog disk, ReplicaSettings settings)
+    private ReplicaFolder(WriteAheadLog disk, IFileSystem files, ReplicaSettings settings, IReplicaHost host)
     {
         Disk = disk;
         Log = disk.Group(new(1));
+        Stamp = FolderStamp.Open(files, [Log.Id]);
+        _files = files;
+        _host = host;
         GrownBytes = Log.Bytes;
         _batchOverheadBytes = 2 * settings.SectorBytes;
     }
@@ -34,6 +44,8 @@ internal sealed class ReplicaFolder : IDisposable
 
     public GroupLog Log { get; }
 
+    public FolderStamp Stamp { get; }
+
     /// <summary>The id of the member, which is random for each new folder. Its high bits keep it apart from the reserved ids.</summary>
     public NodeId Id => new((Disk.Identity.Incarnation >> 2) | (1UL << 62));
 
@@ -41,11 +53,21 @@ internal sealed class ReplicaFolder : IDisposable
     public long GrownBytes { get; set; }
 
     /// <exception cref="StorageException">The folder is of another member, or has lost more than its peers can send to it.</exception>
-    public static ReplicaFolder Open(IFileSystem files, ReplicaSettings settings, ulong incarnation, IReplicaHost host)
+    public static ReplicaFolder Open(IFileSystem files, ReplicaSettings settings, ulong incarnation, IReplicaHost host) =>
+        Open(files, settings, new LogIdentity(Mark, new(MemberAddress.Hash([settings.Address])), incarnation), host);
+
+    /// <summary>Opens the existing folder of a member with any address.</summary>
+    /// <exception cref="LogException">It is not the folder of a member.</exception>
+    public static ReplicaFolder OpenAny(IFileSystem files, ReplicaSettings settings, IReplicaHost host) =>
+        WriteAheadLog.ReadIdentity(files) is { Cluster: Mark } identity
+            ? Open(files, settings, identity, host)
+            : throw new LogFormatException("it is not the folder of a RaftMember");
+
+    private static ReplicaFolder Open(IFileSystem files, ReplicaSettings settings, LogIdentity identity, IReplicaHost host)
     {
         var options = new LogOptions
         {
-            Identity = new(Mark, new(MemberAddress.Hash([settings.Address])), incarnation),
+            Identity = identity,
             SegmentBytes = settings.SegmentBytes,
             SectorBytes = settings.SectorBytes,
             CacheBytes = settings.CacheBytes,
@@ -65,21 +87,22 @@ internal sealed class ReplicaFolder : IDisposable
 
             // From this format on, the log notices if its newest file is missing.
             disk.RaiseFormat(SegmentHeader.SealFormatMin);
-            var folder = new ReplicaFolder(disk, settings);
+            var folder = new ReplicaFolder(disk, files, settings, host);
             folder.Check(files.Name, host);
+            folder.SaveStamp();
             disk = null;
             return folder;
         }
         catch (WrongStorageException failure)
         {
             throw new StorageException(
-                $"{files.Name} is not the folder of the member {settings.Address}; start it with the Address with which it was created, or use an empty folder",
+                $"{files.Name} is not the folder of the member {settings.Address}; start it with the Address with which it was created, or with an empty folder and no Members",
                 failure
             );
         }
         catch (LogFormatException failure) when (failure is not LogVersionException)
         {
-            throw new StorageException($"{files.Name} is damaged: {failure.Message}; {Remedy}", failure);
+            throw LostFolderException.Refuse($"{files.Name} is damaged: {failure.Message}; {Remedy}", failure);
         }
         finally
         {
@@ -114,6 +137,11 @@ internal sealed class ReplicaFolder : IDisposable
             MarkEnd();
         }
 
+        if (++_ticksSinceStamp == MarkTicks)
+        {
+            SaveStamp();
+        }
+
         if (!_hasSyncedSinceTick)
         {
             // A new commit index needs no sync for safety. But after a restart, it lets this member apply its entries without a leader.
@@ -143,7 +171,46 @@ internal sealed class ReplicaFolder : IDisposable
         Log.SetHardState(Log.HardState);
     }
 
+    /// <summary>Records that the member must not serve from this folder again, and returns the exception that stops it.</summary>
+    public StorageException Supersede(string reason)
+    {
+        using (var file = _files.Create(Superseded, 0))
+        {
+            file.WriteAt(Encoding.UTF8.GetBytes(reason), 0);
+            file.Sync();
+        }
+
+        _files.SyncFolder();
+        return RefuseSuperseded(reason);
+    }
+
+    /// <exception cref="StorageException"><see cref="Supersede"/> was called in an earlier run.</exception>
+    public void RequireCurrent()
+    {
+        if (_files.List().Contains(Superseded))
+        {
+            using var file = _files.Open(Superseded);
+            var reason = new byte[Math.Min(file.Length, 4096)];
+            throw RefuseSuperseded(Encoding.UTF8.GetString(reason, 0, file.ReadAt(reason, 0)));
+        }
+    }
+
+    public void SaveStamp()
+    {
+        _ticksSinceStamp = 0;
+        if (Stamp.Save() is { } failure)
+        {
+            _host.Warn(new StorageException($"the stamp of the folder could not be renewed: {failure.Message}", failure));
+        }
+    }
+
     public void Dispose() => Disk.Dispose();
+
+    private StorageException RefuseSuperseded(string reason) =>
+        LostFolderException.Refuse(
+            $"{reason}. The folder keeps its data. To join that group, {LostFolderException.Advice}. To continue with this folder "
+                + $"instead, stop that group or remove this address from it, and delete the file '{Superseded}' in {_files.Name}"
+        );
 
     private void Check(string name, IReplicaHost host)
     {

@@ -8,6 +8,9 @@ namespace Wetware.Raft.Driver.Replicas;
 /// <param name="Founders">The first members of a new group, including this one; empty if it only joins a group.</param>
 internal sealed record ReplicaSettings(string Address, ImmutableArray<string> Founders)
 {
+    /// <summary>Whether an earlier folder of this member was refused, so that it has a group, and must not found one.</summary>
+    public bool HasLostFolder { get; init; }
+
     /// <summary>The applied entries after which a snapshot is taken, even if the log is still small.</summary>
     public ulong SnapshotEntries { get; init; } = ulong.MaxValue;
 

@@ -97,6 +97,8 @@ public sealed class DiskFileSystem : IFileSystem
         }
     }
 
+    long IFileSystem.BirthOf(string name) => FileLink.BirthOf(PathOf(name));
+
     bool IFileSystem.TryLink(string path, string name) => NativeDisk.TryLink(path, PathOf(name));
 
     /// <inheritdoc/>

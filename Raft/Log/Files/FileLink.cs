@@ -22,6 +22,10 @@ internal sealed unsafe partial class FileLink
     private const uint LinksField = 0x4;
     private const int LinksOffset = 16;
 
+    // STATX_BTIME, and the offset of stx_btime, which has 64 bits of seconds and 32 of nanoseconds.
+    private const uint BirthField = 0x800;
+    private const int BirthOffset = 80;
+
     private readonly string _path;
     private readonly byte[] _nativePath;
 
@@ -65,6 +69,31 @@ internal sealed unsafe partial class FileLink
         {
             return false;
         }
+    }
+
+    /// <summary>
+    /// The birth time of a file in Unix nanoseconds; zero if it is not known. Only Linux has one that programs cannot set: elsewhere, tools
+    /// copy it with the file.
+    /// </summary>
+    public static long BirthOf(string path)
+    {
+        var status = stackalloc ulong[StatusBytes / sizeof(ulong)];
+        new Span<byte>(status, StatusBytes).Clear();
+        try
+        {
+            if (!OperatingSystem.IsLinux() || StatX(CurrentFolder, Encoding.UTF8.GetBytes(path + '\0'), 0, BirthField, status) != 0)
+            {
+                return 0;
+            }
+        }
+        catch (EntryPointNotFoundException)
+        {
+            return 0;
+        }
+
+        // The first field, stx_mask, says what the file system has filled in.
+        var birth = (long*)status + (BirthOffset / sizeof(long));
+        return (*(uint*)status & BirthField) == 0 ? 0 : (birth[0] * 1_000_000_000) + *(uint*)(birth + 1);
     }
 
     /// <summary>

@@ -14,6 +14,7 @@ internal sealed class SimulatedDisk : IFileSystem
     private readonly SortedDictionary<string, SimulatedInode> _durableNames = [with(StringComparer.Ordinal)];
     private SortedDictionary<string, SimulatedInode> _names = [with(StringComparer.Ordinal)];
     private Prng _prng;
+    private long _births;
     private int _life;
     private int _locks;
 
@@ -72,12 +73,14 @@ internal sealed class SimulatedDisk : IFileSystem
     {
         Step(name);
         EnsureRoom(bytes);
-        var inode = new SimulatedInode(_sectorBytes) { Name = name };
+        var inode = new SimulatedInode(_sectorBytes) { Name = name, Birth = ++_births };
         inode.Allocate(bytes);
         _names[name] = inode;
         _unsyncedNames.Add((null, name, inode));
         return new SimulatedFile(this, inode, _life);
     }
+
+    long IFileSystem.BirthOf(string name) => _names.GetValueOrDefault(name)?.Birth ?? 0;
 
     public void Rename(string from, string to)
     {
@@ -140,7 +143,10 @@ internal sealed class SimulatedDisk : IFileSystem
     /// <summary>Another disk with the same files and the same unsynced changes, and without faults.</summary>
     public SimulatedDisk Copy(ulong seed)
     {
-        var (copy, inodes) = (new SimulatedDisk(seed, _sectorBytes), new Dictionary<SimulatedInode, SimulatedInode>());
+        var (copy, inodes) = (
+            new SimulatedDisk(seed, _sectorBytes) { _births = _births },
+            new Dictionary<SimulatedInode, SimulatedInode>()
+        );
         foreach (var (name, inode) in _names)
         {
             copy._names[name] = CopyOf(inode);
@@ -208,7 +214,7 @@ internal sealed class SimulatedDisk : IFileSystem
     /// <summary>Replaces a file durably, from outside the program.</summary>
     public void Replace(string name, ReadOnlySpan<byte> contents)
     {
-        var inode = new SimulatedInode(_sectorBytes) { Name = name };
+        var inode = new SimulatedInode(_sectorBytes) { Name = name, Birth = ++_births };
         inode.Write(contents, 0);
         inode.Sync();
         _names[name] = inode;

@@ -17,11 +17,19 @@ internal sealed class SimulatedInode(int sectorBytes)
     /// <summary>The last name that it was given.</summary>
     public required string Name { get; set; }
 
+    /// <summary>Tells this file from all others that its disk has had.</summary>
+    public long Birth { get; init; }
+
     public long Length { get; private set; }
 
     public SimulatedInode Copy()
     {
-        var copy = new SimulatedInode(sectorBytes) { Name = Name, Length = Length };
+        var copy = new SimulatedInode(sectorBytes)
+        {
+            Name = Name,
+            Birth = Birth,
+            Length = Length,
+        };
         (copy._visible, copy._durable, copy._durableLength, copy._lastSync) = (_visible.Copy(), _durable.Copy(), _durableLength, _lastSync);
         copy._dirty.AddRange(_dirty);
         return copy;

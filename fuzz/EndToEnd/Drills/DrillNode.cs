@@ -138,6 +138,9 @@ internal sealed class DrillNode : ILoggerFactory, ILogger
         };
     }
 
+    /// <summary>Removes the evidence of old copies from the data folder, as a <see cref="BeforeStart"/>.</summary>
+    public static void DeleteStamp() => File.Delete(Path.Combine(Folder, "log", Wetware.Raft.Log.FileNames.Stamp));
+
     public void LoseDisk()
     {
         Host.Kill();

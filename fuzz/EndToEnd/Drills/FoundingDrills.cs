@@ -83,7 +83,7 @@ internal static class FoundingDrills
         drill.Nodes.ForEach(static node => node.Host.Kill());
         others[0].Host.Start();
         await Expect.UntilAsync(2, () => others[0].HasAsync(ConditionKind.Superseded));
-        Expect.Equal(1, others[1].CountLogged("If the recovery was a mistake"));
+        Expect.Equal(1, others[1].CountLogged("To continue with this cluster instead"));
         others[1].Host.Start();
         var waiting = drill.Traffic.SendAsync(drill.Session);
         await Task.Delay(3_000);
@@ -118,22 +118,17 @@ internal static class FoundingDrills
                 await founder.Host.RunAsync(static node => node.Session.Keys.PutAsync("own", "data"u8).AsTask());
                 drill.Cluster.Heal();
                 await Expect.UntilAsync(30, async () =>
-                    await founder.HasAsync(ConditionKind.OtherCluster) && await drill.Nodes[1].HasAsync(ConditionKind.OtherCluster)
+                    await founder.SaysAsync(ConditionKind.Superseded, "has a voter")
+                    && await drill.Nodes[1].HasAsync(ConditionKind.OtherCluster)
                 );
-                await Task.Delay(3_000);
-                Expect.That(drill.Nodes.TrueForAll(static node => node.CountLogged("two clusters have") == (node.Leads ? 1 : 0)));
-                Expect.That(await founder.Host.RunAsync(static node => node.Session.Keys.GetAsync("own")) is not null);
 
-                // Once it is configured to join the other cluster, the founder takes no traffic. The other nodes still do.
-                var options = founder.Options;
-                await founder.RestartAsync(options with { Join = [drill.Nodes[1].Address] });
-                await Expect.UntilAsync(10, async () =>
-                    (await founder.GetConditionsAsync()).Any(static one =>
-                        one is { Kind: ConditionKind.OtherCluster, Severity: ConditionSeverity.Critical }
-                    )
-                );
+                // The younger cluster serves nothing, also after a restart out of the older one's reach. The older one goes on.
+                drill.Isolate(founder);
+                await founder.RestartAsync();
+                await Expect.UntilAsync(10, () => founder.HasAsync(ConditionKind.Superseded));
+                await Expect.FailsAsync(FailureReason.Unavailable, founder.Host.RunAsync(static node => node.Session.Keys.GetAsync("own")));
                 Expect.That(!await founder.IsReadyAsync() && await drill.Nodes[1].IsReadyAsync());
-                founder.Options = options;
+                await drill.Traffic.SendAsync(drill.Session);
             }
         }
 
@@ -142,6 +137,57 @@ internal static class FoundingDrills
     }
 
     public static Task OldCopyAsync(Drill drill) => RollBackAsync(drill, nodes: 3, asks: drill.Coin());
+
+    /// <summary>
+    /// Two members commit writes while the third is down. One of the two returns with an older copy of its data folder, which either its
+    /// stamp or the third member's marks give away. It waits for the other, until that returns or an operator gives it up.
+    /// </summary>
+    public static async Task AwaitedVoterAsync(Drill drill)
+    {
+        drill.HasTrouble = true;
+        await drill.StartAsync(3, groups: 2);
+        var (absent, copied, holder) = (drill.Nodes[0], drill.Nodes[1], drill.Nodes[2]);
+        var awaited = holder.Id;
+        var putBack = await copied.CopyFolderAsync();
+        await drill.SettleAsync();
+        await drill.Traffic.SendAsync(drill.Session);
+        await Task.Delay(4_000);
+        absent.Host.Kill();
+        await holder.Host.RunAsync(static own => own.Session.Keys.PutAsync("precious", new byte[1].AsMemory()));
+        holder.Host.Kill();
+        copied.LoseDisk();
+        copied.BeforeStart = putBack;
+        if (drill.Coin())
+        {
+            copied.BeforeStart += DrillNode.DeleteStamp;
+        }
+        else
+        {
+            absent.BeforeStart = DrillNode.DeleteStamp;
+        }
+
+        copied.Host.Start();
+        await Task.Delay(drill.Pick(0, 20_000));
+        absent.Host.Start();
+        await Task.Delay(30_000);
+        Expect.That(!absent.Leads && !copied.Leads);
+        Expect.That(await copied.SaysAsync(ConditionKind.LogRepairing, $"does not vote without voter {awaited}"));
+        if (drill.Coin())
+        {
+            holder.Host.Start();
+            await drill.SettleAsync(seconds: 40);
+            Expect.That(await copied.Host.RunAsync(static own => own.Session.Keys.GetAsync("precious")) is not null);
+            return;
+        }
+
+        copied.LoseDisk();
+        holder.LoseDisk();
+        await RecoverAsync(absent);
+        await drill.ReconnectAsync(absent);
+        await copied.RestartAsync(copied.Options with { Join = [absent.Address] });
+        await holder.RestartAsync(holder.Options with { Join = [absent.Address] });
+        await drill.SettleAsync(seconds: 60);
+    }
 
     public static Task FoundersCopyAsync(Drill drill) => RollBackAsync(drill, nodes: 1, asks: true);
 

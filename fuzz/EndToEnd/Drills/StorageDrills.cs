@@ -121,7 +121,10 @@ internal static class StorageDrills
         await forked.SnapshotAsync();
         forked.Host.Kill();
         copied.LoseDisk();
-        copied.BeforeStart = putBack;
+
+        // Without the stamps, nothing shows that the folder is a copy.
+        copied.BeforeStart = putBack + DrillNode.DeleteStamp;
+        absent.BeforeStart = DrillNode.DeleteStamp;
         copied.Host.Start();
         absent.Host.Start();
         await Expect.UntilAsync(30, absent.IsReadyAsync);

@@ -53,9 +53,13 @@ public sealed class DivergenceTests
         await cluster.UntilAsync(0, static status => status.DigestState == DigestState.Disputed);
         await cluster.UntilAsync(1, static status => status.DigestState == DigestState.Disputed);
 
-        await SpoilAsync(cluster[1], by: -2);
-        await SpoilAsync(cluster[2], by: -1);
-        await cluster.PutAsync(0, "all agree");
+        refusal = await Assert.ThrowsAnyAsync<WetwareException>(() => cluster[0].Consensus.Loop.ReadAsync(new(1), s_patience, null));
+        Assert.Contains("No majority has one state", refusal.Message, StringComparison.Ordinal);
+
+        // A start computes the state from the log again.
+        await cluster.StopAsync(1);
+        await cluster.StopAsync(2);
+        await cluster.StartNodesAsync(1, 2);
         for (var node = 0; node < 3; node++)
         {
             await cluster.UntilAsync(node, static status => status is { DigestState: DigestState.Agreed, IsReady: true });

@@ -35,6 +35,7 @@ public class FaultProgramTests
             "a snapshot takes several chunks",
             "the power fails inside an operation",
             "a disk is wiped",
+            "folder is a copy",
             "a damaged folder is replaced",
             "damage is found while running",
             "will be fetched from the leader",

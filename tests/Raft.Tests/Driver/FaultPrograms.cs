@@ -23,6 +23,7 @@ internal enum Fault
     HandOver,
     Damage,
     Wipe,
+    OldCopy,
     Add,
     Remove,
 }
@@ -157,6 +158,9 @@ internal sealed class FaultPrograms(FaultProgram program, HashSet<string> marks)
             case Fault.Damage or Fault.Wipe:
                 Hurt(step, host);
                 break;
+            case Fault.OldCopy:
+                RollBack(step, host);
+                break;
             default:
                 SettleIf(_isDiskHurt);
                 _isChanging = true;
@@ -166,6 +170,38 @@ internal sealed class FaultPrograms(FaultProgram program, HashSet<string> marks)
         }
 
         int Side(string address) => (step.Amount >> (address[1] - '0')) & 1;
+    }
+
+    /// <summary>Puts a copy of a folder back after the group has gone on, while any of the members have been down or still are.</summary>
+    private void RollBack(FaultStep step, SimHost host)
+    {
+        if (program.IsReckless)
+        {
+            return;
+        }
+
+        SettleIf(_isDiskHurt || _isChanging || _group.Record.Count == 0);
+        if (_group.Voters.Length < 2)
+        {
+            // Nobody else has what the only voter forgets.
+            return;
+        }
+
+        var putBack = host.Copy(isOfVolume: false);
+        var absent = _group.Hosts[step.Amount % SimGroup.Size];
+        absent.Kill(losesPower: false);
+        host.Start();
+        _group.Run(30, load: 0.5);
+        host.Kill(losesPower: true);
+        _group.Hosts[step.Amount / SimGroup.Size % SimGroup.Size].Kill(losesPower: true);
+
+        // The operator takes long enough for candidates to give up, for a leader without a majority to step down, and for late frames.
+        _group.Run(2 * Raft.Driver.DriverLimits.SilenceTicks);
+        putBack();
+        absent.Start();
+        _isDiskHurt = true;
+        _group.Run(120, load: 0.2);
+        marks.Add(host.Replica?.Obstacle ?? "");
     }
 
     private void Hurt(FaultStep step, SimHost host)

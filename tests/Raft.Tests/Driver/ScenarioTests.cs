@@ -123,6 +123,12 @@ public class ScenarioTests
         group.Settle();
         Assert.All(group.Hosts[1..3], host => Assert.Equal(CallOutcome.Known, group.Await(group.Change(group.Hosts[0], host, adds: true))));
         group.Hosts[0].Wipe();
+        group.Hosts[0].Start();
+        Assert.Equal(CallOutcome.Failed, group.Await(group.Read(group.Hosts[0])));
+        Assert.Contains("start this member with no Members", group.Hosts[0].Replica!.Obstacle, StringComparison.Ordinal);
+
+        group.Hosts[0].Kill(losesPower: false);
+        group.Hosts[0].Founders = [];
         group.Settle();
         Assert.Equal(["m0", "m1", "m2"], group.Hosts[0].Replica!.Voters);
         group.Judge();

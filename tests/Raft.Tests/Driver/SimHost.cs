@@ -13,10 +13,21 @@ internal sealed class SimHost(SimGroup group, string address, ImmutableArray<str
 
     private readonly List<SimRequest> _requests = [];
     private readonly List<(string To, byte[] Frame)> _unflushed = [];
-    private ImmutableArray<string> _founders = founders;
     private bool _willCrash;
 
     public string Address => address;
+
+    public ImmutableArray<string> Founders { get; set; } = founders;
+
+    public DateTimeOffset Now => DateTimeOffset.UnixEpoch.AddYears(57).AddMilliseconds(50 * group.Ticks);
+
+    /// <summary>Whether the member may meet another group. If it then stops, <see cref="Refusal"/> says why.</summary>
+    public bool MayBeSuperseded { get; set; }
+
+    public string? Refusal { get; private set; }
+
+    /// <summary>What the machine reports to. A second group has a record of its own.</summary>
+    public List<long> Record { get; set; } = group.Record;
 
     public SimulatedDisk Disk { get; private set; } = new(group.Random.Next());
 
@@ -34,7 +45,7 @@ internal sealed class SimHost(SimGroup group, string address, ImmutableArray<str
     private bool HasCrashed => _willCrash && Disk.CrashAtStep < 0;
 
     private ReplicaSettings Settings =>
-        new(address, _founders)
+        new(address, Founders)
         {
             SnapshotEntries = group.Setup.SnapshotEntries,
             SegmentBytes = SegmentBytes,
@@ -48,7 +59,8 @@ internal sealed class SimHost(SimGroup group, string address, ImmutableArray<str
     {
         if (Replica is null)
         {
-            Machine = new(group.Record, group.Setup.PaddingBytes, group.Random.Next());
+            Refusal = null;
+            Machine = new(Record, group.Setup.PaddingBytes, group.Random.Next());
             Guarded(Open);
         }
     }
@@ -86,8 +98,39 @@ internal sealed class SimHost(SimGroup group, string address, ImmutableArray<str
         IsDamaged = false;
         if (group.HasOutdatedFounders)
         {
-            _founders = [];
+            Founders = [];
         }
+    }
+
+    /// <summary>Copies the folder, and returns the action that puts the copy back and starts the member.</summary>
+    /// <param name="isOfVolume">Whether it is a snapshot of the whole volume, which keeps the birth times of the files.</param>
+    public Action Copy(bool isOfVolume)
+    {
+        var copy = Disk.Copy(group.Random.Next());
+        return () =>
+        {
+            Kill(losesPower: true);
+            if (isOfVolume)
+            {
+                Disk = copy;
+            }
+            else
+            {
+                Disk.Restore(copy.List().ToDictionary(name => name, copy.Contents));
+            }
+
+            Start();
+        };
+    }
+
+    /// <summary>Founds a new group from this host's folder, on a new disk.</summary>
+    public void Recover()
+    {
+        Kill(losesPower: false);
+        var (source, machine) = (Disk, new Ledger(Record, group.Setup.PaddingBytes));
+        Disk = new(group.Random.Next());
+        Recovery.Found(machine, () => Recovery.Replay(machine, source, Settings, this), Disk, Settings, this, group.Random.Next());
+        Start();
     }
 
     public void Submit(SimRequest request)
@@ -140,7 +183,8 @@ internal sealed class SimHost(SimGroup group, string address, ImmutableArray<str
         catch (StorageException refusal) when (IsDamaged && !HasCrashed)
         {
             // The operator follows the advice.
-            Assert.Contains("move the folder away", refusal.Message, StringComparison.Ordinal);
+            Assert.Contains("move the folder away, and start the member again with no Members", refusal.Message, StringComparison.Ordinal);
+            Founders = [];
             group.Marks.Add("a damaged folder is replaced");
             Wipe();
             Start();
@@ -162,6 +206,11 @@ internal sealed class SimHost(SimGroup group, string address, ImmutableArray<str
                 Replica.Dispose();
                 Replica = null;
                 Open();
+            }
+            catch (StorageException refusal) when (MayBeSuperseded)
+            {
+                Kill(losesPower: false);
+                Refusal = refusal.Message;
             }
         }
         catch (Exception) when (HasCrashed)

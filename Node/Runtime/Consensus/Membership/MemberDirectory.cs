@@ -28,9 +28,11 @@ internal sealed class MemberDirectory
     /// <summary>The directory of a new group with a new history id (see <c>History</c>) and one member.</summary>
     /// <param name="self">The only member.</param>
     /// <param name="former">The directory of the group that the new one continues; null if there is none.</param>
-    public static MemberDirectory Found(MemberInfo self, MemberDirectory? former = null)
+    /// <param name="now">The time, if the group begins with an empty state. Only such a group ever stops for being the younger of two.</param>
+    public static MemberDirectory Found(MemberInfo self, MemberDirectory? former = null, DateTimeOffset? now = null)
     {
-        var id = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))) | 1;
+        var random = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
+        var id = now is { } time ? HistoryId.New(time, random) : random | 1;
         var next = former?.Succeed(id, self) ?? new MemberDirectory { Histories = [id] };
         next.Set(self);
         return next;

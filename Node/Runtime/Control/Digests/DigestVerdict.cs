@@ -45,7 +45,10 @@ internal sealed record DigestVerdict(DigestState State, string Finding, bool IsR
             .FirstOrDefault(same => IsMajority(same.Select(static one => one.Member)));
         if (majority is null)
         {
-            return new(DigestState.Disputed, $"{found}. No majority has one state, so nothing is overwritten; see docs/operate/upgrade.md");
+            return new(
+                DigestState.Disputed,
+                $"{found}. No majority has one state, so this node serves no data, and nothing is overwritten; see docs/operate/recovery.md"
+            );
         }
 
         return IsMajority(majority.Where(one => one.Release == own).Select(static one => one.Member))

@@ -30,6 +30,11 @@ internal static class ClusterAdvice
                 + $"For each node of the other one: {Leave}",
         };
 
+    /// <summary>The advice for a node whose cluster has stopped, because it runs at the address of a voter of an older one.</summary>
+    public static string Younger(string own, string older, string address) =>
+        $"this cluster ({own}) runs at {address}, where an older cluster with the same name ({older}) has a voter. "
+        + $"Their data cannot be merged. To add this node to the older one, {Leave}";
+
     /// <summary>What to do when a majority of the voters has lost their data.</summary>
     /// <param name="lost">How many have lost their data.</param>
     /// <param name="voters">How many voters there are.</param>

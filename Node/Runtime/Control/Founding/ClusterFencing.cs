@@ -7,20 +7,21 @@ using Wetware.Host.Platform.Storage;
 namespace Wetware.Host.Control.Founding;
 
 /// <summary>
-/// Makes a node refuse clients once 'ww recover' has replaced its cluster by a new one, because writes to the old cluster would be lost.
-/// The node records this in its data folder, because the recovered cluster may be unreachable later.
+/// Makes a node refuse clients once another cluster continues in the place of its own: one from 'ww recover', or an older one at the
+/// same address. The node records this in its data folder, because the other cluster may be unreachable later.
 /// </summary>
 internal sealed class ClusterFencing(RaftGroup group, DataFolder folder, ILogger logger)
 {
     private readonly SmallFile _file = new(folder, "superseded");
-    private bool _isBegun;
+
+    public bool IsBegun { get; private set; }
 
     private string Cluster => Lineage.Text(group.Directory.History);
 
     /// <summary>Resumes refusing clients after a restart, if the file says so and the log still belongs to the replaced cluster.</summary>
     public void Resume()
     {
-        Invariant.Check(!_isBegun);
+        Invariant.Check(!IsBegun);
         if (_file.ReadText()?.TrimEnd('\n').Split('\n') is [var cluster, var advice] && cluster == Cluster)
         {
             Refuse(advice);
@@ -28,12 +29,12 @@ internal sealed class ClusterFencing(RaftGroup group, DataFolder folder, ILogger
     }
 
     /// <summary>
-    /// Starts refusing clients, and records that in the file. Called repeatedly while gossip shows a node of the recovered cluster.
+    /// Starts refusing clients, and records that in the file. Further calls have no effect.
     /// </summary>
     public void Begin(string advice)
     {
         Invariant.Check(advice.Length > 0 && group.Directory.History != 0);
-        if (_isBegun)
+        if (IsBegun)
         {
             return;
         }
@@ -51,7 +52,7 @@ internal sealed class ClusterFencing(RaftGroup group, DataFolder folder, ILogger
 
     private void Refuse(string advice)
     {
-        _isBegun = true;
+        IsBegun = true;
         group.Supersede($"{advice}. Until then it refuses commands and reads");
         Log.Superseded(logger, group.Refusal!.Message, _file.FullPath);
     }

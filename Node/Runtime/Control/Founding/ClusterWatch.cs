@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
+using Wetware.Host.Consensus.Membership;
 using Wetware.Host.Membership;
 using Wetware.Host.Platform.Storage;
 using Wetware.Membership.Routing;
@@ -14,7 +15,7 @@ namespace Wetware.Host.Control.Founding;
 /// Announces by gossip from which cluster the data of this node comes (its lineage), and compares that with the announcements of the other
 /// nodes. So nodes notice within seconds when there is a second cluster with their name. If this node's cluster has no data, the node
 /// abandons it and restarts to join the other one. If both are empty, the one with the lower id continues. Otherwise, the node tells an
-/// operator what to do.
+/// operator what to do, and stops serving if its cluster was replaced, or has lost an <see cref="AddressClaim"/>.
 /// </summary>
 /// <param name="consensus">The Raft layer of this node. It receives the advice as a health condition.</param>
 /// <param name="table">The routing table, which has the announcements of the other nodes.</param>
@@ -33,6 +34,9 @@ internal sealed class ClusterWatch(IFoundingMember consensus, TableView table, D
 
     /// <summary>Whether the node was started with addresses to join.</summary>
     public bool IsToldToJoin { get; init; }
+
+    /// <summary>The connections over which an older cluster is asked for its voters; null if this watch does not run.</summary>
+    public Platform.Net.PeerPool? Pool { get; init; }
 
     /// <summary>Whether another node has the data of a cluster with this name. Safe for concurrent use.</summary>
     public bool KnowsCluster => !table.IsAlone && Others().Exists(static other => other.Profile.Lineage is { Id: not 0 });
@@ -54,7 +58,7 @@ internal sealed class ClusterWatch(IFoundingMember consensus, TableView table, D
         var fencing = new ClusterFencing(_group, folder, logger);
         fencing.Resume();
         Lineage? announced = null;
-        while (true)
+        for (var round = 0; ; round++)
         {
             var changed = _group.Changed;
             var news = table.Changed;
@@ -70,6 +74,15 @@ internal sealed class ClusterWatch(IFoundingMember consensus, TableView table, D
             if (evidence is { Kinship: Kinship.Predecessor, Condition: not null })
             {
                 fencing.Begin(evidence.Condition.Message);
+            }
+
+            if (evidence.Kinship == Kinship.Rival && Pool is not null && !fencing.IsBegun)
+            {
+                MemberInfo[] ours = [consensus.Self, .. _group.Directory.Members];
+                if (await AddressClaim.FindAsync(own, ours, Others(), Pool, round, stop).ConfigureAwait(false) is { } advice)
+                {
+                    fencing.Begin(advice);
+                }
             }
 
             if (evidence.Kinship == Kinship.Yields && await HasGivenWayAsync().ConfigureAwait(false))

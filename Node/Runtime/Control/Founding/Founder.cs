@@ -25,7 +25,7 @@ internal sealed class Founder(IFoundingMember consensus, ClusterWatch watch, ILo
         }
 
         var done = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
-        Call(() => consensus.Founding.Found(consensus.Self, done.SetResult));
+        Call(() => consensus.Founding.Found(consensus.Self, consensus.Loop.Time.GetUtcNow(), done.SetResult));
         if (await done.Task.WaitAsync(stop).ConfigureAwait(false))
         {
             // A member cannot campaign until its snapshot is applied.

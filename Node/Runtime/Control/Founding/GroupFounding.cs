@@ -23,11 +23,12 @@ internal sealed class GroupFounding(GroupId id, RawNode node, IReplicatedState s
 
     /// <summary>Makes this node the only voter of a new group, unless it has joined one in the meantime.</summary>
     /// <param name="self">This node.</param>
+    /// <param name="now">The time, which becomes part of the group's id.</param>
     /// <param name="then">Receives whether the group was founded. Called on the Raft loop.</param>
-    public void Found(MemberInfo self, Action<bool> then)
+    public void Found(MemberInfo self, DateTimeOffset now, Action<bool> then)
     {
         Invariant.Check(IsBlank(state.Digest));
-        var members = MemberDirectory.Found(self);
+        var members = MemberDirectory.Found(self, former: null, now);
         log.StoreSnapshot(
             id,
             new SnapshotMetadata(new LogIndex(1), new Term(1), ConfState.OfVoters(self.Node)),

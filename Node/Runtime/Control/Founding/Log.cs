@@ -38,7 +38,7 @@ internal static partial class Log
     [LoggerMessage(
         242,
         LogLevel.Error,
-        "{Advice}. If the recovery was a mistake, stop the recovered nodes, delete {File}, and restart this node"
+        "{Advice}. To continue with this cluster instead, stop the nodes of the other one, delete {File}, and restart this node"
     )]
     public static partial void Superseded(ILogger logger, string advice, string file);
 }

@@ -267,6 +267,16 @@ internal sealed class ConsensusServer(PeerId peer, Route? route, ILocalMember co
     public ValueTask ConsumersAsync(CallContext<Wire.Consensus.ConsumersParams.Reader, Wire.Consensus.ConsumersResults.Builder> call) =>
         handlers.Consumers.AnswerAsync(call);
 
+    public ValueTask VotersAsync(CallContext<Wire.Consensus.VotersParams.Reader, Wire.Consensus.VotersResults.Builder> call)
+    {
+        if (consensus.Loop.Find(Protocol.Members.GroupInfo.First) is { } group)
+        {
+            Consensus.Joining.ClusterVoters.Of(group).Write(call.Results);
+        }
+
+        return ValueTask.CompletedTask;
+    }
+
     /// <summary>
     /// Whether a Raft message is accepted. Proposals and leadership transfers are not: nodes forward those through other calls.
     /// </summary>

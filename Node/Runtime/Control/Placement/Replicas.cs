@@ -43,6 +43,9 @@ internal sealed class Replicas(
     /// <summary>Groups whose snapshots await a repair. If one cannot be loaded, its replica stays down, and the others run.</summary>
     public IReadOnlySet<GroupId> Damaged { get; init; } = new HashSet<GroupId>();
 
+    /// <summary>Stores the evidence of old copies of data folders; null for none.</summary>
+    public FolderStamp? Stamp { get; init; }
+
     /// <summary>
     /// Starts the replicas that are stored in the log. This happens before the Raft loop starts, so it needs no quorum of group 1.
     /// </summary>
@@ -128,6 +131,13 @@ internal sealed class Replicas(
     {
         var config = host.Configure(ConsensusStore.Configure(stored, self, seed: 0));
         var isVacant = VacantStorage.IsVacant(stored);
+        if (isVacant)
+        {
+            // An empty replica ignores elections in any case.
+            Stamp?.Forget(stored.Id);
+        }
+
+        config = config with { Marks = Stamp?.Of(stored.Id) };
         var core = new RawNode(
             isVacant ? config with { Storage = new VacantStorage(stored), Applied = LogIndex.Zero } : config with { WaitsAlone = true }
         );
@@ -280,6 +290,7 @@ internal sealed class Replicas(
         void Install(Snapshot first)
         {
             writer.Replace(stored, first);
+            Stamp?.Forget(place.Id);
             stored.SetHardState(new(first.Metadata.Term, NodeId.None, first.Metadata.Index));
             _halted.Remove(place.Id);
             _ = Start(stored);

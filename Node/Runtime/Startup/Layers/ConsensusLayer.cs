@@ -29,6 +29,7 @@ internal sealed class ConsensusLayer : IFoundingMember, IRaftOutputs, IDisposabl
     private readonly LogThread _thread;
     private readonly LogWriter _writer;
     private readonly PeerQueues _peerQueues;
+    private readonly StampKeeper _stamp;
 
     private ConsensusLayer(
         NodeEnvironment env,
@@ -46,6 +47,7 @@ internal sealed class ConsensusLayer : IFoundingMember, IRaftOutputs, IDisposabl
         Folder = new(log, access.Pool.Gate);
         Self = new(MemberInfo.NodeOf(access.Peer, log.Identity.Incarnation), access.Peer, [.. membership.Addresses], options.Votes);
         var stored = Recover(repair);
+        _stamp = new(log, env.Folder.LogFolder, env.Logger);
         LastAtStart = stored.StoredLast;
         IsFresh = ConsensusStore.IsEmpty(stored);
 
@@ -79,12 +81,17 @@ internal sealed class ConsensusLayer : IFoundingMember, IRaftOutputs, IDisposabl
 
         States = new(payloads, Tune, NewSettings, new StateMemory(options.Budget), env.Heap)
         {
-            Catalog = new(options.Machines, env.Time, env.Logger),
+            Catalog = new(options.Machines, env.Time, env.Logger) { Self = Self.Node },
         };
-        var node = new RawNode(Tune(ConsensusStore.Configure(stored, Self.Node, seed: 0)) with { WaitsAlone = !IsFresh });
+        var config = Tune(ConsensusStore.Configure(stored, Self.Node, seed: 0));
+        var node = new RawNode(config with { WaitsAlone = !IsFresh, Marks = _stamp.Stamp.Of(stored.Id) });
         Group = new(GroupInfo.First, node, States.First, _members, _peerQueues, _writer, NewSettings(), env.Logger);
         Founding = new(GroupInfo.First, node, States.First, _writer, Folder.Release.LevelMax);
-        Replicas = new(Self.Node, Loop.Groups, log, _writer, _peerQueues, States, env.Logger) { Damaged = repair.Unrepaired };
+        Replicas = new(Self.Node, Loop.Groups, log, _writer, _peerQueues, States, env.Logger)
+        {
+            Damaged = repair.Unrepaired,
+            Stamp = _stamp.Stamp,
+        };
 
         Backups = new(Loop, log.Snapshots, options.ProposalTimeout, options.SnapshotBytesPerSecond, env.Time);
         LinkMonitor = new(Group, access.Pool, Locate, env.Logger, env.Stopping);
@@ -137,6 +144,9 @@ internal sealed class ConsensusLayer : IFoundingMember, IRaftOutputs, IDisposabl
     public LogIndex LastAtStart { get; }
 
     public bool IsFresh { get; }
+
+    /// <inheritdoc cref="FolderStamp.IsCopy"/>
+    public bool IsCopy => _stamp.Stamp.IsCopy;
 
     public TimeSpan ProposalTimeout => _env.Options.ProposalTimeout;
 
@@ -201,6 +211,7 @@ internal sealed class ConsensusLayer : IFoundingMember, IRaftOutputs, IDisposabl
 
         _thread.Dispose();
         States.Dispose();
+        _stamp.Stamp.Close();
         StoredLog.Dispose();
     }
 
@@ -237,6 +248,7 @@ internal sealed class ConsensusLayer : IFoundingMember, IRaftOutputs, IDisposabl
         Replicas.StartStored(_env.Folder.LogFolder);
         Folder.Raise(States.All.Max(static one => one.Level));
         Loop.Start();
+        _env.Run("the stamp of the log", stop => _stamp.RunAsync(Loop, stop));
         _env.Run("the watchdog of the Raft loop", stop => Loop.RunWatchdogAsync(_env.Folder.TryProbe, stop));
         if (!StoredLog.Recovery.IsFresh)
         {

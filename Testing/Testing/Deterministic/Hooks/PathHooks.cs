@@ -111,9 +111,12 @@ internal static unsafe class PathHooks
 
         void Describe(FileNode node)
         {
-            // stx_nlink and stx_ino.
+            // stx_mask with STATX_BTIME, stx_nlink, stx_ino and stx_btime. No number of a file is used twice, so it serves as its birth time.
+            status[0] = 0x800;
             status[2] = node.IsDeleted ? 0 : 1;
             status[4] = node.Number;
+            status[10] = node.Number;
+            status[11] = 0;
         }
     }
 

@@ -68,7 +68,7 @@ internal static class FoundingTrials
         founding.Lead();
         Expect.Equal(voters.SequenceEqual([Self]), node.SoftState.Role != Role.Follower);
         bool? isFounded = null;
-        founding.Found(InfoOf(1), result => isFounded = result);
+        founding.Found(InfoOf(1), DateTimeOffset.UnixEpoch, result => isFounded = result);
         Expect.Equal(voters.IsEmpty && disk.Trouble == DiskFault.None, isFounded);
 
         // A node abandons its own cluster for another only if it has no data and no unapplied entries.

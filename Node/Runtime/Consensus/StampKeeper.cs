@@ -1,0 +1,62 @@
+using Microsoft.Extensions.Logging;
+using Wetware.Raft.Log;
+using Wetware.Raft.Log.Files;
+
+namespace Wetware.Host.Consensus;
+
+/// <summary>Keeps the <see cref="FolderStamp"/> of the node's log current, away from the Raft loop.</summary>
+internal sealed class StampKeeper
+{
+    /// <summary>The saves that follow a change of a group. The marks change up to an election timeout later.</summary>
+    private const int RoundsAfterChange = 3;
+
+    /// <summary>The least time between two saves. Each takes two syncs.</summary>
+    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
+
+    private readonly ILogger _logger;
+    private bool _isFailing;
+
+    public StampKeeper(WriteAheadLog log, string folder, ILogger logger)
+    {
+        _logger = logger;
+        Stamp = FolderStamp.Open(new DiskFileSystem(folder), log.Groups.Select(static group => group.Id));
+        if (Stamp.IsCopy)
+        {
+            Log.FolderIsCopy(logger);
+        }
+    }
+
+    public FolderStamp Stamp { get; }
+
+    public async Task RunAsync(RaftLoop loop, CancellationToken stop)
+    {
+        // The start does not wait for this save. Until it has ended, the former stamp shows the same evidence.
+        await Task.Run(Save, stop).ConfigureAwait(false);
+        while (!loop.Ended.IsCompleted)
+        {
+            var changed = loop.Groups.Changed;
+            for (var round = 0; round < RoundsAfterChange; round++)
+            {
+                await loop.Jobs.Pulse.NextAsync(s_interval, stop).ConfigureAwait(false);
+                Save();
+            }
+
+            // Nobody sends marks to a single voter, so an idle one need not wake.
+            if (loop.Groups.All is [{ Topology.Voters.Length: <= 1 }])
+            {
+                await changed.WaitAsync(stop).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private void Save()
+    {
+        var failure = Stamp.Save();
+        if (failure is not null && !_isFailing)
+        {
+            Log.StampNotSaved(_logger, failure.Message);
+        }
+
+        _isFailing = failure is not null;
+    }
+}

@@ -1,0 +1,20 @@
+namespace Wetware.Raft.Tests;
+
+public class HistoryIdTests
+{
+    private static readonly DateTimeOffset s_now = new(2027, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
+    [Fact]
+    public void Only_the_younger_yields_and_only_if_it_began_empty()
+    {
+        const ulong Undated = ulong.MaxValue;
+        var older = HistoryId.New(s_now, ulong.MaxValue);
+        var younger = HistoryId.New(s_now.AddMilliseconds(1), 0);
+        var recovered = HistoryId.After(younger, s_now.AddDays(1), 0);
+        ulong[] all = [Undated, older, younger, recovered];
+        var pairs = from own in all from other in all select (own, other);
+
+        Assert.Equal([(older, Undated), (younger, Undated), (younger, older)], pairs.Where(pair => HistoryId.Yields(pair.own, pair.other)));
+        Assert.Equal([(recovered, younger)], pairs.Where(pair => HistoryId.Replaces(pair.own, pair.other)));
+    }
+}
