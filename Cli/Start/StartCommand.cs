@@ -88,14 +88,9 @@ internal static class StartCommand
 
         if (options is { Join: [], Discover: [], ExpectedNodes: 0 } && Environment.GetEnvironmentVariable("WW_JOIN") is not null)
         {
-            if (options.Strict)
-            {
-                throw new WetwareOptionsException(
-                    "WW_JOIN is empty, so the node would found a cluster of its own; for a single node, unset it"
-                );
-            }
-
-            Host.Control.Founding.Log.FoundsAlone(logs.CreateLogger("Wetware"), "WW_JOIN is empty");
+            throw new WetwareOptionsException(
+                "WW_JOIN is empty, so the node would found a cluster of its own; for a single node, unset it"
+            );
         }
 
         for (long? repaired = null; ; repaired = TimeProvider.System.GetTimestamp())

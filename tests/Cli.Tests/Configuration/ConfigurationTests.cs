@@ -66,6 +66,10 @@ public sealed class ConfigurationTests : IDisposable
         (await Ww.RunAsync([("WW_JOIN", "90000")], "ls")).Refused(2, "WW_JOIN: --join: address '90000'");
 
     [Fact]
+    public async Task An_empty_join_variable_starts_no_node() =>
+        (await Ww.RunAsync([("WW_JOIN", "")], "start")).Refused(2, "WW_JOIN is empty");
+
+    [Fact]
     public async Task An_empty_variable_of_the_policy_is_an_error()
     {
         const string Peer = "QmYyQSo1c1Ym7orWxLYvCrM2EmxFTANf8wXmmE7DWjhx5N";
