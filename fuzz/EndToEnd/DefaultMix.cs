@@ -51,6 +51,7 @@ internal static class DefaultMix
         FoundingDrills.LostMajorityAsync,
         FoundingDrills.SupersededAsync,
         FoundingDrills.SecondClusterAsync,
+        FoundingDrills.ReusedAddressAsync,
         FoundingDrills.OldCopyAsync,
         FoundingDrills.AwaitedVoterAsync,
         FoundingDrills.FoundersCopyAsync,

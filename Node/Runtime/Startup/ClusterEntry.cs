@@ -46,6 +46,17 @@ internal sealed class ClusterEntry(
     /// <summary>Whether a first start also succeeds while no configured peer answers. The node then keeps asking them.</summary>
     public bool JoinsInBackground { get; init; }
 
+    /// <summary>
+    /// Whether more than an address ties this node to a cluster that finds it: it admits only peers with its secret or authority, it was
+    /// told to search for a cluster, its folder has been that of a member, or it is in a test cluster, which owns all its addresses.
+    /// </summary>
+    private bool IsBound =>
+        !access.Admission.IsOpen
+        || env.Options.IsIsolated
+        || env.Options.Discover.Count > 0
+        || access.History.HasHeldLog
+        || env.Folder.DamagedLogs.Length > 0;
+
     /// <summary>Starts all work that lasts as long as the node. A first start waits until a configured peer has answered.</summary>
     /// <exception cref="WetwareException">No configured peer answered.</exception>
     /// <exception cref="StorageException">The folder has lost its log, and no member has found the node.</exception>
@@ -134,7 +145,14 @@ internal sealed class ClusterEntry(
         )
         {
             IsVoterStopped = () => consensus.LinkMonitor.Conditions.Any(static one => one.Kind == ConditionKind.MemberStopped),
+            Adoption = IsBound
+                ? null
+                : new(() => membership.Told.Concat(bootstrap.Members).Where(address => !IsOwn(address)), SharesSecret),
         };
+
+    private bool SharesSecret(PeerId peer) => access.Admission.Authorities.IsOfSecret && !access.Admission.LacksSecret(peer);
+
+    private bool IsOwn(Multiaddr address) => membership.Addresses.Any(own => Endpoints.AreSame([own], [address]));
 
     private SingleVoterGuard NewSingleVoterGuard() =>
         new(

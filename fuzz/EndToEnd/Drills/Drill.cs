@@ -37,6 +37,7 @@ internal sealed class Drill(SimulatedCluster cluster)
         WetwareOptions.Default with
         {
             DataFolder = DrillNode.Folder,
+            IsIsolated = true,
             Open = true,
             Insecure = true,
             PoisonsBuffers = true,

@@ -136,6 +136,31 @@ internal static class FoundingDrills
         await drill.SettleAsync(seconds: 60);
     }
 
+    /// <summary>An empty, open node starts at the address of a voter. It joins only once its options name a member, even one that is down.</summary>
+    public static async Task ReusedAddressAsync(Drill drill)
+    {
+        drill.HasTrouble = true;
+        await drill.StartAsync(5);
+        var node = drill.Nodes[0];
+        await drill.ReconnectAsync(drill.Nodes[2]);
+        node.LoseDisk();
+        await node.RestartAsync(node.Options with { IsIsolated = false, Join = drill.Coin() ? [] : [node.Address] });
+        await Expect.UntilAsync(30, () => node.SaysAsync(ConditionKind.NotJoined, "was not told to join it"));
+        await Task.Delay(20_000);
+        Expect.That(node.Groups is [{ Voters.IsEmpty: true, Applied.Value: 0 }]);
+
+        var named = drill.Nodes[1];
+        if (drill.Coin())
+        {
+            named.Host.Kill();
+        }
+
+        await node.RestartAsync(node.Options with { Join = [named.Address] });
+        await Expect.UntilAsync(30, () => node.Groups is [{ IsReady: true }, ..]);
+        await named.RestartAsync();
+        await drill.SettleAsync(seconds: 60);
+    }
+
     public static Task OldCopyAsync(Drill drill) => RollBackAsync(drill, nodes: 3, asks: drill.Coin());
 
     /// <summary>

@@ -87,6 +87,9 @@ internal sealed class MemberJoiner(
     /// </summary>
     public Func<bool> IsVoterStopped { get; init; } = static () => true;
 
+    /// <summary>Limits the clusters that this node asks while it is empty; null if it may ask any that it can connect to.</summary>
+    public AdoptionRule? Adoption { get; init; }
+
     /// <summary>Why a removed node cannot join.</summary>
     public static string RemovalNote(PeerId peer) => $"an operator removed this node; 'ww member add {peer}' lets it back in";
 
@@ -300,7 +303,13 @@ internal sealed class MemberJoiner(
         {
             try
             {
-                var (leader, note, isRemoved, named) = await AskAtAsync(patient, address, cancellationToken).ConfigureAwait(false);
+                var (leader, note, isRemoved, named) = await AskAtAsync(
+                        patient,
+                        address,
+                        group.Directory.History == 0 ? Adoption : null,
+                        cancellationToken
+                    )
+                    .ConfigureAwait(false);
                 if (leader == NodeId.None)
                 {
                     // The node answered, but knows no leader. Record that it is reachable, and try the next address: another node may know
@@ -313,7 +322,7 @@ internal sealed class MemberJoiner(
                 round = round.Heard(note, isRemoved) with { IsUnled = false };
                 foreach (var other in find(leader).Concat(named))
                 {
-                    (_, note, isRemoved, _) = await AskAtAsync(patient, other, cancellationToken).ConfigureAwait(false);
+                    (_, note, isRemoved, _) = await AskAtAsync(patient, other, rule: null, cancellationToken).ConfigureAwait(false);
                     return round.Heard(note, isRemoved);
                 }
 
@@ -347,6 +356,7 @@ internal sealed class MemberJoiner(
     private async Task<(NodeId Leader, string? Note, bool IsRemoved, Multiaddr[] Named)> AskAtAsync(
         Dialer dialer,
         Multiaddr address,
+        AdoptionRule? rule,
         CancellationToken cancellationToken
     )
     {
@@ -368,6 +378,11 @@ internal sealed class MemberJoiner(
             using var limit = cancellationToken.WithTimeout(dialer.Timeout, time);
             try
             {
+                if (rule is not null)
+                {
+                    await rule.RequireNamedAsync(address, remote, limit.Token).ConfigureAwait(false);
+                }
+
                 await learn(remote, limit.Token).ConfigureAwait(false);
                 var (leader, note, isRemoved) = await AskToJoinAsync(remote, limit.Token).ConfigureAwait(false);
                 var named = remote.Directions.Nodes.Where(node => node.Peer != remote.Peer && MemberInfo.IsOf(leader, node.Peer));
