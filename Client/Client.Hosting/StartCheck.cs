@@ -41,7 +41,7 @@ internal sealed partial class StartCheck : IHostedService
             && provider.GetService<ILoggerFactory>()?.CreateLogger("Wetware") is { } logger
         )
         {
-            FieldsUnchecked(logger, part, Serialization.UnseenFields.Remedy);
+            FieldsUnchecked(logger, part);
         }
     }
 
@@ -52,9 +52,9 @@ internal sealed partial class StartCheck : IHostedService
     [LoggerMessage(
         3189,
         LogLevel.Information,
-        "the private fields in the types of {Part} are unchecked, and Native AOT may lose them; {Remedy}"
+        "Native AOT hides private fields, so the types of {Part} are fully checked only when the application or its tests run on the JIT"
     )]
-    private static partial void FieldsUnchecked(ILogger logger, string part, string remedy);
+    private static partial void FieldsUnchecked(ILogger logger, string part);
 
     [LoggerMessage(3180, LogLevel.Warning, "{Problem}. With the option Strict, this fails the start")]
     private static partial void Suspected(ILogger logger, string problem);

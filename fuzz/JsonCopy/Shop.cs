@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Serialization;
 
 namespace Wetware.Fuzz.JsonCopy;
 
@@ -60,8 +61,13 @@ internal sealed class Money
 internal sealed class Account(string name)
 {
     private readonly List<Money> _prices = [];
+
+    [JsonIgnore]
     private readonly Dictionary<int, object> _cache = [];
+
+    [JsonInclude]
     private int _balance;
+
     private Tier _tier;
 
     public string Name { get; } = name;

@@ -16,8 +16,14 @@ internal sealed class ShopMachine : JsonMachine<Shop, Change, int, Answer>
         Publish(Queue, receipt);
         if (command.Number % 16 == 0)
         {
-            // Half of a surrogate pair. Each replica must fail the command at cluster level 9, and publish the message from level 10 on.
-            Publish("cut", receipt with { Note = "😀"[..1] });
+            try
+            {
+                Publish("cut", receipt with { Note = "😀"[..1] });
+            }
+            catch (ArgumentException)
+            {
+                // Half of a surrogate pair. Each replica must publish it at cluster level 10, and refuse it at the other levels.
+            }
         }
 
         return receipt;

@@ -18,6 +18,7 @@ public partial class DeadCodeTests
         ["Wetware.Testing.Disks.SimulatedInode.Flip"] = "the tests of the log damage a chosen byte",
         ["Wetware.Host.Consensus.Proposals.Proposal..ctor"] = "the simulator proposes without the pool, which belongs to threads",
         ["Wetware.Client.IReturns`1.Wetware.Client.IReturns.FindMismatch"] = "only the commands of users inherit it",
+        ["Wetware.Client.IReturns`1.Wetware.Client.IReturns.get_ReplyType"] = "only the commands of users inherit it",
         ["Wetware.Hosting.CapnpServer..ctor"] = "the service container creates it",
         ["Wetware.Hosting.LeakLog..ctor"] = "the service container creates it",
         ["Wetware.Membership.Gossip.Broadcast.PeerScores.Of"] = "tests compare what is held against a peer",

@@ -29,7 +29,7 @@ internal sealed record Build(string Cases, string Release, int Level)
     public static Build Current(string cases) => new(cases, AppContext.BaseDirectory, Protocol.ClusterLevel.Max);
 
     /// <summary>Compiles some types. The IL of a debug build differs, and Wetware reads IL, so the tests use both.</summary>
-    public static Build Compile(IEnumerable<TypeSpec> types, DirectoryInfo folder, bool isDebug)
+    public static Build Compile(IEnumerable<TypeSpec> types, DirectoryInfo folder, bool isDebug, bool isRemedied)
     {
         var sources = types.Select(static one => new SourceWriter(one).Write()).Append(SourceWriter.Prelude);
         var options = new CSharpCompilationOptions(
@@ -37,7 +37,7 @@ internal sealed record Build(string Cases, string Release, int Level)
             optimizationLevel: isDebug ? OptimizationLevel.Debug : OptimizationLevel.Release,
             nullableContextOptions: NullableContextOptions.Enable
         );
-        var trees = sources.Select(static source => CSharpSyntaxTree.ParseText(source, new(LanguageVersion.Preview)));
+        var trees = sources.Select(source => CSharpSyntaxTree.ParseText(Resolve(source, isRemedied), new(LanguageVersion.Preview)));
         var path = Path.Combine(folder.CreateSubdirectory($"{Guid.NewGuid():N}").FullName, "cases.dll");
         var errors = CSharpCompilation
             .Create("cases", trees, s_framework, options)
@@ -59,6 +59,13 @@ internal sealed record Build(string Cases, string Release, int Level)
         var passed = sent.Where(static one => one.Refusal is null).Select(static one => one with { Warnings = [], Seen = [], Hashes = [] });
         var received = new Queue<Passage>(Run("receive", passed));
         return sent.ConvertAll(one => one.Refusal is null ? received.Dequeue() : one);
+    }
+
+    /// <summary>Keeps or removes the remedies of a <see cref="MemberForm"/>.</summary>
+    private static string Resolve(string source, bool isRemedied)
+    {
+        var parts = source.Replace("[NoData]", "[NoData«, JsonIgnore»]", StringComparison.Ordinal).Split('«', '»');
+        return string.Concat(parts.Where((_, place) => isRemedied || place % 2 == 0));
     }
 
     private List<Passage> Run(string role, IEnumerable<Passage> passages)

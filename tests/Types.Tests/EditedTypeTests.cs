@@ -116,9 +116,9 @@ public sealed class EditedTypeTests
         });
     }
 
-    /// <summary>The manual says that a call which is not an object has no room for the names of its enums.</summary>
+    /// <summary>The manual says that a reply which is not an object has no room for the names of its enums.</summary>
     private static bool LacksEnumNames(Entrance entrance, TypeSpec edited) =>
-        entrance is Entrance.Command or Entrance.Query or Entrance.Reply or Entrance.Answer
+        entrance is Entrance.Reply or Entrance.Answer
         && edited.Container is Container.List or Container.Array or Container.Memory or Container.DictionaryValue or Container.Twice
         && Array.Exists(edited.Members, static one => one.EnumMembers.Contains('Z', StringComparison.Ordinal));
 

@@ -2,38 +2,29 @@ using Wetware.Types.Driver;
 
 namespace Wetware.Types.Tests;
 
-/// <summary>Each generated type passes each entrance into a second process. It arrives equal, or Wetware has named the member.</summary>
+/// <summary>Each generated type passes each entrance into a second process. It arrives equal, or its sender has refused it by name.</summary>
 [Medium]
 public sealed class GeneratedTypeTests
 {
-    [Fact]
-    public void A_value_arrives_equal_or_its_member_is_named()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_value_arrives_equal_or_is_refused_by_name(bool isRemedied)
     {
         using var batches = new Batches();
         batches.Check(types: 40, types =>
         {
-            var build = batches.Compile(types);
+            var build = batches.Compile(types, isRemedied);
             var outcomes = Outcome.Of(build, build, batches.PassagesOf(types));
-            foreach (var outcome in outcomes)
-            {
-                batches.Count(
-                    outcome switch
-                    {
-                        { Refusal: not null } => "refused",
-                        { IsEqual: true } => "equal",
-                        _ => "delivered with a warning",
-                    }
-                );
-            }
-
+            batches.Count("equal", outcomes.Count(static one => one.IsEqual));
+            batches.Count("refused", outcomes.Count(static one => one.Refusal is not null));
             return from outcome in outcomes
-                let problem = FindProblem(outcome, types.Single(type => type.Case == outcome.Sent.Case))
+                let type = types.Single(type => type.Case == outcome.Sent.Case)
+                let problem = FindProblem(outcome, mustArrive: isRemedied && type.IsWhole, judgesProbes: !type.MayLackInitialValues)
                 where problem is not null
                 select (outcome.Sent.Case, $"{problem}: {outcome}");
         });
-        Assert.All(["equal", "refused", "delivered with a warning"], what =>
-            Assert.True(batches.CountOf(what) > 0, $"no value was {what}")
-        );
+        Assert.All(["equal", "refused"], what => Assert.True(batches.CountOf(what) > 0, $"no value was {what}"));
     }
 
     /// <summary>
@@ -65,7 +56,7 @@ public sealed class GeneratedTypeTests
         var problems =
             from outcome in Outcome.Of(build, build, batches.PassagesOf(types))
             let type = types.Single(one => one.Case == outcome.Sent.Case)
-            let problem = FindProblem(outcome, type)
+            let problem = FindProblem(outcome, type.IsWhole)
             where problem is not null
             select $"{type}: {problem}: {outcome}";
         Assert.True(!problems.Any(), string.Join('\n', problems));
@@ -79,30 +70,24 @@ public sealed class GeneratedTypeTests
         TypeSpec[] types = [new(1000, TypeKind.Class, Creation.Empty, Ancestry.None, Hashing.None, Container.None, members)];
         var build = batches.Compile(types) with { Level = 8 };
         var command = Outcome.Of(build, build, batches.PassagesOf(types)).First(static one => one.Sent.Entrance == Entrance.Command);
-        Assert.Equal("it has changed in silence", FindProblem(command, types[0]));
+        Assert.Equal("it has changed in silence", FindProblem(command, mustArrive: true));
     }
 
-    private static string? FindProblem(Outcome outcome, TypeSpec type)
-    {
-        // A machine's message or reply is sent whatever it loses, and so is an object of an abstract type, which another consumer may read.
-        var mayBeUnreadable = outcome.Sent is { Entrance: Entrance.Message or Entrance.Publish or Entrance.Reply, Warnings.Count: > 0 };
-        return outcome switch
+    private static string? FindProblem(Outcome outcome, bool mustArrive, bool judgesProbes = true) =>
+        outcome switch
         {
             { Sent.HasInvented: true } or { Received.HasInvented: true } => "a constructor has got an invented argument",
-            { Refusal: not null } when type.IsWhole => "it is refused although it could arrive",
+            { Refusal: not null } when mustArrive => "it is refused although it could arrive",
             { Sent.Refusal: { } refusal } => NamesAnyMember(refusal) ? null : "its refusal names no member",
-            { Received.Refusal: not null } => mayBeUnreadable ? null : "only its receiver has refused it",
-            _ when outcome.Said.Contains("only the members of its declared types", StringComparison.Ordinal) => null,
-            _ => HasSilentChange(outcome) ? "it has changed in silence" : null,
+            { Received.Refusal: not null } => "only its receiver has refused it",
+            _ when Array.Exists(outcome.Differences, path => judgesProbes || path.StartsWith("fields", StringComparison.Ordinal)) =>
+                "it has changed in silence",
+            _ => outcome.Said.Length > 0 ? "it has arrived with a warning" : null,
         };
-    }
 
-    private static bool NamesAnyMember(string refusal) => refusal.Split(' ', '.').Any(static word => word.Count(char.IsAsciiDigit) >= 4);
-
-    /// <summary>A probe of the whole object counts only if no field has changed. One of a member is explained by a loss of its object.</summary>
-    private static bool HasSilentChange(Outcome outcome)
-    {
-        var fields = Array.FindAll(outcome.Differences, static path => path.StartsWith("fields", StringComparison.Ordinal));
-        return !Array.TrueForAll(fields.Length > 0 ? fields : outcome.Differences, outcome.Names);
-    }
+    /// <summary>A generated name has its id. The classes that all generated types share have none.</summary>
+    private static bool NamesAnyMember(string refusal) =>
+        refusal
+            .Split(' ', '.')
+            .Any(static word => word.Count(char.IsAsciiDigit) >= 4 || word is "Explicit" or "Observed" or "Hidden" or "Envelope");
 }

@@ -4,6 +4,7 @@ namespace Wetware.Types.Tests;
 /// <remarks>
 /// In the templates, <c>@</c> is its type, and <c>$</c> its value. <c>P#</c> is its property, and <c>_p#</c> a field named after that.
 /// <c>_other#</c> is a field with another name. The id <c>#</c> is in each of these names, so a message that has it names the member.
+/// Text between guillemets is the remedy that a refusal asks for. So is <c>[JsonIgnore]</c> beside each <c>[NoData]</c>.
 /// </remarks>
 /// <param name="Name">What it is.</param>
 /// <param name="Declaration">Its C#.</param>
@@ -12,13 +13,16 @@ namespace Wetware.Types.Tests;
 internal sealed record MemberForm(string Name, string Declaration, string Assignment, string Probe = "v.P#")
 {
     private const string Ignore = "[JsonIgnore] ";
+    private const string Ignored = "«[JsonIgnore] »";
+    private const string Included = "«[JsonInclude] »";
+    private const string Moved = "«[JsonInclude, JsonPropertyName(\"P#\")] »";
 
     public static MemberForm Automatic { get; } = new("auto", "public @ P# { get; set; } = default!;", "P# = $;");
 
     public static MemberForm OverField { get; } = new("over a field", "private @ _p# = default!; public @ P# => _p#;", "_p# = $;");
 
     public static MemberForm OverOtherField { get; } =
-        new("over another field", "private @ _other# = default!; public @ P# => _other#;", "_other# = $;");
+        new("over another field", $"{Moved}private @ _other# = default!; {Ignored}public @ P# => _other#;", "_other# = $;");
 
     public static MemberForm[] All { get; } =
     [
@@ -32,28 +36,22 @@ internal sealed record MemberForm(string Name, string Declaration, string Assign
         new("get-only", "public @ P# { get; }", "P# = $;") { NeedsConstructor = true },
         new("read-only field", "public readonly @ P#;", "P# = $;") { NeedsConstructor = true },
         new("over a read-only field", "private readonly @ _p#; public @ P# => _p#;", "_p# = $;") { NeedsConstructor = true },
-        new("negated by the constructor", "public @ P# { get; init; }", "P# = -($);")
-        {
-            NeedsConstructor = true,
-            Only = ValueForm.Number,
-            IsWhole = false,
-        },
+        new("negated by the constructor", "public @ P# { get; init; }", "P# = -($);") { NeedsConstructor = true, Only = ValueForm.Number },
         new("trimmed by the constructor", "public @ P# { get; }", "P# = ($).Trim();") { NeedsConstructor = true, Only = ValueForm.Text },
         new(
             "derived by the constructor",
-            "private readonly int _other#; public @ P# { get; } public int Size#() => _other#;",
+            Included + "private readonly int _other#; public @ P# { get; } public int Size#() => _other#;",
             "P# = $; _other# = P#.Length;",
             "(v.P#, v.Size#())"
         )
         {
             NeedsConstructor = true,
             Only = ValueForm.Text,
-            IsWhole = false,
         },
         new("accessors", "private @ _p# = default!; public @ P# { get => _p#; set => _p# = value; }", "P# = $;"),
         new(
             "accessors over another field",
-            "private @ _other# = default!; public @ P# { get => _other#; set => _other# = value; }",
+            Included + "private @ _other# = default!; public @ P# { get => _other#; set => _other# = value; }",
             "P# = $;"
         ),
         new("field keyword", "public @ P# { get => field; set => field = value; } = default!;", "P# = $;"),
@@ -94,6 +92,7 @@ internal sealed record MemberForm(string Name, string Declaration, string Assign
         )
         {
             Only = ValueForm.Text,
+            IsWhole = false,
         },
         new(
             "throwing",
@@ -102,12 +101,9 @@ internal sealed record MemberForm(string Name, string Declaration, string Assign
         ),
         new(
             "ignored and throwing",
-            $"private @ _p# = default!; public bool Has# {{ get; private set; }} {Ignore}public @ P# => Has# ? _p# : throw new InvalidOperationException();",
+            $"{Included}private @ _p# = default!; public bool Has# {{ get; private set; }} {Ignore}public @ P# => Has# ? _p# : throw new InvalidOperationException();",
             "_p# = $; Has# = true;"
-        )
-        {
-            IsWhole = false,
-        },
+        ),
         new(
             "counting setter",
             "private @ _p# = default!; public int Changes# { get; set; } public @ P# { get => _p#; set { _p# = value; Changes#++; } }",
@@ -117,24 +113,22 @@ internal sealed record MemberForm(string Name, string Declaration, string Assign
         {
             IsWhole = false,
         },
-        new("private", "private @ _other# = default!; public @ Get#(int k) => _other#;", "_other# = $;", "v.Get#(0)") { IsWhole = false },
-        new("private, named as a cache", "private @ _cache# = default!; public @ Get#(int k) => _cache#;", "_cache# = $;", "v.Get#(0)")
-        {
-            IsWhole = false,
-        },
+        new("private", Included + "private @ _other# = default!; public @ Get#(int k) => _other#;", "_other# = $;", "v.Get#(0)"),
+        new(
+            "private, named as a cache",
+            Included + "private @ _cache# = default!; public @ Get#(int k) => _cache#;",
+            "_cache# = $;",
+            "v.Get#(0)"
+        ),
         new("private object", "private object? _other#; public object? Get#(int k) => _other#;", "_other# = $;", "v.Get#(0)")
         {
             Only = ValueForm.Text,
             IsWhole = false,
         },
-        new("private property", "private @ P# { get; set; } = default!; public @ Get#(int k) => P#;", "P# = $;", "v.Get#(0)")
-        {
-            IsWhole = false,
-        },
-        new("converted getter", "private int _other#; public decimal P# => _other# / 100m;", "_other# = $;")
+        new("private property", Included + "private @ P# { get; set; } = default!; public @ Get#(int k) => P#;", "P# = $;", "v.Get#(0)"),
+        new("converted getter", Included + "private int _other#; public decimal P# => _other# / 100m;", "_other# = $;")
         {
             Only = ValueForm.Number,
-            IsWhole = false,
         },
         new("computed", "public int P# { get; set; } public long Twice# => 2L * P#;", "P# = $;", "v.Twice#") { Only = ValueForm.Number },
         new(
@@ -193,14 +187,14 @@ internal sealed record MemberForm(string Name, string Declaration, string Assign
         },
         new(
             "pending events",
-            "private readonly List<string> _other# = []; public int Raise#(string e) { _other#.Add(e); return _other#.Count; }",
+            Included + "private readonly List<string> _other# = []; public int Raise#(string e) { _other#.Add(e); return _other#.Count; }",
             "if (n % 2 == 0) { Raise#($); }",
             "v.Raise#(s)"
         )
         {
             Only = ValueForm.Text,
         },
-        new("creation time", "private readonly long _other# = Stopwatch.GetTimestamp(); public int P# { get; set; }", "P# = $;")
+        new("creation time", Included + "private readonly long _other# = Stopwatch.GetTimestamp(); public int P# { get; set; }", "P# = $;")
         {
             Only = ValueForm.Number,
         },
@@ -223,13 +217,16 @@ internal sealed record MemberForm(string Name, string Declaration, string Assign
         },
         new(
             "view of another field",
-            "private readonly List<@> _other# = []; public IReadOnlyCollection<@> P# => _other#;",
+            $"{Moved}private readonly List<@> _other# = []; {Ignored}public IReadOnlyCollection<@> P# => _other#;",
             "_other#.Add($);"
         )
         {
             IsCollection = true,
         },
-        new("lazy list", "private List<@>? _other#; public List<@> P# => _other# ??= [];", "P#.Add($);") { IsCollection = true },
+        new("lazy list", $"{Moved}private List<@>? _other#; {Ignored}public List<@> P# => _other# ??= [];", "P#.Add($);")
+        {
+            IsCollection = true,
+        },
         new("copy", "private readonly List<@> _p# = []; public List<@> P# => [.. _p#];", "_p#.Add($);") { IsCollection = true },
         new(
             "filtered copy",
@@ -241,7 +238,7 @@ internal sealed record MemberForm(string Name, string Declaration, string Assign
             Only = ValueForm.Number,
             IsWhole = false,
         },
-        new("list in a helper", "private readonly Helper _other# = new(); public List<int> P# => _other#.Items;", "P#.Add($);")
+        new("list in a helper", Ignored + "private readonly Helper _other# = new(); public List<int> P# => _other#.Items;", "P#.Add($);")
         {
             Only = ValueForm.Number,
         },
@@ -266,7 +263,6 @@ internal sealed record MemberForm(string Name, string Declaration, string Assign
         new("explicit implementation", "public Explicit P# { get; set; } = new();", "((ISized)P#).Size = $;", "((ISized)v.P#).Size")
         {
             Only = ValueForm.Number,
-            IsWhole = false,
         },
         new("observed list", "public Observed P# { get; set; } = new();", "P#.Items.Add($);", "v.P#.Add(1)")
         {
@@ -293,7 +289,8 @@ internal sealed record MemberForm(string Name, string Declaration, string Assign
         },
         new(
             "text of a builder",
-            "private readonly StringBuilder _other# = new(); public string P# { get => _other#.ToString(); set => _other#.Clear().Append(value); }",
+            Ignored
+                + "private readonly StringBuilder _other# = new(); public string P# { get => _other#.ToString(); set => _other#.Clear().Append(value); }",
             "P# = $;"
         )
         {
@@ -301,7 +298,7 @@ internal sealed record MemberForm(string Name, string Declaration, string Assign
         },
         new(
             "stale cache",
-            "private int? _other#; public int P# { get; set; } public int First# => _other# ??= P#;",
+            Included + "private int? _other#; public int P# { get; set; } public int First# => _other# ??= P#;",
             "_ = First#; P# = $;",
             "v.First#"
         )
@@ -321,7 +318,7 @@ internal sealed record MemberForm(string Name, string Declaration, string Assign
         },
         new(
             "handler",
-            "public event Action? Changed#; public bool Raise#(int k) { Changed#?.Invoke(); return Changed# is null; }",
+            "[field: NoData«, JsonIgnore»] public event Action? Changed#; public int Raise#(int k) { Changed#?.Invoke(); return k; }",
             "Changed# += () => { };",
             "v.Raise#(0)"
         )
@@ -364,30 +361,11 @@ internal sealed record MemberForm(string Name, string Declaration, string Assign
             Only = ValueForm.Text,
             IsWhole = false,
         },
-        new("static instance", "public Role P# { get; set; } = new(\"none\");", "P# = Roles.Admin;", "v.P# == Roles.Admin")
-        {
-            Only = ValueForm.Number,
-            IsWhole = false,
-        },
-        new("static variable", "public Role P# { get; set; } = new(\"none\");", "P# = Roles.Guest;", "v.P# == Roles.Guest")
-        {
-            Only = ValueForm.Number,
-        },
-        new(
-            "node",
-            "public System.Text.Json.Nodes.JsonNode? P# { get; set; }",
-            "P# = System.Text.Json.Nodes.JsonNode.Parse(\"{\\\"a\\\":1}\");",
-            "v.P#?[\"A\"] is null"
-        )
-        {
-            Only = ValueForm.Number,
-        },
         new("hidden by new", "public Hides P# { get; set; } = new();", "((Hidden)P#).Size = $; P#.Size = 2;", "((Hidden)v.P#).Size")
         {
             Only = ValueForm.Number,
-            IsWhole = false,
         },
-        new("overridden", "public Overrides P# { get; set; } = new();", "P#.Level = $;", "((Hidden)v.P#).Level")
+        new("overridden", "public Overrides P# { get; set; } = new();", "P#.Level = $;", "((Overridden)v.P#).Level")
         {
             Only = ValueForm.Number,
         },
@@ -399,7 +377,7 @@ internal sealed record MemberForm(string Name, string Declaration, string Assign
     /// <summary>Whether it is a collection of its values.</summary>
     public bool IsCollection { get; init; }
 
-    /// <summary>Whether no entrance may refuse it.</summary>
+    /// <summary>Whether no entrance may refuse it once it has its remedy.</summary>
     public bool IsWhole { get; init; } = true;
 
     /// <summary>The only type that it can have; null for any.</summary>

@@ -24,6 +24,9 @@ internal sealed partial record Outcome(Passage Sent, Passage Received)
         }
     }
 
+    /// <summary>Whether either side has refused the declared types, before any value.</summary>
+    public bool BreaksRule => Refusal?.Contains("would not arrive whole", StringComparison.Ordinal) == true;
+
     public bool IsEqual => Refusal is null && Differences.Length == 0;
 
     public static List<Outcome> Of(Build sender, Build receiver, IEnumerable<Passage> passages) => Of(sender.Send(passages), receiver);

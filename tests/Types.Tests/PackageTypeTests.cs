@@ -55,13 +55,8 @@ public sealed class PackageTypeTests
             );
         }
 
-        // A machine's message or reply is delivered whatever it loses, and a state is saved if only Equals tells its copy from it.
         var wrong = plain.Where(static one =>
-            !one.IsEqual
-            && !(
-                one.Said.Contains("AddJsonConverter", StringComparison.Ordinal)
-                && (one.Sent.Refusal is not null || one.Sent.Entrance is Entrance.Reply or >= Entrance.Publish)
-            )
+            !one.IsEqual && one.Sent.Refusal?.Contains("AddJsonConverter", StringComparison.Ordinal) != true
         );
         var remedied = build with { HasRemedies = true };
         var left = Outcome.Of(remedied, remedied, passages).Where(static one => !one.IsEqual || one.Said.Length > 0);
@@ -92,7 +87,7 @@ public sealed class PackageTypeTests
         static void AssertNamed(Outcome outcome, string member)
         {
             Assert.True(outcome.Said.Contains(member, StringComparison.Ordinal), $"{outcome}");
-            Assert.True(outcome.Sent.Entrance < Entrance.Snapshot || outcome.Received.Refusal is not null, $"{outcome}");
+            Assert.True(outcome.Received.Refusal is not null, $"{outcome}");
         }
     }
 

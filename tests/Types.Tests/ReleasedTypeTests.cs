@@ -1,3 +1,4 @@
+using System.Text;
 using Wetware.Tooling.Processes;
 using Wetware.Types.Driver;
 
@@ -10,33 +11,40 @@ namespace Wetware.Types.Tests;
 [Long]
 public sealed class ReleasedTypeTests
 {
+    private static readonly Dictionary<string, string> s_commits = new(StringComparer.Ordinal)
+    {
+        ["0.7.0"] = "bebc1ca4",
+        ["0.8.0"] = "4c145572",
+        ["0.9.0"] = "d4307e80e",
+    };
+
+    private static readonly string[] s_random = ["fresh id", "creation time"];
+    private static readonly string[] s_varying = ["InConstructor", "ConcurrentDictionary"];
+
     [Theory]
     [InlineData("0.7.0", 8)]
     [InlineData("0.8.0", 9)]
-    public void What_a_release_has_delivered_rightly_is_still_delivered_and_what_it_has_stored_is_read(string release, int level)
+    [InlineData("0.9.0", 10)]
+    public void What_a_release_has_delivered_rightly_is_read_equal_once_the_types_have_their_remedies(string release, int level)
     {
         var folder = FolderOf(release);
         using var batches = new Batches();
         batches.Check(types: 100, types =>
         {
-            var current = batches.Compile(types);
-            var old = current with { Release = folder, Level = level };
-            var passages = batches.PassagesOf(types);
-            var before = Outcome.Of(old, old, passages);
-            var now = Outcome.Of(current, current, passages);
-            var upgraded = Outcome.Of(before.ConvertAll(static one => one.Sent), current);
-            batches.Count("delivered rightly by the release", before.Count(static one => one.IsEqual));
-            foreach (var outcome in before.Where(static one => one.IsEqual))
-            {
-                batches.Count($"{outcome.Sent.Entrance}");
-            }
+            var (unchanged, remedied) = (batches.Compile(types, isRemedied: false), batches.Compile(types));
+            var old = unchanged with { Release = folder, Level = level };
+            var before = Outcome.Of(old, old, batches.PassagesOf(types)).FindAll(static one => one.IsEqual);
+            before.ForEach(one => batches.Count($"{one.Sent.Entrance}"));
+            var stored = before.ConvertAll(static one => one.Sent);
 
-            batches.Count("by this build", now.Count(static one => one.IsEqual));
-            return from i in Enumerable.Range(0, passages.Length)
-                where before[i].IsEqual
-                from next in new[] { (Outcome: now[i], By: "this build"), (Outcome: upgraded[i], By: release) }
-                where !next.Outcome.IsEqual
-                select (passages[i].Case, $"sent by {next.By}, {next.Outcome}");
+            // A command is replayed by the rules of its own level. Some types have only a converter as their remedy.
+            var outcomes =
+                from build in new[] { unchanged, remedied, remedied with { Level = level } }
+                from outcome in Outcome.Of(stored, build)
+                let mustArrive = build != unchanged && types.Single(type => type.Case == outcome.Sent.Case).IsWhole
+                where !outcome.IsEqual && (mustArrive || !outcome.BreaksRule)
+                select (outcome.Sent.Case, $"read at level {build.Level}{(build == unchanged ? " without remedies" : "")}, {outcome}");
+            return [.. outcomes];
         });
 
         // Release 0.7.0 takes no state with a cycle.
@@ -45,44 +53,16 @@ public sealed class ReleasedTypeTests
         );
     }
 
-    /// <summary>Release 0.8 does not look into a memory, so it takes members there that it refuses elsewhere.</summary>
-    [Fact]
-    public void Each_form_of_member_that_the_release_has_delivered_in_a_memory_is_still_delivered()
+    [Theory]
+    [InlineData("0.8.0", 9)]
+    [InlineData("0.9.0", 10)]
+    public void Replicas_of_both_releases_agree_at_the_level_of_the_older(string release, int level)
     {
-        using var batches = new Batches();
-        string[] unused = ["Random _other# = new()", "Guid _other# = Guid.NewGuid()", "IComparable _other# = Guid.NewGuid()"];
-        var forms = unused.Select(static field =>
-            MemberForm.Automatic with
-            {
-                Declaration = $"[NoData] private readonly {field}; {MemberForm.Automatic.Declaration}",
-            }
-        );
-        TypeSpec[] types =
-        [
-            .. from form in MemberForm.All.Concat(forms).Index()
-            from hashing in Enum.GetValues<Hashing>()
-            where hashing == Hashing.None || form.Item == MemberForm.Automatic
-            let id = (100 * (form.Index + 10)) + (100_000 * (int)hashing)
-            let member = new MemberSpec(id + 10, form.Item, form.Item.Only ?? ValueForm.Text)
-            select new TypeSpec(id, TypeKind.Class, Creation.Empty, Ancestry.None, hashing, Container.Memory, [member]),
-        ];
-        var current = batches.Compile(types);
-        var old = current with { Release = FolderOf("0.8.0"), Level = 9 };
-        var passages = batches.PassagesOf(types);
-        var outcomes = Outcome.Of(old, old, passages).Zip(Outcome.Of(current, current, passages));
-        var delivered = outcomes.Where(static pair => pair.First.IsEqual).ToArray();
-        Assert.All(delivered, static pair => Assert.True(pair.Second.IsEqual, $"{pair.Second}"));
-        Assert.Contains(delivered, static pair => pair.Second.Said.Contains("AddJsonConverter for Random", StringComparison.Ordinal));
-    }
-
-    [Fact]
-    public void Replicas_of_both_releases_agree_at_cluster_level_9()
-    {
-        var folder = FolderOf("0.8.0");
+        var folder = FolderOf(release);
         using var batches = new Batches();
         batches.Check(types: 100, types =>
         {
-            var current = batches.Compile(types) with { Level = 9 };
+            var current = batches.Compile(types) with { Level = level };
             var old = current with { Release = folder };
             var passages = batches.PassagesOf(types);
             var (sentByOld, sentByCurrent) = (old.Send(passages), current.Send(passages));
@@ -96,7 +76,11 @@ public sealed class ReleasedTypeTests
             );
             batches.Count("hashes of the release", sentByOld.Sum(static one => one.Hashes.Count));
             return from i in Enumerable.Range(0, passages.Length)
+                where !currentToCurrent[i].BreaksRule
+                // That release does not start with such a union.
+                where oldToOld[i].Refusal?.Contains("cannot classify union", StringComparison.Ordinal) != true
                 let problem = FindDivergence(
+                    level,
                     types.Single(type => type.Case == passages[i].Case),
                     oldToOld[i],
                     oldToCurrent[i],
@@ -114,10 +98,7 @@ public sealed class ReleasedTypeTests
         var folder = Path.GetFullPath(Path.Combine(releases, release));
         if (!Directory.Exists(folder))
         {
-            var packed = ChildProcess.Run(
-                "bash",
-                [Path.Combine(Build.Folder, "release"), release == "0.7.0" ? "bebc1ca4" : "4c145572", folder]
-            );
+            var packed = ChildProcess.Run("bash", [Path.Combine(Build.Folder, "release"), s_commits[release], folder]);
             Assert.True(packed.Code == 0, packed.Output + packed.Error);
         }
 
@@ -125,6 +106,7 @@ public sealed class ReleasedTypeTests
     }
 
     private static string? FindDivergence(
+        int level,
         TypeSpec type,
         Outcome oldToOld,
         Outcome oldToCurrent,
@@ -133,7 +115,7 @@ public sealed class ReleasedTypeTests
     )
     {
         // No machine may use a random id or a clock.
-        var isDeterministic = !type.ToString().Contains("fresh id", StringComparison.Ordinal);
+        var isDeterministic = !s_random.Any(form => type.ToString().Contains(form, StringComparison.Ordinal));
         var entrance = oldToOld.Sent.Entrance;
         if (entrance is Entrance.Reply or Entrance.Publish && (oldToOld.Sent.Refusal is null) != (currentToOld.Sent.Refusal is null))
         {
@@ -149,13 +131,25 @@ public sealed class ReleasedTypeTests
             return $"after the {entrance}, the hashes of {member} differ";
         }
 
-        if (entrance == Entrance.Command && !(ReadAlike(oldToOld, oldToCurrent) && ReadAlike(currentToOld, currentToCurrent)))
+        // The hash codes of strings differ between processes, and with them the order of some collections.
+        var hasSameBytes = level >= 10 && isDeterministic && !s_varying.Any(one => type.ToString().Contains(one, StringComparison.Ordinal));
+        if (hasSameBytes && (oldToOld.Sent.Refusal ?? currentToOld.Sent.Refusal) is null && !AreSame(oldToOld.Sent, currentToOld.Sent))
+        {
+            return $"the {entrance} differs: {Encoding.UTF8.GetString(oldToOld.Sent.Bytes)} and {Encoding.UTF8.GetString(currentToOld.Sent.Bytes)}";
+        }
+
+        // An earlier release computes a constructor's hash code again only without the remedy, which is how its replicas have the type.
+        var keepsHashes = type.ToString().Contains("InConstructor", StringComparison.Ordinal);
+        if (
+            entrance == Entrance.Command
+            && !keepsHashes
+            && !(ReadAlike(oldToOld, oldToCurrent) && ReadAlike(currentToOld, currentToCurrent))
+        )
         {
             return $"the replicas read a command differently: {oldToOld} and {oldToCurrent}; {currentToOld} and {currentToCurrent}";
         }
 
         // That release keeps the hash code that a constructor has computed in another process, also from its own snapshots.
-        var keepsHashes = type.ToString().Contains("InConstructor", StringComparison.Ordinal);
         var shown = currentToOld.Differences.Where(path =>
             path.StartsWith("probe", StringComparison.Ordinal)
             && !currentToOld.Names(path)
@@ -170,7 +164,16 @@ public sealed class ReleasedTypeTests
             return $"only the release loads another state from this build's snapshot: {currentToOld}";
         }
 
-        return oldToOld.IsEqual && !currentToOld.IsEqual ? $"the release cannot take what this build has written: {currentToOld}" : null;
+        // This build may refuse what is not replicated: a message, a request, an answer or a snapshot.
+        return oldToOld.IsEqual && currentToOld is { Sent.Refusal: null, IsEqual: false }
+            ? $"the release cannot take what this build has written: {currentToOld}"
+            : null;
+
+        // A client now puts the names of its enums before a request that is no object.
+        static bool AreSame(Passage old, Passage current) =>
+            old.Hashes.Count == current.Hashes.Count
+            && old.Headers.SequenceEqual(current.Headers)
+            && (current.Bytes is [(byte)'#', ..] ? current.Bytes.EndsWith(old.Bytes) : current.Bytes.SequenceEqual(old.Bytes));
 
         static bool ReadAlike(Outcome one, Outcome other) =>
             (one.Refusal is null) == (other.Refusal is null) && one.Differences.SequenceEqual(other.Differences);

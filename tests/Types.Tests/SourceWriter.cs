@@ -21,21 +21,20 @@ internal sealed class SourceWriter(TypeSpec spec)
         public sealed record Envelope<T>(string To, T Content);
         public sealed class Other { public required int Own { get; init; } }
         public interface ISized { int Size { get; set; } }
-        public sealed class Explicit : ISized { int ISized.Size { get; set; } }
+        public sealed class Explicit : ISized { «[JsonInclude] »int ISized.Size { get; set; } }
         public sealed class Observed
         {
-            private int _changes;
+            «[JsonInclude] »private int _changes;
             public Observed() => Items.CollectionChanged += (_, _) => _changes++;
             public System.Collections.ObjectModel.ObservableCollection<int> Items { get; } = [];
             public int Add(int n) { Items.Add(n); return _changes; }
         }
         public sealed class Helper { public static readonly List<int> None = []; public List<int> Items { get; } = []; }
         public sealed class Named : List<int> { public string? Name { get; set; } }
-        public sealed class Role(string name) { public string Name { get; } = name; }
-        public static class Roles { public static readonly Role Admin = new("admin"); private static Role? s_guest; public static Role Guest => s_guest ??= new("guest"); }
-        public class Hidden { public int Size { get; set; } public virtual int Level { get; set; } }
+        public class Hidden { «[JsonPropertyName("Hidden.Size")] »public int Size { get; set; } }
+        public class Overridden { public virtual int Level { get; set; } }
         public sealed class Hides : Hidden { public new int Size { get; set; } }
-        public sealed class Overrides : Hidden { public override int Level { get; set; } }
+        public sealed class Overrides : Overridden { public override int Level { get; set; } }
         public sealed class Case(bool ignores) : IEqualityComparer<string>
         {
             public bool Equals(string? a, string? b) => string.Equals(a, b, ignores ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal);
@@ -190,7 +189,7 @@ internal sealed class SourceWriter(TypeSpec spec)
         ];
         var own = spec.Members.Skip(HasBaseMember ? 1 : 0).ToArray();
         var callback = $$"""
-            private Dictionary<int, int> _index{{spec.Id}} = [];
+            «[JsonIgnore] »private Dictionary<int, int> _index{{spec.Id}} = [];
             public void OnDeserialized() => _index{{spec.Id}}.Add(0, 7);
             public int Indexed{{spec.Id}}(int key) => _index{{spec.Id}}[key];
             """;
@@ -222,7 +221,8 @@ internal sealed class SourceWriter(TypeSpec spec)
         {
             Ancestry.None => "",
             Ancestry.Interface => $"public interface Base{spec.Id};",
-            Ancestry.Inherits or Ancestry.ConcreteBase => $"public {type}",
+            Ancestry.Inherits => $"public {type}",
+            Ancestry.ConcreteBase => $"«[JsonDerivedType(typeof({Closed}), \"{Name}\")] »public {type}",
             Ancestry.Listed => $"[JsonDerivedType(typeof({Closed}), \"listed\")] public abstract {type}",
             Ancestry.SiblingListed =>
                 $"[JsonDerivedType(typeof(Sibling{spec.Id}), \"sibling\")] public abstract {type} public {keyword} Sibling{spec.Id} : Base{spec.Id};",

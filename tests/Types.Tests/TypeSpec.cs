@@ -139,6 +139,9 @@ internal sealed record TypeSpec(
             one.Form.IsWhole && !(one.Form.Name == "throwing" && HasArrayInDefault(one)) && (one.Nested?.IsWhole ?? IsSupported(one))
         );
 
+    /// <summary>Whether an ignored field, such as a lock, may lack its initial value in a copy, so that a probe fails.</summary>
+    public bool MayLackInitialValues => SkipsInitializers || Array.Exists(Members, static one => one.Nested?.MayLackInitialValues == true);
+
     /// <summary>System.Text.Json makes a struct without an empty constructor as its default.</summary>
     private bool SkipsInitializers => Kind is TypeKind.Struct or TypeKind.RecordStruct && Creation != Creation.Empty;
 

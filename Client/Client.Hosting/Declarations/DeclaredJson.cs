@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using Wetware.Client.Serialization;
+using Wetware.Client.Serialization.Rule;
 
 namespace Wetware.Client.Hosting;
 
@@ -28,20 +29,30 @@ internal sealed partial class DeclaredJson(PayloadJson json)
     public static LossLog LogOf(IServiceProvider provider, string part)
     {
         var logger = LoggerOf(provider);
-        return new(problem => MayLoseData(logger, part, problem), HostedConnection.StrictOptionOf(provider));
+        return new(problem => MayLoseData(logger, part, problem));
     }
 
-    /// <summary>Logs what the declarations show. A risk fails the start of a strict host.</summary>
-    public static void Report(IServiceProvider provider, string part, TypeReport report)
+    /// <summary>Adds the types of a queue or of a machine's client to those that <see cref="Checked"/> checks.</summary>
+    public static void Declare(IServiceCollection services, string part, Type[] types, Func<PayloadJson, IEnumerable<string>> check)
+    {
+        services.AddSingleton(new Declared(check));
+        StartCheck.Add(services, provider => Report(provider, part, Checked(provider).Review(types)));
+    }
+
+    /// <summary>Like <see cref="Of"/>, after a check of all declared types, so that the first error lists all findings.</summary>
+    /// <exception cref="InvalidOperationException">The values of a type would not arrive whole.</exception>
+    public static PayloadJson Checked(IServiceProvider provider)
+    {
+        var json = Of(provider);
+        TypeRule.Require(provider.GetServices<Declared>().SelectMany(one => one.Check(json)));
+        return json;
+    }
+
+    /// <summary>Logs the result of <see cref="PayloadJson.Review"/>.</summary>
+    public static void Report(IServiceProvider provider, string part, string[] warnings)
     {
         StartCheck.ReportUncheckedFields(provider, part);
-        Array.ForEach(report.Risks, risk => StartCheck.Suspect(provider, $"{part} may lose data: {risk}"));
-        Array.ForEach(report.Warnings, warning => MayLoseData(LoggerOf(provider), part, warning));
-        if (report.NotPlain.Length > 0)
-        {
-            var (logger, types) = (LoggerOf(provider), string.Join(", ", report.NotPlain));
-            NotPlain(logger, part, types);
-        }
+        Array.ForEach(warnings, warning => MayLoseData(LoggerOf(provider), part, warning));
     }
 
     private static PayloadJson SettingsOf(IServiceProvider provider) => provider.GetService<PayloadJson>() ?? PayloadJson.Default;
@@ -52,10 +63,5 @@ internal sealed partial class DeclaredJson(PayloadJson json)
     [LoggerMessage(3188, LogLevel.Warning, "{Part} may lose data: {Problem}")]
     private static partial void MayLoseData(ILogger logger, string part, string problem);
 
-    [LoggerMessage(
-        3187,
-        LogLevel.Information,
-        "{Part} has types that are not plain data, so their values are read back and compared: {Types}"
-    )]
-    private static partial void NotPlain(ILogger logger, string part, string types);
+    private sealed record Declared(Func<PayloadJson, IEnumerable<string>> Check);
 }

@@ -113,13 +113,13 @@ public sealed class WetwareBuilder(IServiceCollection services)
         Services.AddSingleton<IHostedService>(provider => provider.GetRequiredKeyedService<DeclaredQueue<T>>(name).Reconciler);
         if (serializer is null)
         {
-            ReviewTypes($"queue '{name}'", typeof(T));
+            DeclaredJson.Declare(Services, $"queue '{name}'", [typeof(T)], static json => json.Check(typeof(T)));
         }
 
         return new(Services, name, SerializerOf) { HasLeaseLimits = options?.HasLeaseLimits == true };
 
         IPayloadSerializer<T> SerializerOf(IServiceProvider provider) =>
-            serializer ?? DeclaredJson.Of(provider).SerializerOf<T>(log: DeclaredJson.LogOf(provider, $"queue '{name}'"));
+            serializer ?? DeclaredJson.Checked(provider).SerializerOf<T>(log: DeclaredJson.LogOf(provider, $"queue '{name}'"));
     }
 
     /// <summary>
@@ -152,10 +152,12 @@ public sealed class WetwareBuilder(IServiceCollection services)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         Services.AddClientsOf(name, provider =>
-            DeclaredJson.Of(provider).ContractOf<TCommand, TQuery, TReply>(name, DeclaredJson.LogOf(provider, $"machine '{name}'"))
+            DeclaredJson.Checked(provider).ContractOf<TCommand, TQuery, TReply>(name, DeclaredJson.LogOf(provider, $"machine '{name}'"))
         );
         StartCheck.Add(Services, provider => provider.GetRequiredKeyedService<RemoteMachine<TCommand, TQuery, TReply>>(name));
-        ReviewTypes($"machine '{name}'", typeof(TCommand), typeof(TQuery), typeof(TReply));
+        DeclaredJson.Declare(Services, $"machine '{name}'", [typeof(TCommand), typeof(TQuery), typeof(TReply)], static json =>
+            json.CheckCalls<TCommand, TQuery, TReply>()
+        );
         return this;
     }
 
@@ -175,7 +177,4 @@ public sealed class WetwareBuilder(IServiceCollection services)
         Services.AddSingleton(registration);
         return this;
     }
-
-    private void ReviewTypes(string part, params Type[] types) =>
-        StartCheck.Add(Services, provider => DeclaredJson.Report(provider, part, DeclaredJson.Of(provider).Review(types)));
 }

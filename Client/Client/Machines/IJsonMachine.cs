@@ -7,8 +7,9 @@ namespace Wetware.Client;
 internal interface IJsonMachine : IObjectMachine
 {
     /// <summary>Called before any other method.</summary>
-    /// <exception cref="InvalidOperationException">The JSON settings have no metadata for one of the machine's types.</exception>
+    /// <exception cref="InvalidOperationException">One of the machine's types has no metadata, or would not arrive whole.</exception>
     void Use(PayloadJson json, LossLog? log = null);
 
-    TypeReport Review();
+    /// <inheritdoc cref="PayloadJson.Review"/>
+    string[] Review();
 }

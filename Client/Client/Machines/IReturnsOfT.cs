@@ -6,6 +6,8 @@ namespace Wetware.Client;
 /// </typeparam>
 public interface IReturns<TResult> : IReturns
 {
+    Type IReturns.ReplyType => typeof(TResult);
+
     string? IReturns.FindMismatch(object? reply) =>
         reply is TResult || (reply is null && default(TResult) is null)
             ? null

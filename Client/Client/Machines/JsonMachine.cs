@@ -79,7 +79,7 @@ public abstract class JsonMachine<TState, TCommand, TQuery, TReply>
 
     void IJsonMachine.Use(PayloadJson json, LossLog? log) => _codec = new(this, json, log);
 
-    TypeReport IJsonMachine.Review() => Json.Types.Review([typeof(TCommand), typeof(TQuery), typeof(TReply)], typeof(TState));
+    string[] IJsonMachine.Review() => Json.Types.Review([typeof(TCommand), typeof(TQuery), typeof(TReply)], typeof(TState));
 
     RemoteMachine<TCommand, TQuery, TReply> ITypedMachine<
         RemoteMachine<TCommand, TQuery, TReply>,

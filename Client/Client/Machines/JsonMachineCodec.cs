@@ -2,6 +2,7 @@ using System.Buffers;
 using Wetware.Client.Serialization;
 using Wetware.Client.Serialization.Code;
 using Wetware.Client.Serialization.Messages;
+using Wetware.Client.Serialization.Rule;
 using Wetware.Protocol;
 using Wetware.Protocol.Machines;
 
@@ -26,12 +27,13 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
     private bool _hasAllResults = true;
     private string? _copyFault;
 
-    /// <exception cref="InvalidOperationException">A type has no metadata, or a snapshot would certainly lose a field.</exception>
+    /// <exception cref="InvalidOperationException">A type has no metadata, or its values would not arrive whole.</exception>
     public JsonMachineCodec(JsonMachine<TState, TCommand, TQuery, TReply> machine, PayloadJson types, LossLog? host = null)
     {
         _machine = machine;
-        _log = new(problem => (Warn ?? (host is null ? null : host.Warn))?.Invoke(problem), () => host is { IsStrict: true });
+        _log = new(problem => (Warn ?? (host is null ? null : host.Warn))?.Invoke(problem));
         Types = types;
+        TypeRule.Require([.. types.CheckCalls<TCommand, TQuery, TReply>(), .. types.Check(typeof(TState), isState: true)]);
         Contract = types.ContractOf<TCommand, TQuery, TReply>(name: "", _log);
         TypeReview.RefuseOutsideState(machine.GetType(), typeof(TState));
         _state = new(types, _log);
@@ -59,7 +61,11 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
         set => _state.JudgesFields = value;
     }
 
-    public bool HasClosedTypes { get; set; }
+    public bool HasClosedTypes
+    {
+        get => _state.HasClosedTypes;
+        set => _state.HasClosedTypes = value;
+    }
 
     public bool HasOwnDigest => _machine.HasOwnDigest;
 
@@ -87,28 +93,47 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
             }
         );
 
-    private Calls Current =>
-        field ??= new(this, Contract with { Commands = Commands, Replies = new EffectSerializer<TReply>(Types, JsonUse.Outcome, _log) });
+    private Calls Level10 =>
+        field ??= new(
+            this,
+            Contract with
+            {
+                Commands = Level10Commands,
+                Replies = HasOwnOptions ? Contract.Replies : new Level10Serializer<TReply>(Types, JsonUse.Reply, _log),
+            }
+        );
 
-    /// <summary>A query has no effect, so a damaged answer is refused.</summary>
-    private Calls Queries => field ??= HasOwnOptions ? Earlier : new(this, Contract);
+    private Calls Current => field ??= new(this, Contract with { Commands = Commands });
 
-    private LoggedCommands<TCommand> Commands => field ??= new(Types.Lossless.SerializerOf<TCommand>(JsonUse.Request, _log));
+    private Calls Level10Queries =>
+        field ??= new(
+            this,
+            Contract with
+            {
+                Queries = new Level10Serializer<TQuery>(Types, JsonUse.Request, _log, isQuery: true),
+                Replies = new Level10Serializer<TReply>(Types, JsonUse.Reply, _log, isQuery: true),
+            }
+        );
 
-    public ICommandValidator ValidatorAt(int level) => level >= FeatureLevel.JudgedFields ? Current : Level9;
+    private JsonPayloadSerializer<TCommand> Commands => field ??= Types.Lossless.SerializerOf<TCommand>(JsonUse.Request, _log);
 
-    public void Apply(MachineContext context, ReadOnlySpan<byte> command, IBufferWriter<byte> reply)
+    private Level10Serializer<TCommand> Level10Commands => field ??= new(Types.Lossless, JsonUse.Request, _log);
+
+    public ICommandValidator ValidatorAt(int level) => CallsAt(level);
+
+    public void Apply(MachineContext context, ReadOnlySpan<byte> command, IBufferWriter<byte> reply) =>
+        (context.ReadsWhole ? CallsAt((int)context.EntryLevel) : Earlier).Apply(context, command, reply);
+
+    public void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer)
     {
-        var calls = context switch
+        var calls = this switch
         {
-            { ReadsWhole: false } => Earlier,
-            { EntryLevel: < FeatureLevel.JudgedFields } => Level9,
-            _ => Current,
+            { HasOwnOptions: true } => Earlier,
+            { HasClosedTypes: true } => Current,
+            _ => Level10Queries,
         };
-        calls.Apply(context, command, reply);
+        calls.Query(query, answer);
     }
-
-    public void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) => Queries.Query(query, answer);
 
     public void Publish<T>(MachineContext context, string queue, T value, PublishOptions options)
     {
@@ -118,19 +143,18 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
             return;
         }
 
-        // A type without metadata is a fault of this build, and not of the value, so it is not turned into a replicated result.
-        var serializer = new EffectSerializer<T>(Types, JsonUse.Effect, _log);
+        // A type that has no metadata or breaks the rule is a fault of this build, and not of the value. So it stops the replica until
+        // the build is fixed, and is not turned into a replicated result.
+        IPayloadSerializer<T> serializer = this switch
+        {
+            { HasOwnOptions: true } or { HasClosedTypes: true } => Types.SerializerOf<T>(),
+            { JudgesFields: true } => new Level10Serializer<T>(Types, JsonUse.Message, _log),
+            _ => new Level9Serializer<T>(Types, isCall: false),
+        };
         var payload = new ArrayBufferWriter<byte>();
         try
         {
-            if (HasOwnOptions || JudgesFields)
-            {
-                serializer.Serialize(value, payload);
-            }
-            else
-            {
-                new Level9Serializer<T>(Types, isCall: false).Serialize(value, payload);
-            }
+            serializer.Serialize(value, payload);
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
@@ -140,7 +164,7 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
         try
         {
             context.HashesBytes = !TryHash("message", value, context);
-            context.Enums = serializer.Json.Whole?.Enums.Header;
+            context.Enums = Types.MessagesOf(typeof(T), isLevel10: !HasClosedTypes)?.Enums.Header;
             context.Publish(queue, payload.WrittenSpan, options);
         }
         finally
@@ -160,12 +184,21 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
         _hasAllResults = false;
     }
 
-    public ReadOnlySpan<byte> ToEarlierFormat(ReadOnlySpan<byte> command) => MessageEnums.WithoutEnding(command);
+    public ReadOnlySpan<byte> ToEarlierFormat(ReadOnlySpan<byte> command) => MessageEnums.WithoutEnding(MessageEnums.WithoutLine(command));
 
     public ReadOnlySpan<byte> ToWholeFormat(ReadOnlySpan<byte> command, int level, bool isTyped) =>
-        Commands.ToLogged(command, mayBeForeign: level >= FeatureLevel.JudgedFields && !isTyped);
+        level >= FeatureLevel.ClosedTypes
+            ? Commands.Whole!.Enums.ToLogged(command)
+            : Level10Commands.ToLogged(command, mayBeForeign: level >= FeatureLevel.JudgedFields && !isTyped);
 
-    public ulong FingerprintOf(ReadOnlySpan<byte> command, int level) => Commands.FingerprintOf(command);
+    public ulong FingerprintOf(ReadOnlySpan<byte> command, int level)
+    {
+        var isClosed = level >= FeatureLevel.ClosedTypes;
+        var json = isClosed ? Commands.Whole! : Level10Commands.Json;
+        var schema = json.Digest.Schema + (isClosed ? json.Digest.Flags : 0);
+        var translated = json.Enums.TranslateCall(Level10Serializer<TCommand>.Unmarked(command));
+        return CommandFingerprint.Of(JsonDigest.Mix(schema), JsonDigest.OfCommand(translated));
+    }
 
     public MemberDigest[] TakeDigests() => [.. TakeResultDigests(), .. HasOwnDigest ? [] : _state.HashMembers(_machine.State) ?? []];
 
@@ -228,6 +261,14 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
             _machine.Restore(state);
         }
     }
+
+    private Calls CallsAt(int level) =>
+        level switch
+        {
+            >= FeatureLevel.ClosedTypes => Current,
+            >= FeatureLevel.JudgedFields => Level10,
+            _ => Level9,
+        };
 
     /// <summary>
     /// Hashes a result by its members, and returns true, unless its bytes are the same in every build, like those of a number.

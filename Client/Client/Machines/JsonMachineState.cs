@@ -48,14 +48,21 @@ internal sealed class JsonMachineState<TState>
     /// <inheritdoc cref="IObjectCodec.JudgesFields"/>
     public bool JudgesFields { get; set; }
 
+    /// <inheritdoc cref="IObjectCodec.HasClosedTypes"/>
+    public bool HasClosedTypes { get; set; }
+
     /// <inheritdoc cref="IObjectCodec.CanHashFields"/>
     public bool CanHashFields => IsWhole && JudgesFields && Whole.CanHashFields;
 
     private JsonTypeInfo<TState> Earlier => field ??= _types.TypeOf<TState>();
 
-    private StateJson Whole => field ??= new(_types.Lossless.Whole!.Snapshots, typeof(TState));
+    private StateJson Whole => HasClosedTypes && _types.Whole is not null ? Closed : Level10;
 
-    private StateJson Level9 => field ??= new(_types.Lossless.Whole!.Level9Snapshots, typeof(TState));
+    private StateJson Closed => field ??= new(_types.Whole!.Snapshots, typeof(TState), isClosed: true);
+
+    private StateJson Level10 => field ??= new(_types.Lossless.Whole!.Snapshots, typeof(TState), isClosed: false);
+
+    private StateJson Level9 => field ??= new(_types.Lossless.Whole!.Level9Snapshots, typeof(TState), isClosed: false);
 
     private StateJson Writer => IsWhole && !JudgesFields ? Level9 : Whole;
 
@@ -134,7 +141,7 @@ internal sealed class JsonMachineState<TState>
     {
         if (IsWhole)
         {
-            return Whole.TryVerify(Writer, JudgesFields ? null : _types.Lossless.Whole!.Level9Reader, state, bytesMax, _log, out loss);
+            return Whole.TryVerify(Writer, JudgesFields ? null : _types.Lossless.Whole!.Level9Reader, state, bytesMax, out loss);
         }
 
         loss = _earlierRefusal.Value is null
@@ -149,7 +156,16 @@ internal sealed class JsonMachineState<TState>
     public string? FindFault(TState state, TState copy) => CopyCheck.FindFault(Whole.Shape, state, copy);
 
     /// <summary>Binds a copy of the state to the present format, for another thread.</summary>
-    public IObjectState Detach(TState copy) => new Detached(new(_types, _log) { IsWhole = IsWhole, JudgesFields = JudgesFields }, copy);
+    public IObjectState Detach(TState copy) =>
+        new Detached(
+            new(_types, _log)
+            {
+                IsWhole = IsWhole,
+                JudgesFields = JudgesFields,
+                HasClosedTypes = HasClosedTypes,
+            },
+            copy
+        );
 
     private ulong? WholeHashOf(TState state) =>
         HashMembers(state)?.Aggregate(0UL, static (sum, member) => sum + JsonDigest.Mix(member.Id + member.Hash));

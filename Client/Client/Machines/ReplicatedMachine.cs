@@ -71,7 +71,7 @@ public abstract class ReplicatedMachine<TCommand, TQuery, TReply>(MachineContrac
 
         try
         {
-            contract.Replies.Serialize(result, reply);
+            WriteReply(typed, result, reply);
         }
         catch (Exception failure) when (context.RejectsBadReplies && failure is not OutOfMemoryException)
         {
@@ -92,7 +92,7 @@ public abstract class ReplicatedMachine<TCommand, TQuery, TReply>(MachineContrac
             throw new InvalidCastException(mismatch);
         }
 
-        contract.Replies.Serialize(result, answer);
+        WriteReply(typed, result, answer);
     }
 
     /// <inheritdoc/>
@@ -106,4 +106,18 @@ public abstract class ReplicatedMachine<TCommand, TQuery, TReply>(MachineContrac
         IRemoteMachine<TCommand, TQuery, TReply>
     >.ClientOf(RemoteMachine machine) => new(machine, contract);
 #pragma warning restore CA1033
+
+    /// <summary>The caller reads a reply of the type object as its request declares it, so the default JSON writes it as that type.</summary>
+    private void WriteReply<TRequest>(TRequest request, TReply result, IBufferWriter<byte> output)
+    {
+        if (typeof(TReply) == typeof(object) && request is IReturns declared && TypedPayloads.JsonOf(contract.Replies) is { } replies)
+        {
+            var json = replies.For(declared.ReplyType);
+            json.Write(result, output, json.Enums, readBack: json.HasUnseenConstructors ? ReadBack.Always : ReadBack.IfNeeded);
+        }
+        else
+        {
+            contract.Replies.Serialize(result, output);
+        }
+    }
 }

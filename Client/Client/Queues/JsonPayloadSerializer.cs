@@ -13,21 +13,28 @@ namespace Wetware.Client;
 /// </param>
 public sealed class JsonPayloadSerializer<T>(JsonTypeInfo<T> type) : IPayloadSerializer<T>, IReplySerializer
 {
+    /// <summary>Under Native AOT, this many values of a record are read back, because nothing else shows what its constructor does.</summary>
+    private const int TrialsMax = 64;
+
     /// <summary>
     /// The cached serializers for the reply types that a machine's requests declare with <c>IReturns</c>. They are needed only if T is
     /// object, because each reply is then written as its runtime type. Otherwise, this field is null.
     /// </summary>
     private readonly ConcurrentDictionary<Type, object>? _replies = typeof(T) == typeof(object) ? new() : null;
 
+    // Threads may lose updates of this. That only causes further trials.
+    private int _trials;
+
     internal JsonUse Use { get; init; }
 
     /// <summary>Null if the application has made this serializer, or its options.</summary>
     internal MessageJson? Whole { get; init; }
 
-    /// <summary>Is told of what values lose.</summary>
+    /// <summary>Is told of the stored data for which this build has no member.</summary>
     internal LossLog? Log { get; init; }
 
-    private bool IsCall => Use is JsonUse.Request or JsonUse.Reply or JsonUse.Outcome;
+    /// <summary>Decides whether a value looks renamed.</summary>
+    internal RenameRule Renames { get; init; } = Serialization.Messages.Renames.Find;
 
     /// <inheritdoc/>
     public void Serialize(T value, IBufferWriter<byte> output)
@@ -36,9 +43,16 @@ public sealed class JsonPayloadSerializer<T>(JsonTypeInfo<T> type) : IPayloadSer
         {
             JsonWriterSlot.Serialize(value, type, output);
         }
-        else if (Whole.Write(value, output, IsCall) is { Length: > 0 } losses)
+        else
         {
-            Report(losses);
+            // Replicas must refuse the same replies, so each is tried. A machine has a new serializer for each of its messages.
+            var isTried = Whole.HasUnseenConstructors && (Use == JsonUse.Reply || _trials < TrialsMax);
+            var names = Use == JsonUse.Message ? null : Whole.Enums;
+            Whole.Write(value, output, names, isRequest: Use == JsonUse.Request, isTried ? ReadBack.Always : ReadBack.IfNeeded);
+            if (isTried && _trials < TrialsMax)
+            {
+                _trials++;
+            }
         }
     }
 
@@ -46,15 +60,15 @@ public sealed class JsonPayloadSerializer<T>(JsonTypeInfo<T> type) : IPayloadSer
     public T Deserialize(ReadOnlySpan<byte> payload) => Read(payload, headers: default);
 
     /// <summary>Reads a value whose message has these encoded headers.</summary>
-    internal T Read(ReadOnlySpan<byte> payload, ReadOnlyMemory<byte> headers, bool refusesRenames = false)
+    internal T Read(ReadOnlySpan<byte> payload, ReadOnlyMemory<byte> headers)
     {
         try
         {
             var value = Whole switch
             {
-                null => JsonSerializer.Deserialize(payload, type),
-                _ when IsCall => Whole.Read<T>(Whole.Enums.TranslateCall(payload), Log, refusesRenames),
-                _ => Whole.Read<T>(Whole.Enums.TranslateMessage(payload, headers), Log),
+                null => JsonSerializer.Deserialize(MessageEnums.WithoutLine(payload), type),
+                _ when Use == JsonUse.Message => Whole.Read<T>(Whole.Enums.TranslateMessage(payload, headers), Log, Renames),
+                _ => Whole.Read<T>(Whole.Enums.TranslateCall(payload), Log, Renames),
             };
             return Use == JsonUse.Reply ? value! : value ?? throw new FormatException("the payload is the JSON value null");
         }
@@ -63,17 +77,6 @@ public sealed class JsonPayloadSerializer<T>(JsonTypeInfo<T> type) : IPayloadSer
             // System.Text.Json throws NotSupportedException for an abstract type without its discriminator. That is a bad payload too.
             throw new FormatException(failure.Message, failure);
         }
-    }
-
-    private void Report(Loss[] losses)
-    {
-        var isStrict = Use != JsonUse.Reply && Log is { IsStrict: true };
-        if (Use is not (JsonUse.Effect or JsonUse.Outcome) && Array.Find(losses, one => one.RefusesMessage(isStrict)) is { } refused)
-        {
-            throw MessageJson.Refuse(refused);
-        }
-
-        Array.ForEach(losses, one => Log?.Warn(one.ToString()));
     }
 
     IPayloadSerializer<TResult>? IReplySerializer.ForReply<TResult>() =>

@@ -6,6 +6,7 @@ using System.Text.Json.Serialization.Metadata;
 using Wetware.Client.Serialization;
 using Wetware.Client.Serialization.Messages;
 using Wetware.Client.Serialization.Released;
+using Wetware.Client.Serialization.Rule;
 
 namespace Wetware.Client;
 
@@ -17,7 +18,8 @@ internal sealed class PayloadJson
     private readonly JsonSerializerOptions _settings;
     private readonly JsonSerializerOptions _options;
     private readonly JsonRegistrations _registered;
-    private readonly ConcurrentDictionary<Type, MessageJson> _messages = new();
+    private readonly ConcurrentDictionary<(Type Type, bool IsLevel10), MessageJson> _messages = new();
+    private readonly ConcurrentDictionary<(Type Type, bool IsState), string[]> _findings = new();
 
     // The types of the default JSON; null with the application's own options.
     private readonly IJsonTypeInfoResolver? _types;
@@ -93,19 +95,46 @@ internal sealed class PayloadJson
         }
     }
 
+    /// <summary>Returns what breaks the <see cref="TypeRule"/> in a type. The application's own options are not checked.</summary>
+    public string[] Check(Type type, bool isState = false) =>
+        _types is null
+            ? []
+            : _findings.GetOrAdd((type, isState), static (key, shapes) => TypeRule.Check(shapes.Of(key.Type), key.IsState), Whole!.Shapes);
+
+    /// <summary>Like <see cref="Check"/>, for the commands, queries and replies of a machine.</summary>
+    public IEnumerable<string> CheckCalls<TCommand, TQuery, TReply>() =>
+        _types is null
+            ? []
+            :
+            [
+                .. Check(typeof(TCommand)),
+                .. Check(typeof(TQuery)),
+                .. typeof(TReply) == typeof(object) ? [] : Check(typeof(TReply)),
+                .. new[] { typeof(TCommand), typeof(TQuery) }.SelectMany(request => DeclaredReplies.Check(this, request, typeof(TReply))),
+            ];
+
     /// <summary>Returns the serializers of a machine.</summary>
-    /// <inheritdoc cref="TypeOf" path="/exception"/>
-    public MachineContract<TCommand, TQuery, TReply> ContractOf<TCommand, TQuery, TReply>(string name, LossLog? log = null) =>
-        new(
+    /// <exception cref="InvalidOperationException">A type is unknown, or breaks the <see cref="TypeRule"/>.</exception>
+    public MachineContract<TCommand, TQuery, TReply> ContractOf<TCommand, TQuery, TReply>(string name, LossLog? log = null)
+    {
+        TypeRule.Require(CheckCalls<TCommand, TQuery, TReply>());
+        return new(
             name,
             SerializerOf<TCommand>(JsonUse.Request, log),
             SerializerOf<TQuery>(JsonUse.Request, log),
             SerializerOf<TReply>(JsonUse.Reply, log)
         );
+    }
 
-    /// <inheritdoc cref="TypeOf" path="/exception"/>
+    /// <inheritdoc cref="ContractOf" path="/exception"/>
     public JsonPayloadSerializer<T> SerializerOf<T>(JsonUse use = JsonUse.Message, LossLog? log = null)
     {
+        // Each request declares the type of its reply, and CheckCalls has checked those.
+        if (!(use == JsonUse.Reply && typeof(T) == typeof(object)) && Check(typeof(T)) is [_, ..] findings)
+        {
+            TypeRule.Require(findings);
+        }
+
         var whole = MessagesOf(typeof(T));
         return new((JsonTypeInfo<T>?)whole?.Info ?? TypeOf<T>())
         {
@@ -116,23 +145,39 @@ internal sealed class PayloadJson
     }
 
     /// <inheritdoc cref="TypeOf" path="/exception"/>
-    public MessageJson? MessagesOf(Type type) =>
-        Whole is null ? null : _messages.GetOrAdd(type, static (type, json) => json.NewMessages(type), this);
-
-    /// <summary>Reviews the types of a queue or a machine.</summary>
-    public TypeReport Review(Type[] messages, Type? state = null) =>
+    public MessageJson? MessagesOf(Type type, bool isLevel10 = false) =>
         Whole is null
-            ? new([], [], [])
-            : TypeReport.Of(Array.ConvertAll(messages, Whole.Shapes.Of), state is null ? null : Whole.Shapes.Of(state));
+            ? null
+            : _messages.GetOrAdd(
+                (type, isLevel10),
+                static (key, json) =>
+                {
+                    json.Require(key.Type);
+                    return json.Whole!.NewMessages(key.Type, key.IsLevel10);
+                },
+                this
+            );
+
+    /// <summary>Describes what works today in the types of a queue or a machine, and may not after the next change.</summary>
+    public string[] Review(Type[] messages, Type? state = null)
+    {
+        if (Whole is null)
+        {
+            return [];
+        }
+
+        // Gaps between the numbers of an enum show that they are explicit.
+        var roots = Array.ConvertAll(messages, Whole.Shapes.Of);
+        var unnamed =
+            from one in roots.SelectMany(static shape => new MessageEnums(shape, isStrict: true).Unnamed)
+            where !EnumNames.Describe(one).Contains('=', StringComparison.Ordinal)
+            select $"{one.Name} has too many names to send, so a new member would change the later ones; add JsonStringEnumConverter";
+        var all = roots.SelectMany(static one => one.InNewMessages()).Union(state is null ? [] : Whole.Shapes.Of(state).InSnapshots());
+        return [.. TypeReview.FindNamesakes(all).Union(unnamed, StringComparer.Ordinal)];
+    }
 
     private static InvalidOperationException Unknown(Type type) =>
         new($"there is no JSON for {type}; list it with [JsonSerializable] in a JsonSerializerContext, and pass that to UseJson");
-
-    private MessageJson NewMessages(Type type)
-    {
-        Require(type);
-        return new(Whole!.Messages, type);
-    }
 
     private PayloadJson AddWholeContracts()
     {

@@ -12,6 +12,9 @@ namespace Wetware.Client;
 internal sealed class WholeContracts
 {
     private readonly IJsonTypeInfoResolver _validated;
+    private readonly MessageContracts _writing;
+    private readonly MessageContracts _reading;
+    private readonly MessageContracts _level10;
 
     /// <param name="settings">The application's settings.</param>
     /// <param name="types">Makes the contracts.</param>
@@ -29,14 +32,14 @@ internal sealed class WholeContracts
         plain.MakeReadOnly();
         _validated = types.WithAddedModifier(validate);
         Shapes = new(plain, registered);
-        Messages = new(Shapes, _validated, settings.NumberHandling);
+        _writing = new(Shapes, _validated, settings.NumberHandling, ContractUse.Write);
+        _reading = new(Shapes, _validated, settings.NumberHandling, ContractUse.Read);
+        _level10 = new(Shapes, _validated, settings.NumberHandling, ContractUse.Level10);
         Snapshots = new(Shapes, types, StoredMembers.Of);
         Level9Snapshots = new(Shapes, types, shape => Level9States.MembersOf(Level9.ShapeOf(shape.Type)));
     }
 
     public Shapes Shapes { get; }
-
-    public MessageContracts Messages { get; }
 
     public SnapshotContracts Snapshots { get; }
 
@@ -46,4 +49,6 @@ internal sealed class WholeContracts
     public Level9Reader Level9Reader => field ??= new(Snapshots, Level9);
 
     public Level9Messages Level9 => field ??= new(Shapes, _validated);
+
+    public MessageJson NewMessages(Type type, bool isLevel10) => isLevel10 ? new(_level10, _level10, type) : new(_writing, _reading, type);
 }

@@ -6,59 +6,40 @@ using Wetware.Client.Serialization.Code;
 namespace Wetware.Client.Serialization;
 
 /// <summary>Lists the values in a comparer's fields. Two comparers of one class can act differently.</summary>
-/// <remarks>
-/// <c>new Prefix(3)</c> and <c>new Prefix(99)</c> differ in a <see cref="Fixed"/> value, so one cannot replace the other. Any other
-/// difference may be harmless: a counter, a cache, or a second lambda with the same code.
-/// </remarks>
+/// <remarks><c>new Prefix(3)</c> cannot replace <c>new Prefix(99)</c>. A field that is no setting, such as a counter, needs <c>[JsonIgnore]</c>.</remarks>
 internal static class ComparerSettings
 {
     /// <summary>A comparer can refer to the whole state, so only this many values are listed, to this depth.</summary>
     private const int ValuesMax = 256;
     private const int DepthMax = 4;
 
-    /// <summary>Its class and its read-only single values, with those of the comparers that it wraps.</summary>
-    public static IEnumerable<object?> Fixed(object? comparer) => Walk(comparer, DepthMax, isFixed: true).Take(ValuesMax);
-
     /// <summary>All its values. For those beyond the limits, the list has an object that equals no other, because they are unchecked.</summary>
     public static IEnumerable<object?> All(object? comparer) =>
-        Walk(comparer, DepthMax, isFixed: false).Take(ValuesMax + 1).Select(static (value, i) => i < ValuesMax ? value : new object());
+        Walk(comparer, DepthMax).Take(ValuesMax + 1).Select(static (value, i) => i < ValuesMax ? value : new object());
 
-    private static IEnumerable<object?> Walk(object? value, int depthLeft, bool isFixed)
+    private static IEnumerable<object?> Walk(object? value, int depthLeft)
     {
         if (value is null || IsSingle(value))
         {
             return [value];
         }
 
-        var parts = PartsOf(value, isFixed);
+        var parts = PartsOf(value);
         if (depthLeft == 0)
         {
-            return isFixed || !parts.Any() ? [value.GetType()] : [new object()];
+            return !parts.Any() ? [value.GetType()] : [new object()];
         }
 
-        return parts.SelectMany(part => Walk(part, depthLeft - 1, isFixed)).Prepend(value.GetType());
+        return parts.SelectMany(part => Walk(part, depthLeft - 1)).Prepend(value.GetType());
     }
 
-    private static IEnumerable<object?> PartsOf(object value, bool isFixed)
-    {
-        var type = value.GetType();
-        if (isFixed)
-        {
-            // The field of a primary constructor's parameter is named like <length>P, and is not declared as read-only.
-            return from field in FieldsOf(type)
-                where field.IsInitOnly || field.Name is ['<', .., '>', 'P']
-                let part = field.GetValue(value)
-                where part is not null && (IsSingle(part) || IsComparer(field.FieldType))
-                select part;
-        }
-
-        return value switch
+    private static IEnumerable<object?> PartsOf(object value) =>
+        value switch
         {
             Delegate handler => [handler.Method, handler.Target],
             ICollection items => items.Cast<object?>(),
-            _ => FieldsOf(type).Select(field => field.GetValue(value)),
+            _ => FieldsOf(value.GetType()).Select(field => field.GetValue(value)),
         };
-    }
 
     private static IEnumerable<FieldInfo> FieldsOf(Type type)
     {
@@ -69,8 +50,6 @@ internal static class ComparerSettings
 
         return type.IsValueType || Comparers.WrapsDelegate(type) ? Declarations.OwnFieldsOf(type) : [];
     }
-
-    private static bool IsComparer(Type type) => Declarations.Is(type, typeof(IComparer<>), typeof(IEqualityComparer<>));
 
     private static bool IsSingle(object value) =>
         value is string or Enum or StringComparer or CultureInfo or CompareInfo or MethodInfo

@@ -32,8 +32,12 @@ internal static class Comparers
     /// <summary>Returns the comparer of a collection; null if it has none, or one that acts like the default.</summary>
     public static object? Of(Shape declared, object? items)
     {
-        var property = items is null ? null : declared.Of(items.GetType()).ComparerProperty;
-        if (property?.GetValue(items) is not { } comparer)
+        var actual = items is null ? null : declared.Of(items.GetType());
+        if (
+            actual?.ComparerProperty is not { } property
+            || property.GetValue(items) is not { } comparer
+            || comparer == actual.DefaultComparer
+        )
         {
             return null;
         }
@@ -45,21 +49,59 @@ internal static class Comparers
                 : type.Assembly == typeof(object).Assembly
                     && !WrapsDelegate(type)
                     && !type.IsAssignableTo(typeof(ReferenceEqualityComparer));
-        return isDefault ? null : comparer;
+        if (isDefault)
+        {
+            actual.DefaultComparer = comparer;
+            return null;
+        }
+
+        return comparer;
     }
 
     /// <summary>Whether it is the class that <c>Comparer.Create</c> or <c>EqualityComparer.Create</c> returns.</summary>
     public static bool WrapsDelegate(Type type) => type.Name is "ComparisonComparer`1" or "DelegateEqualityComparer`1";
 
-    /// <summary>Whether one comparer may replace another. It surely may only if they also <see cref="AreEqual"/>.</summary>
-    public static bool AreAlike(object? one, object? other) =>
-        ReferenceEquals(one, other) || ComparerSettings.Fixed(one).SequenceEqual(ComparerSettings.Fixed(other));
+    /// <summary>Returns the comparer that <see cref="Describe"/> has given a name; null for the default.</summary>
+    public static object? Named(ReadOnlySpan<char> name)
+    {
+        foreach (var named in s_named)
+        {
+            if (name.SequenceEqual(named.Name))
+            {
+                return named.Comparer;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// Whether a collection behind an interface would act differently when its reader adds to it. A list in the place of a set takes
+    /// duplicates, and a dictionary in the place of a sorted one does not stay sorted.
+    /// </summary>
+    /// <param name="declared">The declared type.</param>
+    /// <param name="items">The collection.</param>
+    /// <param name="read">The class that it comes back as; null for the one that System.Text.Json chooses.</param>
+    public static bool ChangesKind(Shape declared, object items, Shape? read)
+    {
+        if (
+            !declared.Type.IsInterface
+            || declared.Type.Name is not ("ICollection`1" or "ISet`1" or "IDictionary`2" or "IImmutableSet`1" or "IImmutableDictionary`2")
+        )
+        {
+            return false;
+        }
+
+        var actual = declared.Of(items.GetType());
+        return actual.IsSorted != (read?.IsSorted ?? false)
+            || (declared.Type.Name == "ICollection`1" && (actual.ComparerProperty is null) != (read?.ComparerProperty is null));
+    }
 
     public static bool AreEqual(object? one, object? other) =>
         ReferenceEquals(one, other) || ComparerSettings.All(one).SequenceEqual(ComparerSettings.All(other));
 
     /// <summary>Names the comparers that a reader would not get from the initial value; null if there are none.</summary>
-    public static string? Describe(Shape shape, object? items, object? initial, Action? onUnnamed)
+    public static string? Describe(Shape shape, object? items, object? initial)
     {
         if (items is null || !shape.HasItems)
         {
@@ -67,15 +109,9 @@ internal static class Comparers
         }
 
         var comparer = Of(shape, items);
-        var isInitial = AreEqual(comparer, initial);
-        var own = isInitial ? null : NameOf(comparer);
-        if (own is null && !isInitial)
-        {
-            onUnnamed?.Invoke();
-        }
-
+        var own = AreEqual(comparer, initial) ? null : NameOf(comparer);
         var first = shape.Item.HasItems ? EntriesOf(items).FirstOrDefault().Value : null;
-        return Describe(shape.Item, first, initial: null, onUnnamed) is { } inner ? $"{own}/{inner}" : own;
+        return Describe(shape.Item, first, initial: null) is { } inner ? $"{own}/{inner}" : own;
     }
 
     /// <summary>Returns a collection with the comparers that <see cref="Describe"/> has named.</summary>

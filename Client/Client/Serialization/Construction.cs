@@ -92,7 +92,11 @@ internal sealed class Construction
         {
             // A constructor without parameters is the application's way to make an object for JSON. It only cannot know the hash code.
             var lacking = _shape.Members.Except(restored).Where(one => one.IsHash || !HasEmptyConstructor);
-            again = Bind(restored, [.. lacking.Select(static one => one.Field).OfType<FieldInfo>()]);
+            var ignored =
+                from field in Declarations.FieldsOf(_shape.Type)
+                where Declarations.IsIgnored(field) && (!HasEmptyConstructor || HashFields.EagerOf(_shape.Type).Contains(field))
+                select field;
+            again = Bind(restored, [.. lacking.Select(static one => one.Field).OfType<FieldInfo>(), .. ignored]);
 
             // The object has its initial values already, and setters may have changed them.
             var computed = new ConstructorCode(again?.Item1).Computed;

@@ -93,8 +93,7 @@ internal sealed class ContractEditor(JsonTypeInfo type, Shape shape, bool mayBeO
     /// <summary>Adds the property that names the comparers of a member's collection, if they are not those of its initial value.</summary>
     /// <param name="member">The member.</param>
     /// <param name="name">Its name in this contract.</param>
-    /// <param name="onUnnamed">Called for a comparer that has no name.</param>
-    public void AddComparerName(Member member, string name, Action? onUnnamed = null)
+    public void AddComparerName(Member member, string name)
     {
         var stored = shape.Of(member.StoredType);
         if (
@@ -119,7 +118,7 @@ internal sealed class ContractEditor(JsonTypeInfo type, Shape shape, bool mayBeO
 
         var names = Replace(null, typeof(string), name + Comparers.Suffix);
         names.Order = int.MaxValue;
-        names.Get = owner => Comparers.Describe(stored, get(owner), initial, onUnnamed);
+        names.Get = owner => Comparers.Describe(stored, get(owner), initial);
         names.Set = (owner, text) => set(owner, Comparers.Apply(stored, get(owner), (string?)text ?? "", conversions));
         names.ShouldSerialize = static (_, text) => text is not null;
     }

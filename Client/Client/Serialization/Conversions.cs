@@ -40,7 +40,7 @@ internal sealed class Conversions(bool keepsIdentity)
         lock (made)
         {
             made.RemoveAll(one => one.Count != count);
-            if (made.Find(one => one.Type == type && Comparers.AreAlike(one.Comparer, comparer)) is { } earlier)
+            if (made.Find(one => one.Type == type && Comparers.AreEqual(one.Comparer, comparer)) is { } earlier)
             {
                 return earlier.Result;
             }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Wetware.Client.Serialization.Code;
@@ -17,12 +18,17 @@ internal sealed class EnumNames
     private readonly Dictionary<string, (string Name, decimal Number)[]> _written = [with(StringComparer.Ordinal)];
     private readonly Dictionary<(Type, decimal), decimal> _translated = [];
     private readonly HashSet<string> _known;
+    private readonly bool _isStrict;
 
     /// <param name="text">The names.</param>
     /// <param name="own">The shapes of this build.</param>
+    /// <param name="isStrict">
+    /// Whether flags are translated, and a number with another name is refused. Below cluster level 11, that counts as a renamed member.
+    /// </param>
     /// <exception cref="FormatException">The text is malformed.</exception>
-    public EnumNames(string text, IEnumerable<Shape> own)
+    public EnumNames(string text, IEnumerable<Shape> own, bool isStrict)
     {
+        _isStrict = isStrict;
         _known =
         [
             Classes,
@@ -41,10 +47,10 @@ internal sealed class EnumNames
         }
     }
 
-    /// <summary>The application's enums among some shapes. Flags are left out, because their numbers are explicit.</summary>
-    public static IEnumerable<Type> Among(IEnumerable<Shape> shapes) =>
+    /// <summary>The application's enums among some shapes that JSON has as numbers: either its flags, or all others.</summary>
+    public static IEnumerable<Type> Among(IEnumerable<Shape> shapes, bool areFlags = false) =>
         from shape in shapes
-        where shape.Type.IsEnum && Declarations.IsOfApplication(shape.Type) && !shape.Type.IsDefined(typeof(FlagsAttribute), inherit: false)
+        where shape.Type.IsEnum && Declarations.IsOfApplication(shape.Type) && IsFlags(shape.Type) == areFlags
         where shape.TextOf(Declarations.DefaultOf(shape.Type)) == "0"
         select shape.Type;
 
@@ -92,14 +98,19 @@ internal sealed class EnumNames
     {
         if (!_translated.TryGetValue((type, number), out var own))
         {
-            own = _translated[(type, number)] = Find(type, number);
+            own = _translated[(type, number)] = _isStrict && IsFlags(type) ? FindFlags(type, number) : Find(type, number);
         }
 
         return own;
     }
 
+    /// <summary>Whether the writer has listed other members for an enum than this build has.</summary>
+    public bool Differs(Type type) => TableOf(type) is [_, ..] written && !written.SequenceEqual(MembersOf(type));
+
     /// <summary>Whether the writer has listed a class among its subclasses.</summary>
     public bool Lists(Type type) => _written.TryGetValue(Classes, out var all) && Array.Exists(all, one => one.Name == ClassNameOf(type));
+
+    private static bool IsFlags(Type type) => type.IsDefined(typeof(FlagsAttribute), inherit: false);
 
     /// <summary>Its full name, without type arguments.</summary>
     private static string ClassNameOf(Type type) => type.ToString().Split('[')[0];
@@ -116,14 +127,17 @@ internal sealed class EnumNames
     private (string Name, decimal Number)[] FindRenamed(Type type)
     {
         var own = Enum.GetNames(type);
-        var isTranslated = !type.IsDefined(typeof(FlagsAttribute), inherit: false) && Declarations.IsOfApplication(type);
+        var isTranslated = (_isStrict || !IsFlags(type)) && Declarations.IsOfApplication(type);
         var tables = _written.Where(table => isTranslated && !_known.Contains(table.Key) && table.Value.All(one => own.Contains(one.Name)));
         return tables.ToArray() is [var only] ? only.Value : [];
     }
 
+    private (string Name, decimal Number)[] TableOf(Type type) =>
+        _written.GetValueOrDefault(type.FullName!) ?? _written.GetValueOrDefault(type.Name) ?? FindRenamed(type);
+
     private decimal Find(Type type, decimal number)
     {
-        var written = _written.GetValueOrDefault(type.FullName!) ?? _written.GetValueOrDefault(type.Name) ?? FindRenamed(type);
+        var written = TableOf(type);
         var names = written.Where(one => one.Number == number).Select(static one => one.Name).ToList();
         var own = MembersOf(type);
         if (Array.Find(own, one => names.Contains(one.Name)) is { Name: not null } same)
@@ -131,10 +145,68 @@ internal sealed class EnumNames
             return same.Number;
         }
 
-        // The number stays if it means nothing here, or if its member was only renamed.
+        // The number stays if it means nothing there or here.
         var other = Array.Find(own, one => one.Number == number).Name;
-        return names.Count == 0 || !Array.Exists(written, one => one.Name == other)
-            ? number
-            : throw new JsonException($"this build has no {type.Name}.{names[0]}, and would read it as {other}; add that member");
+        var hasMoved = Array.Exists(written, one => one.Name == other);
+        return names.Count == 0 || other is null || !(_isStrict || hasMoved) ? number : throw Misread(type, names[0], other);
     }
+
+    /// <summary>Translates each bit on its own, so that a stored <c>All</c> does not gain a flag that was added since.</summary>
+    private decimal FindFlags(Type type, decimal number)
+    {
+        if (!Differs(type))
+        {
+            return number;
+        }
+
+        var width = 8 * RuntimeHelpers.SizeOf(type.TypeHandle);
+        var range = Int128.One << width;
+        if (number != decimal.Truncate(number) || (Int128)number >= range || (Int128)number < -range / 2)
+        {
+            throw new JsonException($"a number is no {type.Name}");
+        }
+
+        var (written, own) = (BitsOf(TableOf(type)), BitsOf(MembersOf(type)));
+        var bits = (Int128)number & (range - 1);
+        var result = Int128.Zero;
+        for (var bit = Int128.One; bit <= bits; bit <<= 1)
+        {
+            if ((bits & bit) != 0)
+            {
+                result |= FindFlag(type, bit, written, own);
+            }
+        }
+
+        var isSigned = Type.GetTypeCode(type) is TypeCode.SByte or TypeCode.Int16 or TypeCode.Int32 or TypeCode.Int64;
+        return (decimal)(isSigned && result >= range / 2 ? result - range : result);
+
+        (string, Int128)[] BitsOf((string Name, decimal Number)[] members) =>
+            Array.ConvertAll(members, one => (one.Name, (Int128)one.Number & (range - 1)));
+    }
+
+    private static Int128 FindFlag(Type type, Int128 bit, (string Name, Int128 Bits)[] written, (string Name, Int128 Bits)[] own)
+    {
+        var names = written.Where(one => one.Bits == bit).Select(static one => one.Name).ToList();
+        if (Array.Find(own, one => names.Contains(one.Name)) is { Name: not null } same)
+        {
+            return same.Bits;
+        }
+
+        // A bit without a name of its own can be a part of a member such as Mode = 3, which must not have changed.
+        var moved = Array.Find(written, one =>
+            names.Count == 0 && (one.Bits & bit) != 0 && Array.Exists(own, now => now.Name == one.Name && (now.Bits & bit) == 0)
+        );
+        var other = Array.Find(own, one => one.Bits == bit).Name;
+        if (moved.Name is not null)
+        {
+            throw new JsonException($"{type.Name}.{moved.Name} has other bits in this build; give it its former value");
+        }
+
+        return other is not null && (names.Count > 0 || Array.Exists(written, one => one.Name == other))
+            ? throw Misread(type, names.FirstOrDefault() ?? $"{bit}", other)
+            : bit;
+    }
+
+    private static JsonException Misread(Type type, string name, string other) =>
+        new($"this build has no {type.Name}.{name}, and would read it as {other}; add that member. After a rename, add {name} = {other}");
 }

@@ -25,14 +25,16 @@ internal static class HandWrittenMembers
             && (member.Setter is null || MethodEffects.FieldAssignedBy(member.Setter) == field);
     }
 
-    /// <summary>The computed members that read a private field, other than a cache which they fill themselves.</summary>
-    public static Member[] ShowingOf(Shape shape) =>
-        Array.FindAll(shape.Members, member =>
-            member is { Property: not null, IsOneWay: false }
-            && !shape.Sent.Contains(member)
-            && new MethodEffects(shape.Type, member.Getter) is var effects
-            && Array.Exists(shape.Members, one =>
-                one.Role == MemberRole.Hidden && effects.Reads.Contains(one.Field!) && !effects.Writes.Contains(one.Field!)
-            )
-        );
+    /// <summary>Each computed property that shows a field with <c>[JsonInclude]</c>. Release 0.9 has stored the field under its name.</summary>
+    public static (Member View, Member Field)[] ViewsOf(Shape shape) =>
+        [
+            .. from member in shape.Members
+            where member is { IsIncluded: true, Field: not null }
+            from view in shape.Members
+            where
+                view.Role == MemberRole.Computed
+                && (shape.Of(view.Type).HasItems || MemberFinder.Fits(shape, member.Field!, view.Property!))
+            where new MethodEffects(shape.Type, view.Getter).Reads.Contains(member.Field!)
+            select (view, member),
+        ];
 }

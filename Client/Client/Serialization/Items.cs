@@ -30,10 +30,6 @@ internal static class Items
 
     public static bool IsView(Type type) => Declarations.Is(type, typeof(ReadOnlyCollection<>), typeof(ReadOnlyDictionary<,>));
 
-    /// <summary>Whether the order of its items depends on more than their order in JSON.</summary>
-    public static bool IsOrderFragile(Type type) =>
-        type.Name.Contains("Stack", StringComparison.Ordinal) || type.Name.Contains("Sorted", StringComparison.Ordinal);
-
     /// <summary>Whether it computes its items as it is enumerated, like an iterator.</summary>
     public static bool IsQuery(object items) => items is IEnumerator || items.GetType().Namespace == "System.Linq";
 
@@ -48,6 +44,16 @@ internal static class Items
         value is not null && IsView(value.GetType())
             ? value.GetType().GetProperty(value is IDictionary ? "Dictionary" : "Items", Declarations.Declared)?.GetValue(value) ?? value
             : value;
+
+    /// <summary>Like <see cref="Unwrap"/>, through any number of views, and through that of a set.</summary>
+    public static object SourceOf(object items)
+    {
+        var type = items.GetType();
+        var inner = type is { Name: "ReadOnlySet`1", Namespace: "System.Collections.ObjectModel" }
+            ? type.GetProperty("Set", Declarations.Declared)?.GetValue(items)
+            : Unwrap(items);
+        return inner is null || ReferenceEquals(inner, items) ? items : SourceOf(inner);
+    }
 
     /// <summary>The entries of a dictionary, or of a sequence of pairs.</summary>
     public static IEnumerable<(object Key, object? Value)> EntriesOf(object items)

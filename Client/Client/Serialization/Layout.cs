@@ -19,6 +19,9 @@ internal sealed class Layout(Shape shape)
     public bool HandlesUnknown { get; } =
         shape.Info!.UnmappedMemberHandling is not null || shape.Info.Properties.Any(static one => one.IsExtensionData);
 
+    /// <summary>Each computed property that shows a field with <c>[JsonInclude]</c>, and that field.</summary>
+    public (Member View, Member Field)[] Views { get; } = HandWrittenMembers.ViewsOf(shape);
+
     /// <summary>Returns a reader at the first token of JSON that is valid under the application's settings, which can be lenient.</summary>
     public static Utf8JsonReader Open(ReadOnlySpan<byte> json)
     {
@@ -59,6 +62,11 @@ internal sealed class Layout(Shape shape)
     /// <summary>Like <see cref="ReadType"/>, for JSON whose discriminator can be anywhere in the object.</summary>
     public Shape FindType(Utf8JsonReader reader)
     {
+        if (shape.Subclasses.Classify(reader) is { } classified)
+        {
+            return classified;
+        }
+
         for (var ahead = reader; _subclasses.Length > 0 && ahead.Read() && ahead.TokenType == JsonTokenType.PropertyName; reader = ahead)
         {
             if (ReadType(ref reader) is var found && found != shape)
@@ -87,6 +95,16 @@ internal sealed class Layout(Shape shape)
         return -1;
     }
 
+    /// <summary>Whether the name at a reader is one that Wetware or a schema adds to an object.</summary>
+    public bool IsMetadata(ref Utf8JsonReader reader)
+    {
+        var name = reader.ValueSpan;
+        return name.SequenceEqual("ww:enums"u8)
+            || name.EndsWith(":comparer"u8)
+            || (name.StartsWith("$"u8) && !name.SequenceEqual("$ref"u8))
+            || reader.ValueTextEquals(_discriminator);
+    }
+
     public Slot? FindInAnyCase(string name) => Array.Find(Slots, one => one.Member.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>One property.</summary>
@@ -101,6 +119,7 @@ internal sealed class Layout(Shape shape)
             Value = IsRead && !member.HasConverter ? type : null;
             Needs = Value is null || IsOptional(owner, member) ? JsonTokenType.None : TokenOf(type);
             Initial = IsRead ? InitialOf(owner, member) : null;
+            IsNeeded = IsRead && member.Property is { IsGetNullable: false, IsExtensionData: false } && !type.IsOption && !HasDefault(type);
             Id = JsonDigest.Hash($"{member.Name} {member.Property!.CustomConverter?.GetType().Name} {Initial} {Describe(type)}");
         }
 
@@ -115,6 +134,9 @@ internal sealed class Layout(Shape shape)
 
         /// <summary>The first token of its value; None if its declaration allows JSON to leave it out.</summary>
         public JsonTokenType Needs { get; }
+
+        /// <summary>Whether it is read, and is neither nullable nor has a declared default.</summary>
+        public bool IsNeeded { get; }
 
         /// <summary>The JSON of its initial value; null unless it has a constant one.</summary>
         public string? Initial { get; }
@@ -133,6 +155,12 @@ internal sealed class Layout(Shape shape)
                 select $"{(part.Type.IsEnum ? EnumNames.Describe(part.Type) : part.Name)} {TokenOf(part)}"
             );
         }
+
+        /// <summary>An initial <c>""</c>, <c>[]</c> or <c>new()</c> only satisfies the compiler.</summary>
+        private bool HasDefault(Shape type) =>
+            Member.Property!.AssociatedParameter is { IsMemberInitializer: false } parameter
+                ? parameter.HasDefaultValue
+                : type.Kind != ShapeKind.Object && Initial is not (null or "\"\"" or "[]" or "{}");
 
         private static bool IsOptional(Shape owner, Member member) =>
             member.Property is { IsGetNullable: true } or { ShouldSerialize: not null }

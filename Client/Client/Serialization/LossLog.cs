@@ -4,16 +4,13 @@ namespace Wetware.Client.Serialization;
 
 /// <summary>Warns once about each thing that the values of a queue or a machine lose. Safe for concurrent use.</summary>
 /// <param name="warn">Logs a warning.</param>
-/// <param name="isStrict">Whether the host has the strict option.</param>
-internal sealed class LossLog(Action<string> warn, Func<bool>? isStrict = null)
+internal sealed class LossLog(Action<string> warn)
 {
     /// <summary>Other programs choose the names of unknown members, so there is no end to them. The last warning says that it is the last.</summary>
     private const int WarningsMax = 256;
 
     private readonly ConcurrentDictionary<string, bool> _logged = new(StringComparer.Ordinal);
     private int _count;
-
-    public bool IsStrict => isStrict?.Invoke() ?? false;
 
     public void Warn(string problem)
     {

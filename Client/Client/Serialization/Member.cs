@@ -30,6 +30,9 @@ internal sealed record Member(string Name, string SourceName, Type Type, MemberR
     /// <summary>Whether it is one of the <see cref="HashFields"/>.</summary>
     public bool IsHash { get; init; }
 
+    /// <summary>Whether JSON has it only because of <c>[JsonInclude]</c>.</summary>
+    public bool IsIncluded => Property?.AttributeProvider is FieldInfo { IsPublic: false } or PropertyInfo { GetMethod.IsPublic: false };
+
     public bool HasConverter => Property?.CustomConverter is not null;
 
     /// <summary>Whether the application has said that a message does not write it, or does not read it.</summary>

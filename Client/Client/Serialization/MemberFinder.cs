@@ -34,10 +34,29 @@ internal sealed class MemberFinder(Shape shape)
         return [.. members, .. _transient.Select(field => Describe(field, MemberRole.Transient, members))];
     }
 
-    private static string SourceNameOf(JsonPropertyInfo property) => (property.AttributeProvider as MemberInfo)?.Name ?? property.Name;
+    public static string SourceNameOf(JsonPropertyInfo property) => (property.AttributeProvider as MemberInfo)?.Name ?? property.Name;
 
-    private static bool IsSettable(JsonPropertyInfo property) =>
+    public static bool IsSettable(JsonPropertyInfo property) =>
         property is { Set: not null } or { AssociatedParameter: not null } or { AttributeProvider: PropertyInfo { SetMethod: not null } };
+
+    /// <summary>Whether a property has the type of a field, or is a collection of the same items.</summary>
+    public static bool Fits(Shape owner, FieldInfo field, JsonPropertyInfo property)
+    {
+        var stored = owner.Of(field.FieldType);
+        var shown = owner.Of(property.PropertyType);
+        return property.Get is null
+            || stored == shown
+            || (stored.HasItems && stored.Kind == shown.Kind && stored.Item == shown.Item && stored.Info!.KeyType == shown.Info!.KeyType);
+    }
+
+    /// <summary>The attribute of a class applies to the members that it declares, unless they have their own.</summary>
+    private static bool IsOneWay(MemberInfo? member) =>
+        (
+            member?.GetCustomAttribute<JsonIgnoreAttribute>(inherit: false)
+            ?? member?.DeclaringType?.GetCustomAttribute<JsonIgnoreAttribute>(inherit: false)
+        )?.Condition
+            is JsonIgnoreCondition.WhenWriting
+                or JsonIgnoreCondition.WhenReading;
 
     private FieldInfo? TakeByName(JsonPropertyInfo property)
     {
@@ -53,8 +72,17 @@ internal sealed class MemberFinder(Shape shape)
             return own;
         }
 
+        // An ignored getter leaves its field to the field's own [JsonInclude].
+        if (
+            property.Get is null
+            && shape.Info!.Properties.Any(one => one.AttributeProvider is FieldInfo field && Declarations.IsNamedAfter(field, name))
+        )
+        {
+            return own;
+        }
+
         var named = Take(field =>
-            Declarations.IsNamedAfter(field, name) && Fits(field, property) && (isSettable || !_hashes.Contains(field))
+            Declarations.IsNamedAfter(field, name) && Fits(shape, field, property) && (isSettable || !_hashes.Contains(field))
         );
         if (named is not null && own is not null)
         {
@@ -64,25 +92,13 @@ internal sealed class MemberFinder(Shape shape)
         return named ?? own;
     }
 
-    private bool Fits(FieldInfo field, JsonPropertyInfo property)
-    {
-        var stored = shape.Of(field.FieldType);
-        var shown = shape.Of(property.PropertyType);
-        return property.Get is null
-            || stored == shown
-            || (stored.HasItems && stored.Kind == shown.Kind && stored.Item == shown.Item && stored.Info!.KeyType == shown.Info!.KeyType);
-    }
-
     private Member Describe(JsonPropertyInfo property, FieldInfo? field)
     {
         var member = new Member(property.Name, SourceNameOf(property), property.PropertyType, MemberRole.Settable)
         {
             Property = property,
             Field = field,
-            IsOneWay =
-                (property.AttributeProvider as MemberInfo)?.GetCustomAttribute<JsonIgnoreAttribute>()?.Condition
-                    is JsonIgnoreCondition.WhenWriting
-                        or JsonIgnoreCondition.WhenReading,
+            IsOneWay = IsOneWay(property.AttributeProvider as MemberInfo),
             IsAutomatic =
                 property.AttributeProvider is not PropertyInfo declared
                 || (Declarations.IsGenerated(declared.GetMethod) && Declarations.IsGenerated(declared.SetMethod))
@@ -96,7 +112,7 @@ internal sealed class MemberFinder(Shape shape)
 
         var hasItems = shape.Of(property.PropertyType).HasItems;
         var returned = field ?? (hasItems ? CollectionOf(property, member.Getter) : MethodEffects.FieldReturnedBy(member.Getter));
-        if (field is not null || Take(one => one == returned && Fits(one, property) && IsData(one)) is not null)
+        if (field is not null || Take(one => one == returned && Fits(shape, one, property) && IsData(one)) is not null)
         {
             // Snapshots have always had a single value under the name of its field, unless the names pair the two.
             var name = field is null && !hasItems ? NameOf(returned!, []) : member.Name;
@@ -135,7 +151,7 @@ internal sealed class MemberFinder(Shape shape)
         var effects = new MethodEffects(shape.Type, code);
         var onlyWraps = code.Select(static one => one.Operand).OfType<MethodBase>().All(MakesView);
         var fields = onlyWraps && effects.Reads.Except(effects.Writes).Any() ? effects.Reads.Except(effects.Writes) : effects.Writes;
-        return fields.Where(one => Fits(one, property)).ToArray() is [var only] ? only : null;
+        return fields.Where(one => Fits(shape, one, property)).ToArray() is [var only] ? only : null;
     }
 
     private Member Describe(FieldInfo field, MemberRole role, List<Member> others) =>

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 
 namespace Wetware.Client.Serialization;
@@ -119,7 +120,9 @@ internal abstract class Migration(EnumNames enums)
             || TextOf(json, subclasses.Discriminator) is not { } name
         )
         {
-            return declared;
+            return declared.Info!.TypeClassifier is null
+                ? declared
+                : subclasses.Classify(Layout.Open(JsonMarshal.GetRawUtf8Value(json))) ?? declared;
         }
 
         switch (subclasses.Find(name, json, enums.Lists))

@@ -16,17 +16,25 @@ internal sealed class Shape
 {
     private readonly Shapes _all;
     private readonly Lazy<Member[]> _members;
-    private readonly Lazy<PublicMembers> _public;
     private bool? _isCreatable;
+    private bool? _holdsComparers;
 
     public Shape(Type type, Shapes all)
     {
         _all = all;
         Type = type;
-        Info = Declarations.Try(() => all.Options.TryGetTypeInfo(type, out var info) ? info : null);
+        try
+        {
+            Info = all.Options.TryGetTypeInfo(type, out var info) ? info : null;
+        }
+        catch (Exception failure) when (failure is not OutOfMemoryException)
+        {
+            ContractFailure = failure.Message;
+        }
+
         Kind = FindKind();
+        HasOnlyItems = CollectionTypes.HasOnlyItems(type);
         ComparerProperty = HasItems ? Items.ComparerPropertyOf(type) : null;
-        _public = new(() => new(this, all), LazyThreadSafetyMode.PublicationOnly);
         _members = new(() => HasMembers ? new MemberFinder(this).Find() : [], LazyThreadSafetyMode.PublicationOnly);
     }
 
@@ -40,7 +48,21 @@ internal sealed class Shape
     /// <summary>Its unchanged contract; null if System.Text.Json has none.</summary>
     public JsonTypeInfo? Info { get; }
 
+    /// <summary>Why System.Text.Json refuses the type or one of its parts; null if it does not.</summary>
+    public string? ContractFailure { get; }
+
     public ShapeKind Kind { get; }
+
+    /// <inheritdoc cref="CollectionTypes.HasOnlyItems"/>
+    public bool HasOnlyItems { get; }
+
+    /// <summary>Whether it is a collection that can have a comparer, or whose items are such collections.</summary>
+    public bool HoldsComparers =>
+        _holdsComparers ??= Reach(static shape => shape.HasItems ? [shape.Item] : [])
+            .Exists(static one =>
+                one.HasItems
+                && (one.ComparerProperty is not null || one.Type.IsInterface || one.Name.StartsWith("ReadOnly", StringComparison.Ordinal))
+            );
 
     public bool HasItems => Kind is ShapeKind.Collection or ShapeKind.Dictionary;
 
@@ -67,19 +89,13 @@ internal sealed class Shape
 
     public PropertyInfo? ComparerProperty { get; }
 
+    /// <summary>The last comparer of such a collection that acted like the default, so that the next one is judged by its reference.</summary>
+    public object? DefaultComparer { get; set; }
+
     public Member[] Members => _members.Value;
 
     /// <summary>Whether it is a collection that keeps its items in the order of a comparer.</summary>
     public bool IsSorted => ComparerProperty?.PropertyType.Name == typeof(IComparer<>).Name;
-
-    /// <summary>The public single values that a collection class of the application has beside its items.</summary>
-    public Member[] OwnValues =>
-        field ??=
-            HasItems && Declarations.IsOfApplication(Type)
-                ? Array.FindAll(Members, one =>
-                    one.Field is { } own && (own.IsPublic || Declarations.IsBacking(own)) && Of(one.Type).Kind == ShapeKind.Leaf
-                )
-                : [];
 
     /// <summary>The members that a message restores.</summary>
     public Member[] Sent =>
@@ -94,9 +110,6 @@ internal sealed class Shape
     /// <inheritdoc cref="HandWrittenMembers.ShadowedOf"/>
     public Member[] Shadowed => field ??= HandWrittenMembers.ShadowedOf(this);
 
-    /// <inheritdoc cref="HandWrittenMembers.ShowingOf"/>
-    public Member[] Showing => field ??= HandWrittenMembers.ShowingOf(this);
-
     public Subclasses Subclasses => field ??= new(this, _all);
 
     public JsonDerivedType[] Derived => Subclasses.All;
@@ -104,8 +117,6 @@ internal sealed class Shape
     public Construction Construction => field ??= new(this);
 
     public InitialValues Initial => field ??= new(this);
-
-    public PublicMembers Public => _public.Value;
 
     /// <summary>The properties of an object in a message.</summary>
     public Layout Layout => field ??= new(this);
@@ -151,6 +162,8 @@ internal sealed class Shape
             .Concat(Info!.Properties.Where(static one => one.Get is null).Select(static one => one.Name))
             .ToHashSet(StringComparer.OrdinalIgnoreCase);
 
+    private IEnumerable<Type> SentTypes => Sent.Where(static one => !one.HasConverter).Select(static one => one.Type);
+
     private MethodEffects Callback => field ??= new(Type, Declarations.CallbackOf(Type));
 
     public Shape Of(Type type) => type == Type ? this : _all.Of(type);
@@ -161,10 +174,13 @@ internal sealed class Shape
     /// <summary>The shapes that a message of this type can contain, this one first.</summary>
     public List<Shape> InMessages() => Reach(static shape => shape.MessageParts());
 
+    /// <summary>Like <see cref="InMessages"/>, without the unlisted subclasses that only earlier releases have written.</summary>
+    public List<Shape> InNewMessages() => Reach(static shape => shape.PartsOf(shape.SentTypes, isClosed: true));
+
     /// <summary>The shapes that a snapshot of this type can contain, this one first.</summary>
     public List<Shape> InSnapshots() => Reach(static shape => shape.SnapshotParts());
 
-    public IEnumerable<Shape> MessageParts() => PartsOf(Sent.Where(static one => !one.HasConverter).Select(static one => one.Type));
+    public IEnumerable<Shape> MessageParts() => PartsOf(SentTypes);
 
     public IEnumerable<Shape> SnapshotParts() =>
         PartsOf(Stored.Where(static one => !one.HasConverter).Select(static one => one.StoredType));
@@ -189,19 +205,6 @@ internal sealed class Shape
         Type.IsAssignableTo(typeof(IJsonOnDeserialized))
         && (!RuntimeFeature.IsDynamicCodeSupported || Callback.Writes.Contains(field) || Callback.Reads.Contains(field));
 
-    /// <summary>Whether the application's <c>OnDeserialized</c> assigns a field, as a time stamp does.</summary>
-    public bool IsStamped(FieldInfo? field) =>
-        Type.IsAssignableTo(typeof(IJsonOnDeserialized))
-        && (field is null || !RuntimeFeature.IsDynamicCodeSupported || Callback.Writes.Contains(field));
-
-    /// <summary>Whether a hand-written setter works with a field, so that JSON restores it through that property.</summary>
-    public bool IsSetIndirectly(FieldInfo field) =>
-        Array.Exists(Members, one =>
-            one is { Role: MemberRole.Settable, IsAutomatic: false, Field: null }
-            && new MethodEffects(Type, one.Setter) is var effects
-            && (effects.Writes.Contains(field) || effects.Reads.Contains(field) || !RuntimeFeature.IsDynamicCodeSupported)
-        );
-
     /// <summary>Whether the type knows a name in JSON, if only as a computed or ignored member.</summary>
     public bool Declares(string name) =>
         Ignores(name) || Array.Exists(Members, one => IsSame(name, one.Name) || IsSame(name, one.StoredName));
@@ -211,12 +214,12 @@ internal sealed class Shape
 
     private static bool IsSame(string name, string other) => name.Equals(other, StringComparison.OrdinalIgnoreCase);
 
-    private IEnumerable<Shape> PartsOf(IEnumerable<Type> members) =>
+    private IEnumerable<Shape> PartsOf(IEnumerable<Type> members, bool isClosed = false) =>
         Kind switch
         {
             ShapeKind.Collection => [Item],
             ShapeKind.Dictionary => [Key!, Item],
-            ShapeKind.Object => members.Concat(Derived.Select(static one => one.DerivedType)).Select(Of),
+            ShapeKind.Object => members.Concat((isClosed ? Subclasses.Listed : Derived).Select(static one => one.DerivedType)).Select(Of),
             _ => Cases.Parts.Select(static one => one.Shape),
         };
 

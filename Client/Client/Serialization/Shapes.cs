@@ -12,11 +12,6 @@ internal sealed class Shapes(JsonSerializerOptions options, JsonRegistrations re
 {
     private readonly ConcurrentDictionary<Type, Shape> _shapes = new();
     private readonly ConcurrentDictionary<Assembly, Type[]> _types = new();
-    private readonly ConcurrentDictionary<Assembly, ILookup<Type, FieldInfo>> _statics = new();
-    private int _surprises;
-
-    /// <summary>The number of types that have <see cref="PublicMembers.HasSurprised"/>.</summary>
-    public int Surprises => Volatile.Read(ref _surprises);
 
     public JsonSerializerOptions Options => options;
 
@@ -37,24 +32,5 @@ internal sealed class Shapes(JsonSerializerOptions options, JsonRegistrations re
             .Where(one => one != type && one.IsAssignableTo(type))
             .Select(Of);
 
-    /// <summary>The static fields that can hold an object of a class, in the assembly of the class and in that of the program.</summary>
-    public IEnumerable<FieldInfo> StaticsOf(Type type)
-    {
-        var all = new[] { type.Assembly, Assembly.GetEntryAssembly() }
-            .OfType<Assembly>()
-            .Distinct()
-            .Select(assembly => _statics.GetOrAdd(assembly, FindStatics));
-        return all.SelectMany(statics => Declarations.LineageOf(type).SelectMany(one => statics[one]))
-            .Union(Declarations.LineageOf(type).SelectMany(Declarations.StaticsOf).Where(one => type.IsAssignableTo(one.FieldType)));
-    }
-
-    public void CountSurprise() => Interlocked.Increment(ref _surprises);
-
     private Type[] TypesOf(Assembly assembly) => _types.GetOrAdd(assembly, Declarations.TypesOf);
-
-    private ILookup<Type, FieldInfo> FindStatics(Assembly assembly) =>
-        TypesOf(assembly)
-            .Where(static one => !one.ContainsGenericParameters)
-            .SelectMany(Declarations.StaticsOf)
-            .ToLookup(static one => one.FieldType);
 }

@@ -44,9 +44,23 @@ internal sealed class Subclasses
             let isTaken = Namesakes.Contains(type) || Array.Exists(named, one => type.Name.Equals(one.TypeDiscriminator))
             select new JsonDerivedType(type, isTaken ? type.FullName! : type.Name),
         ];
+        Listed = shape.Type.IsAbstract ? All : named;
     }
 
+    /// <summary>Those that are read. Release 0.9 has also written the unlisted subclasses of a concrete class in its own assembly.</summary>
     public JsonDerivedType[] All { get; }
+
+    /// <summary>Those that may be written: the listed ones, and those of an abstract class or an interface in its own assembly.</summary>
+    public JsonDerivedType[] Listed { get; }
+
+    /// <summary>Whether the application has said, on this type or on a base, that an unlisted subclass is written as its base.</summary>
+    public bool HasFallback =>
+        Declarations
+            .LineageOf(_base.Type)
+            .Any(type =>
+                _base.Of(type).Info?.PolymorphismOptions
+                    is { UnknownDerivedTypeHandling: not JsonUnknownDerivedTypeHandling.FailSerialization }
+            );
 
     /// <summary>The subclasses whose class names are not unique.</summary>
     public Type[] Namesakes { get; }
@@ -54,9 +68,12 @@ internal sealed class Subclasses
     /// <summary>The JSON property that has the name.</summary>
     public string Discriminator { get; }
 
-    public void AddTo(JsonTypeInfo type)
+    /// <param name="type">The contract.</param>
+    /// <param name="isClosed">Whether it gets only the listed subclasses, and gives any other to the base, whose guard refuses it.</param>
+    public void AddTo(JsonTypeInfo type, bool isClosed)
     {
-        if (All.Length == 0)
+        var subclasses = isClosed ? Listed : All;
+        if (subclasses.Length == 0)
         {
             return;
         }
@@ -65,14 +82,18 @@ internal sealed class Subclasses
         if (options.UnknownDerivedTypeHandling == JsonUnknownDerivedTypeHandling.FailSerialization)
         {
             // The nearest ancestor is ambiguous among interfaces.
-            options.UnknownDerivedTypeHandling = Array.Exists(All, static one => one.DerivedType.IsInterface)
-                ? JsonUnknownDerivedTypeHandling.FallBackToBaseType
-                : JsonUnknownDerivedTypeHandling.FallBackToNearestAncestor;
+            options.UnknownDerivedTypeHandling =
+                isClosed || Array.Exists(All, static one => one.DerivedType.IsInterface)
+                    ? JsonUnknownDerivedTypeHandling.FallBackToBaseType
+                    : JsonUnknownDerivedTypeHandling.FallBackToNearestAncestor;
         }
 
         options.DerivedTypes.Clear();
-        Array.ForEach(All, options.DerivedTypes.Add);
+        Array.ForEach(subclasses, options.DerivedTypes.Add);
     }
+
+    /// <summary>Returns the type that the application's classifier gives the object at a reader; null if it has no classifier.</summary>
+    public Shape? Classify(Utf8JsonReader reader) => _base.Info!.TypeClassifier?.Invoke(ref reader) is { } type ? _base.Of(type) : null;
 
     /// <summary>Returns the subclass that an object's JSON names by any of its names; null if there is none.</summary>
     /// <param name="name">The name.</param>

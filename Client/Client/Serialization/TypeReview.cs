@@ -13,27 +13,25 @@ internal static class TypeReview
     public const string Exemption = "If it holds no state, mark it with [JsonIgnore]";
 
     /// <summary>
-    /// Whether a type is plain data: a message has each of its fields, and no code of the application stands between the two. Its members
-    /// have shapes of their own.
+    /// Whether only a copy can show that the values of a type arrive whole, because hand-written code stands between its fields and its
+    /// JSON, or because its JSON chooses among cases. Its members have shapes of their own.
     /// </summary>
-    public static bool IsPlain(Shape shape) =>
+    public static bool NeedsReadBack(Shape shape) =>
         shape.Kind switch
         {
-            ShapeKind.Leaf => Array.TrueForAll(shape.Cases.Parts, static one => one.Shape.Kind == ShapeKind.Leaf),
-            ShapeKind.Any => true,
-            ShapeKind.Opaque => false,
-            ShapeKind.Object when shape.Type.IsAbstract => shape.IsReadable,
-            ShapeKind.Object => shape.IsCreatable
-                && Array.TrueForAll(shape.Derived, static one => one.TypeDiscriminator is not null)
-                && Array.TrueForAll(shape.Members, one => IsPlain(shape, one)),
-            _ => shape.IsCreatable && !Declarations.IsOfApplication(shape.Type) && !Items.IsOrderFragile(shape.Type),
+            ShapeKind.Any => false,
+            ShapeKind.Opaque => true,
+            ShapeKind.Leaf => Array.Exists(shape.Cases.Parts, static one => one.Shape.Kind != ShapeKind.Leaf),
+            ShapeKind.Collection => false,
+            ShapeKind.Dictionary => shape.Info!.Options.DictionaryKeyPolicy is not null,
+            _ when shape.Info!.TypeClassifier is not null => true,
+            _ => shape is { IsApplicationObject: true, Type.IsAbstract: false }
+                && (
+                    shape.Type.IsAssignableTo(typeof(IJsonOnDeserialized))
+                    || shape.Info.Options is { IgnoreReadOnlyFields: true } or { IgnoreReadOnlyProperties: true }
+                    || Array.Exists(shape.Members, one => NeedsReadBack(shape, one))
+                ),
         };
-
-    /// <summary>Whether a converter, or a constructor without IL, takes part in a type's JSON.</summary>
-    public static bool HasUnseenCode(Shape shape) =>
-        shape.HasConverter
-        || Array.Exists(shape.Members, static one => one.HasConverter && !EnumNames.TakesNames(one.Property!.CustomConverter!))
-        || (!RuntimeFeature.IsDynamicCodeSupported && shape.IsApplicationObject && shape.Construction.Arguments.Length > 0);
 
     /// <summary>Whether a message could have NaN, an infinity, or the JSON of an application's converter.</summary>
     public static bool HasFloatsOrConverters(Shape root)
@@ -70,19 +68,10 @@ internal static class TypeReview
         return JsonDigest.Hash(string.Join(' ', members.Order(StringComparer.Ordinal).Append(EnumNames.Describe(EnumNames.Among(all)))));
     }
 
-    /// <summary>Describes the members of a message whose types JSON does not bring back.</summary>
-    public static IEnumerable<string> FindMessageRisks(List<Shape> parts) =>
-        FindRisks(parts, static (owner, member) =>
-            member.Property is null || member.IsOneWay ? null : FindRisk(owner, member, Items.SurrogateOf)
-        );
-
-    /// <summary>Describes the members of a state whose types JSON does not bring back.</summary>
-    public static IEnumerable<string> FindStateRisks(List<Shape> parts) =>
-        FindRisks(parts, static (owner, member) => member.Property is null ? null : FindRisk(owner, member, Items.StoredSurrogateOf));
-
     /// <summary>Describes the subclasses whose stored names depend on one another.</summary>
     public static IEnumerable<string> FindNamesakes(IEnumerable<Shape> all) =>
         from shape in all
+        where shape.Type.IsAbstract
         from same in shape.Subclasses.Namesakes.GroupBy(static one => one.Name)
         select $"{string.Join(" and ", same.Select(static one => one.FullName))} are stored with their full names, because both are called {same.Key}; "
             + $"give each a stable name with AddJsonSubclass<{shape.Spelling}, T>, and the older one the name \"{same.Key}\"";
@@ -118,66 +107,31 @@ internal static class TypeReview
             && !field.FieldType.Name.Contains("ReadOnly", StringComparison.Ordinal)
         );
 
-    private static IEnumerable<string> FindRisks(List<Shape> all, Func<Shape, Member, string?> find)
+    private static bool NeedsReadBack(Shape owner, Member member)
     {
-        var risks =
-            from shape in all
-            where shape.Kind == ShapeKind.Object && !shape.Type.IsAbstract
-            from member in shape.Members
-            let risk = find(shape, member)
-            where risk is not null
-            select $"{shape.Name}.{member.SourceName} {risk}";
-        return risks.Concat(RuntimeFeature.IsDynamicCodeSupported ? [] : UnseenFields.Find(all));
-    }
+        if (member.IsOneWay)
+        {
+            return false;
+        }
 
-    private static string? FindRisk(Shape owner, Member member, Func<Shape, Type?> surrogateOf)
-    {
-        var isToolWithoutData = member.Role != MemberRole.Settable && Declarations.IsTool(member.Type);
         if (
-            member.Role is MemberRole.Computed or MemberRole.Filled
-            || member.HasConverter
-            || member.Property!.IsExtensionData
-            || isToolWithoutData
+            !RuntimeFeature.IsDynamicCodeSupported
+            && (member.Role == MemberRole.Computed || member is { Property.AssociatedParameter: not null, Setter: null })
         )
         {
-            return null;
+            // Under Native AOT, any getter can hide a field, and no IL shows what a class's constructor does with an argument.
+            return true;
         }
 
-        // A getter over a field with another name may only show a cache.
-        var shape = owner.Of(member.Type);
-        if (
-            member.StoredName != member.Name
-            || (Declarations.IsTool(member.Type) && member.Property is { Set: null, AssociatedParameter: null })
-        )
-        {
-            return null;
-        }
-
-        if (UnsupportedMembers.OfKeys(shape, surrogateOf(shape)) is { } keys)
-        {
-            return $"{keys.Problem}; {keys.Remedy}";
-        }
-
-        return (shape.HasItems ? shape.Item : shape) switch
-        {
-            { Kind: ShapeKind.Any } => "has the type object, so it comes back as a JsonElement; declare its real type, or JsonElement",
-            { IsReadable: false, IsApplicationObject: true } item =>
-                $"has the type {item.Spelling}, which has no known subclass; register one with AddJsonSubclass",
-            { IsReadable: false } item =>
-                $"has the type {(shape.IsReadable ? item : shape).Spelling}, which JSON cannot read; {Loss.AddConverter} for it",
-            _ => null,
-        };
+        var handling = member.Property?.ObjectCreationHandling
+            ?? owner.Info!.PreferredPropertyObjectCreationHandling
+            ?? owner.Info.Options.PreferredObjectCreationHandling;
+        return member.Role != MemberRole.Computed
+            && (
+                !member.IsAutomatic
+                || handling == JsonObjectCreationHandling.Populate
+                || !owner.Sent.Contains(member)
+                || owner.Construction.MayChange(member)
+            );
     }
-
-    private static bool IsPlain(Shape owner, Member member) =>
-        member switch
-        {
-            // Without metadata, or in a base class of .NET, any getter can hide a field.
-            { Role: MemberRole.Computed } => RuntimeFeature.IsDynamicCodeSupported
-                && Declarations.IsOfApplication(member.Getter?.DeclaringType ?? owner.Type),
-            { IsOneWay: true } => true,
-            { Property.ObjectCreationHandling: JsonObjectCreationHandling.Populate } => false,
-            { Property.AssociatedParameter: not null } when !owner.IsApplicationObject => true,
-            _ => member.IsAutomatic && owner.Sent.Contains(member) && !owner.Construction.MayChange(member),
-        };
 }

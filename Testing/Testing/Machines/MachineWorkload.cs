@@ -65,7 +65,7 @@ internal sealed class MachineWorkload<TInput, TOutput> : IWorkload, INarrator
     /// <summary>A JSON machine runs as in a new cluster from the start, because lower levels do not keep its values whole.</summary>
     private bool HasObjects => Journal.Reference.Machine is IObjectMachine { Codec: not null };
 
-    private int Level => HasObjects ? FeatureLevel.JudgedFields : FeatureLevel.MachineChecksums;
+    private int Level => HasObjects ? FeatureLevel.ClosedTypes : FeatureLevel.MachineChecksums;
 
     public IReplicatedState NewMachine() => new MachineReplica(Journal);
 

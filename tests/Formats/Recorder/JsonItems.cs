@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json.Serialization;
 using Wetware.Client;
 using Wetware.Host;
 using Wetware.Protocol.Machines;
@@ -95,6 +96,7 @@ internal static class JsonItems
 
     internal sealed class Ledger<TStatus>
     {
+        [JsonInclude]
         private decimal _sum;
 
         public Dictionary<string, Entry<TStatus>> ByPayer { get; } = [with(StringComparer.OrdinalIgnoreCase)];

@@ -25,44 +25,51 @@ public sealed class DeclaredValueTests
     }
 
     [Fact]
-    public async Task A_risky_type_fails_only_a_strict_start_and_a_damaged_value_fails_its_call()
+    public async Task The_start_lists_each_type_that_breaks_the_rule_and_a_damaged_value_fails_its_call()
     {
         await using var copies = new Copies();
-        var host = await copies.StartReadyAsync(static wetware => wetware.AddQueue<Cents>("q"));
-        var queue = host.Services.GetRequiredService<IMessageQueue<Cents>>();
-        await queue.PublishAsync(Cents.Of(0), default, Stop);
-        var refusal = await Assert.ThrowsAsync<WetwareException>(async () => await queue.PublishAsync(Cents.Of(5), default, Stop));
-        Assert.StartsWith("Cents.Euros", refusal.Message, StringComparison.Ordinal);
+        var start = copies.StartAsync(static wetware =>
+        {
+            wetware.AddQueue<Cents>("cents");
+            wetware.AddMachineClient<Box<object>, int, int>("boxes");
+        });
+        var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => start);
+        Assert.Matches(@"\n- Cents._cents is not stored.*\n- Box.Value has the type Object", failure.Message);
+
+        var host = await copies.StartReadyAsync(static wetware => wetware.AddQueue<Notice>("q"));
+        var queue = host.Services.GetRequiredService<IMessageQueue<Notice>>();
+        var unlisted = new Generic<int>(1);
+        await queue.PublishAsync(new("ann"), default, Stop);
+        var refusal = await Assert.ThrowsAsync<WetwareException>(async () => await queue.PublishAsync(unlisted, default, Stop));
+        Assert.StartsWith("Notice is a Generic<Int32>", refusal.Message, StringComparison.Ordinal);
         Assert.Equal(1UL, (await copies.Queues.DescribeAsync("q", Stop)).Stats.Accepted);
 
-        var recurring = copies.StartAsync(static wetware => wetware.AddQueue<Cents>("q").AddRecurring("r", "@daily", Cents.Of(5)));
+        var recurring = copies.StartAsync(wetware => wetware.AddQueue<Notice>("q").AddRecurring("r", "@daily", unlisted));
         Assert.Equal(refusal.Message, (await Assert.ThrowsAsync<WetwareException>(() => recurring)).Message);
-
-        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
-        builder.Configuration.AddInMemoryCollection([new("Wetware:Strict", "true"), new("Wetware:Join", $"{copies.Node.Addresses[0]}")]);
-        builder.AddWetwareClient().AddQueue<Box<object>>("q");
-        using var strict = builder.Build();
-        var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => strict.StartAsync(Stop));
-        Assert.Contains("Box.Value has the type object", failure.Message, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_message_with_data_for_no_member_is_delivered_and_logged(bool isStrict)
+    [Fact]
+    public async Task A_dropped_member_is_logged_and_a_message_that_looks_renamed_keeps_its_data()
     {
-        await using var copies = new Copies { IsStrict = isStrict };
+        await using var copies = new Copies();
         using var log = new Warnings();
         await copies.StartReadyAsync(wetware =>
         {
             wetware.Services.AddSingleton<ILoggerFactory>(log);
-            wetware.AddQueue<Bill>("q", new(AttemptsMax: 1)).AddHandler<BillHandler>();
+            wetware.AddQueue<Bill>("q", new() { AttemptsMax = 1, DeadLetters = "dead" }).AddHandler<BillHandler>();
         });
         var queue = await copies.Queues.FindAsync("q", Stop);
-        await queue.PublishAsync("""{"Id":"a","Amount":40}"""u8.ToArray(), default, Stop);
-        await Eventually.TrueAsync(async () => (await copies.Queues.DescribeAsync("q", Stop)).Stats.Open == 0);
-        Assert.Equal(1UL, (await copies.Queues.DescribeAsync("q", Stop)).Stats.Acked);
-        Assert.Equal(1, log.Lines.Count(static line => line.Contains("no place for the stored Bill.Amount", StringComparison.Ordinal)));
+        var renamed = """{"Id":"a","Amount":40}"""u8.ToArray();
+        await queue.PublishAsync("""{"Id":"a","Total":1,"Note":"x"}"""u8.ToArray(), default, Stop);
+        await queue.PublishAsync(renamed, default, Stop);
+
+        var dead = await (await copies.Queues.FindAsync("dead", Stop))
+            .ConsumeAsync(null, Stop)
+            .Select(static one => one.Payload.ToArray())
+            .FirstAsync(Stop);
+        Assert.Equal(renamed, dead);
+        await Eventually.TrueAsync(async () => (await copies.Queues.DescribeAsync("q", Stop)).Stats is { Open: 0, Acked: 1 });
+        Assert.Equal(1, log.Lines.Count(static line => line.Contains("no place for the stored Bill.Note", StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -98,13 +105,14 @@ public sealed class DeclaredValueTests
         public ValueTask HandleAsync(QueueMessage<Bill> message, CancellationToken cancellationToken) => default;
     }
 
-    private sealed class Tally : JsonMachine<Box<System.Numerics.BigInteger>, PrivateSet, int, decimal>
+    private sealed class Tally : JsonMachine<Box<SortedSet<decimal>>, PrivateSet, int, decimal>
     {
-        public override decimal Query(int query) => (decimal)State.Value;
+        public override decimal Query(int query) => State.Value?.Sum() ?? 0;
 
         protected override decimal Apply(PrivateSet command)
         {
-            State.Value += (int)command.Amount;
+            State.Value ??= [with(Comparer<decimal>.Create(static (a, b) => b.CompareTo(a)))];
+            State.Value.Add(command.Amount);
             return Query(0);
         }
     }

@@ -18,7 +18,7 @@ namespace Wetware.Host.Tests.Declarations;
 public sealed class RegisteredTypeTests
 {
     [Fact]
-    public async Task The_examples_arrive_and_the_start_names_the_one_that_is_not_plain_data()
+    public async Task The_examples_arrive()
     {
         await using var copies = new Copies { IsStrict = true };
         using var log = new Warnings { Level = LogLevel.Information };
@@ -30,10 +30,6 @@ public sealed class RegisteredTypeTests
             wetware.AddMachine<Totals>("totals");
             wetware.AddJsonConverter(new BigIntegerConverter()).AddJsonSubclass<ProblemDetails, RetryLater>("retry-later");
         });
-        Assert.Equal(
-            ["queue 'carts' has types that are not plain data, so their values are read back and compared: Cart"],
-            log.Lines.Where(static one => one.Contains("plain data", StringComparison.Ordinal))
-        );
 
         var cart = new Cart("ann");
         cart.Add(new("tea", 2));
@@ -49,29 +45,24 @@ public sealed class RegisteredTypeTests
     {
         await using var copies = new Copies();
         var host = await copies.StartReadyAsync(static wetware => wetware.AddMachine<Unreadable>("unreadable"));
-        var machine = host.Services.GetRequiredService<IRemoteMachine<int, int, IComparable>>();
+        var machine = host.Services.GetRequiredService<IRemoteMachine<int, int, Opaque>>();
         var failure = await Assert.ThrowsAsync<FormatException>(() => machine.ExecuteAsync(1, Stop));
         Assert.StartsWith("the command took effect, but its reply cannot be read", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task The_checks_stay_on_and_a_machine_logs_what_its_message_loses()
+    public async Task The_checks_stay_on_beside_a_converter_and_only_a_typed_caller_gets_the_names_of_comparers()
     {
         await using var copies = new Copies();
-        using var log = new Warnings { Level = LogLevel.Information };
-        var host = await copies.StartReadyAsync(wetware =>
+        var host = await copies.StartReadyAsync(static wetware =>
         {
-            wetware.Services.AddSingleton<ILoggerFactory>(log);
-            wetware.AddJsonConverter(new BigIntegerConverter()).AddQueue<Cents>("cents");
+            wetware.AddJsonConverter(new BigIntegerConverter()).AddQueue<Plain>("texts");
             wetware.AddMachine<Counts>("counts");
         });
-        await Assert.ThrowsAsync<WetwareException>(() => PassAsync(host, Cents.Of(5)));
+        await Assert.ThrowsAsync<WetwareException>(() => PassAsync(host, new Plain(1, "😀"[..1])));
         var reply = await copies.Node.Session.Machines.Get("counts").ExecuteAsync("0"u8, Stop);
         Assert.Equal("""{"All":{"a":1}}""", Encoding.UTF8.GetString(reply));
         Assert.Equal(1, (await host.Services.GetRequiredService<IRemoteMachine<int, int, Headers>>().ExecuteAsync(0, Stop)).All["A"]);
-        Assert.Single(log.Lines, static one =>
-            one.StartsWith("machine 'counts' may lose data: Plain.S has half", StringComparison.Ordinal)
-        );
     }
 
     [Fact]
@@ -98,11 +89,24 @@ public sealed class RegisteredTypeTests
     {
         private readonly List<Line> _lines = [];
 
+        [JsonInclude]
+        private int _edits;
+
+        [JsonIgnore]
+        private int? _count;
+
         public string Owner { get; } = owner;
 
         public IReadOnlyList<Line> Lines => _lines;
 
-        public void Add(Line line) => _lines.Add(line);
+        public int Count() => _count ??= _lines.Sum(static line => line.Count);
+
+        public int Add(Line line)
+        {
+            _lines.Add(line);
+            _count = null;
+            return ++_edits;
+        }
     }
 
     private sealed class BigIntegerConverter : JsonConverter<BigInteger>
@@ -134,17 +138,24 @@ public sealed class RegisteredTypeTests
     {
         public override Headers Query(int query) => new(new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase) { ["a"] = 1 });
 
-        protected override Headers Apply(int command)
-        {
-            Publish("out", new Plain(1, "😀"[..1]));
-            return Query(0);
-        }
+        protected override Headers Apply(int command) => Query(0);
     }
 
-    private sealed class Unreadable : JsonMachine<Box<int>, int, int, IComparable>
-    {
-        public override IComparable Query(int query) => State.Value;
+    [JsonConverter(typeof(WriteOnlyConverter))]
+    private sealed class Opaque;
 
-        protected override IComparable Apply(int command) => State.Value += command;
+    private sealed class WriteOnlyConverter : JsonConverter<Opaque>
+    {
+        public override Opaque Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            throw new JsonException();
+
+        public override void Write(Utf8JsonWriter writer, Opaque value, JsonSerializerOptions options) => writer.WriteNumberValue(1);
+    }
+
+    private sealed class Unreadable : JsonMachine<Box<int>, int, int, Opaque>
+    {
+        public override Opaque Query(int query) => new();
+
+        protected override Opaque Apply(int command) => new();
     }
 }

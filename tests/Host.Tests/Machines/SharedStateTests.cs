@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Wetware.Core;
 using Wetware.Host.Services.Machines.Runner;
 using Wetware.Protocol.Machines;
@@ -206,6 +207,7 @@ public sealed class SharedStateTests
     {
         private static readonly Books s_books = new();
 
+        [JsonIgnore]
         private readonly Books _books = s_books;
 
         public static List<long> Seen { get; } = [];

@@ -192,6 +192,7 @@ public sealed class ChangeTableTests
         {
             New,
             Settled,
+            Paid = Settled,
         }
     }
 

@@ -9,7 +9,7 @@ using Wetware.Protocol.Machines;
 
 namespace Wetware.Host.Tests.Values;
 
-/// <summary>What is delivered although it loses something, and what other programs may send.</summary>
+/// <summary>What other programs may send, and what a machine still delivers below cluster level 11.</summary>
 public sealed class JudgedValueTests
 {
     private static readonly byte[] s_zero = "0"u8.ToArray();
@@ -28,48 +28,6 @@ public sealed class JudgedValueTests
         Assert.DoesNotContain("secret", Encoding.UTF8.GetString(replica.Core.Unpublished.Single().Payload.Span), StringComparison.Ordinal);
         Assert.True(((Echo<int, Signup>)replica.Reload().Core.Machine).State.Value is { Password: "secret", IsAdmin: true });
     }
-
-    [Fact]
-    public void A_subclass_from_another_assembly_is_sent_as_its_base_with_a_warning_if_it_adds_data()
-    {
-        Assert.Equal(Send(new ProblemDetails { Title = "gone" }), Send<ProblemDetails>(new Gone()));
-        Assert.Empty(_warnings);
-        Assert.All([1, 2], _ => Assert.Equal("gone", Receive<ProblemDetails>(Send<ProblemDetails>(new Retry { Title = "gone" })).Title));
-        Assert.Contains("is a Retry", Assert.Single(_warnings), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void An_implementation_from_another_assembly_is_published_for_a_consumer_that_knows_it_and_is_no_command()
-    {
-        Assert.Equal("""{"StatusCode":410}""", Send<Microsoft.AspNetCore.Http.IStatusCodeHttpResult>(new GoneResult()));
-        Assert.Contains("AddJsonSubclass<IStatusCodeHttpResult, GoneResult>", Assert.Single(_warnings), StringComparison.Ordinal);
-        Assert.Throws<WetwareException>(static () => Replica.Write<Microsoft.AspNetCore.Http.IStatusCodeHttpResult>(new GoneResult()));
-    }
-
-    [Fact]
-    public void Private_fields_that_no_public_member_shows_are_left_behind_with_a_warning_each()
-    {
-        var entity = new Customer(TimeProvider.System);
-        entity.Rename("Ann");
-        Assert.All([1, 2], _ => Assert.Equal("Ann", Receive<Customer>(Send(entity)).Name));
-        Assert.Equal(
-            ["Customer._clock", "Customer._created", "Customer._events"],
-            _warnings.Select(static one => one.Split(' ')[0]).Order(StringComparer.Ordinal)
-        );
-    }
-
-    [Fact]
-    public void A_cache_is_told_from_data_by_what_a_copy_computes_and_not_by_its_name()
-    {
-        var cached = new Lazily { N = 4 };
-        Assert.Equal(8, cached.Twice);
-        Send(cached);
-        Assert.Empty(_warnings);
-        Assert.Contains("Misnamed._cache", Assert.Throws<WetwareException>(() => Send(Misnamed.Of(5))).Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void A_callback_may_stamp_the_time() => Assert.NotEqual(0, Receive<Stamped>(Send(new Stamped("a"))).Received);
 
     [Theory]
     [InlineData("""{"$schema":"job.json","To":"a"}""", typeof(Notice))]
@@ -103,70 +61,54 @@ public sealed class JudgedValueTests
     }
 
     [Fact]
-    public void A_machine_publishes_a_damaged_message_from_level_10_on_and_replays_the_earlier_refusal()
+    public void A_machine_publishes_a_damaged_message_only_at_level_10_and_replays_each_level_by_its_rules()
     {
         var replica = Replica.Start(static () => new Payer(), ClusterLevel.Ninth);
         Assert.Throws<InvalidOperationException>(() => replica.Execute(s_zero));
+
         replica.Level = ClusterLevel.Tenth;
         replica.Execute(s_zero);
-        Assert.Equal(3, replica.Core.Unpublished.Count);
+        Assert.Equal("""{"N":1}"""u8, replica.Core.Unpublished.Last().Payload.Span);
         Assert.Collection(
             replica.Warnings,
             static text => Assert.Contains("Plain.S has half of a surrogate pair", text, StringComparison.Ordinal),
             static text => Assert.Contains("Cents._cents", text, StringComparison.Ordinal),
-            static text => Assert.Contains("with only the members of its declared types", text, StringComparison.Ordinal)
+            static text => Assert.Contains("Link is a Loop", text, StringComparison.Ordinal)
         );
 
         // The entry that fires the timer names no level, so the snapshot must have it.
+        Assert.Equal([6, 6], MessagesAfterTimer(replica));
+        replica.Level = ClusterLevel.Eleventh;
         replica.Checkpoint();
-        foreach (var next in new[] { replica.Replay(), replica.Reload() })
+        Assert.All([replica.Replay(), replica.Reload()], static next => Assert.True(next.Codec.HasClosedTypes));
+
+        static IEnumerable<int> MessagesAfterTimer(Replica replica)
         {
-            next.Core.Apply(next.Core.Applied.Next, 9_000, MachineRequests.Published(0).Encode());
-            Assert.Equal(("", 6), (next.Core.Mismatch, next.Core.Unpublished.Count));
+            replica.Checkpoint();
+            foreach (var next in new[] { replica.Replay(), replica.Reload() })
+            {
+                next.Core.Apply(next.Core.Applied.Next, 9_000, MachineRequests.Published(0).Encode());
+                Assert.Empty(next.Core.Mismatch);
+                yield return next.Core.Unpublished.Count;
+            }
         }
     }
 
     [Fact]
-    public void A_damaged_reply_is_delivered_with_a_warning_from_level_10_on_and_a_damaged_answer_is_refused()
+    public void A_damaged_reply_is_delivered_with_a_warning_only_at_level_10_and_a_damaged_answer_is_refused()
     {
-        var replica = Replica.Start(static () => new Echo<int, Cents>(static _ => Cents.Of(5), publishes: false), ClusterLevel.Ninth);
-        Assert.Throws<InvalidOperationException>(() => replica.Execute(s_zero));
-        replica.Level = ClusterLevel.Tenth;
-        Assert.All([1, 2], _ => Assert.Equal("""{"Euros":0.05}"""u8, replica.Execute(s_zero)));
-        Assert.Contains("Cents._cents", Assert.Single(replica.Warnings), StringComparison.Ordinal);
-        Assert.Contains("Cents._cents", Encoding.UTF8.GetString(replica.Core.Query(s_zero)), StringComparison.Ordinal);
+        var replica = Replica.Start(
+            static () => new Echo<int, TypeRuleTests.Halves>(static _ => new(5), publishes: false),
+            ClusterLevel.Tenth
+        );
+        Assert.All([1, 2], _ => Assert.Equal("""{"Size":2}"""u8, replica.Execute(s_zero)));
+        Assert.Contains("Halves.Size", Assert.Single(replica.Warnings), StringComparison.Ordinal);
+        Assert.Contains("Halves.Size", Encoding.UTF8.GetString(replica.Core.Query(s_zero)), StringComparison.Ordinal);
+
+        replica.Level = ClusterLevel.Eleventh;
+        Assert.Contains("Halves.Size", Assert.ThrowsAny<Exception>(() => replica.Execute(s_zero)).Message, StringComparison.Ordinal);
         replica.Checkpoint();
         Assert.Empty(replica.Replay().Core.Mismatch);
-
-        var cyclic = Replica.Start(static () => new Echo<int, Link>(static _ => new Loop(), publishes: false));
-        Assert.Equal("""{"N":1}"""u8, cyclic.Execute(s_zero));
-    }
-
-    [Fact]
-    public void A_field_that_release_0_8_has_let_pass_is_named_and_refused_only_on_evidence()
-    {
-        var memo = new Memo();
-        memo.Box(1);
-        var replica = Start(memo);
-        Assert.Null(replica.Loss);
-        Assert.Contains(replica.Warnings, static one => one.StartsWith("in a snapshot, Box.Value._cache", StringComparison.Ordinal));
-        Replica.Enqueue(memo, log: new(_warnings.Add, static () => true));
-        Assert.Equal(["Memo._cache", "Memo._cachedAt"], _warnings.Select(static one => one.Split(' ')[0]).Order(StringComparer.Ordinal));
-
-        Assert.Contains("Value.Count would answer differently", Start(new ShownMemo().Add(1)).Loss, StringComparison.Ordinal);
-        Assert.Contains("Value._random", Start(new Dice()).Loss, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void An_object_in_a_static_variable_is_named_also_if_it_was_assigned_late()
-    {
-        Send(new Role("guest"));
-        Assert.Empty(_warnings);
-        Role.Admin = new("admin");
-        Send(new Role("admin"));
-        Assert.Empty(_warnings);
-        Send(Role.Admin);
-        Assert.Contains("is the static instance Role.Admin", Assert.Single(_warnings), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -229,77 +171,6 @@ public sealed class JudgedValueTests
         public int N { get; set; }
     }
 
-    public sealed class Customer(TimeProvider? clock)
-    {
-        private readonly TimeProvider? _clock = clock;
-        private readonly long _created = clock?.GetTimestamp() ?? 0;
-        private readonly List<string> _events = [];
-
-        public Customer()
-            : this(null) { }
-
-        public string Name { get; set; } = "";
-
-        public void Rename(string name)
-        {
-            Name = name;
-            _events.Add($"renamed after {_clock?.GetElapsedTime(_created)}");
-        }
-    }
-
-    public sealed class Memo
-    {
-        private readonly Dictionary<int, object> _cache = [];
-        private readonly Guid _cachedAt = Guid.NewGuid();
-
-        public object Box(int n) => _cache[n] = (n, _cachedAt);
-    }
-
-    public sealed class ShownMemo
-    {
-        private readonly Dictionary<int, object> _cache = [];
-
-        public int Count => _cache.Count;
-
-        public ShownMemo Add(int n)
-        {
-            _cache[n] = n;
-            return this;
-        }
-    }
-
-    public sealed class Dice
-    {
-        private readonly Random _random = new();
-
-        public int Roll(int sides) => _random.Next(sides);
-    }
-
-    public sealed class Role(string name)
-    {
-        public static Role? Admin { get; set; }
-
-        public string Name { get; } = name;
-    }
-
-    public sealed class Misnamed
-    {
-        private int _cache;
-
-        public bool IsPaid => _cache > 0;
-
-        public static Misnamed Of(int cents) => new() { _cache = cents };
-    }
-
-    public sealed class Stamped(string id) : IJsonOnDeserialized
-    {
-        public string Id { get; } = id.Trim();
-
-        public long Received { get; set; }
-
-        public void OnDeserialized() => Received = TimeProvider.System.GetTimestamp();
-    }
-
     public sealed class Counted
     {
         public Counted(string name)
@@ -328,6 +199,7 @@ public sealed class JudgedValueTests
 
     public sealed class LazyCode(string text)
     {
+        [JsonIgnore]
         private int? _hash;
 
         public string Text { get; } = text;
@@ -339,6 +211,7 @@ public sealed class JudgedValueTests
 
     public sealed class EagerCode(string text)
     {
+        [JsonIgnore]
         private readonly int _hash = HashCode.Combine(text);
 
         public string Text { get; } = text;
@@ -360,21 +233,6 @@ public sealed class JudgedValueTests
     public sealed record Loop() : Link(1)
     {
         public Loop Self => this;
-    }
-
-    private sealed class Gone : ProblemDetails
-    {
-        public Gone() => Title = "gone";
-    }
-
-    private sealed class Retry : ProblemDetails
-    {
-        public int Seconds { get; set; } = 5;
-    }
-
-    private sealed class GoneResult : Microsoft.AspNetCore.Http.IStatusCodeHttpResult
-    {
-        public int? StatusCode => 410;
     }
 
     private sealed class Payer : JsonMachine<Box<int>, int, int, int>

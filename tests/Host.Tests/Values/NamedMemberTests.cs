@@ -1,34 +1,15 @@
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Wetware.Client;
 using Wetware.Client.Serialization;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.Host.Tests.Values;
 
-/// <summary>Members that share a loss, classes that share a name, and setters that refuse what is stored.</summary>
+/// <summary>Classes that share a name, and setters that refuse what is stored.</summary>
 public sealed class NamedMemberTests
 {
-    [Fact]
-    public void Each_member_that_holds_a_loss_is_named()
-    {
-        Assert.Equal(["Pair.First._count", "Pair.Second._count"], WarnedPaths(new Pair<Tally>(Tally.One(), Tally.One())));
-        Assert.Equal(
-            ["Pair.First.Value._count", "Pair.Second.Value._count"],
-            WarnedPaths(new Pair<Box<Tally>>(new() { Value = Tally.One() }, new() { Value = Tally.One() }))
-        );
-    }
-
-    [Fact]
-    public void A_tree_has_no_more_warnings_than_members()
-    {
-        var paths = WarnedPaths(Grow(6)!);
-        Assert.InRange(paths.Length, 1, 3);
-        Assert.All([".Tally.", ".Left.", ".Right."], step => Assert.Contains(paths, path => path.Contains(step, StringComparison.Ordinal)));
-
-        static Tree? Grow(int depth) => depth == 0 ? null : new(Tally.One(), Grow(depth - 1), Grow(depth - 1));
-    }
-
     [Fact]
     public void A_short_name_is_read_as_the_namesake_that_needs_no_further_member()
     {
@@ -84,13 +65,6 @@ public sealed class NamedMemberTests
         Assert.Equal(5, Load<Gauge>(Stored).Level);
     }
 
-    private static string[] WarnedPaths<T>(T value)
-    {
-        List<string> warnings = [];
-        Replica.Enqueue(value, log: new LossLog(warnings.Add));
-        return [.. warnings.Select(static one => one.Split(' ')[0])];
-    }
-
     private static Change Receive(string stored, PayloadJson? json = null) =>
         Replica.Dequeue<Change>((Encoding.UTF8.GetBytes(stored), default), json);
 
@@ -100,19 +74,6 @@ public sealed class NamedMemberTests
         var machine = new Echo<int, T>(static _ => default!);
         ((IReplicatedMachine)machine).Load(new MemoryStream(Encoding.UTF8.GetBytes($"#tree 0 \n{{\"Value\":{stored}}}")), 1);
         return machine.State.Value!;
-    }
-
-    public sealed record Pair<T>(T First, T Second);
-
-    public sealed record Tree(Tally Tally, Tree? Left, Tree? Right);
-
-    public sealed class Tally
-    {
-        private int _count;
-
-        public static Tally One() => new() { _count = 1 };
-
-        public int Add(int n) => _count += n;
     }
 
     public enum Size
@@ -141,6 +102,7 @@ public sealed class NamedMemberTests
 
     public struct Gauge
     {
+        [JsonInclude]
         private int _reading;
 
         public int Max { get; set; }
@@ -154,6 +116,7 @@ public sealed class NamedMemberTests
 
     public sealed class ScaledGauge
     {
+        [JsonIgnore]
         private int _tenths;
 
         public int Max { get; set; }
@@ -167,6 +130,7 @@ public sealed class NamedMemberTests
 
     public sealed class LenientGauge
     {
+        [JsonIgnore]
         private int _tenths;
 
         public int Max { get; set; }

@@ -20,11 +20,9 @@ public sealed class ReleasedHashTests
             0x0bd808a7852bf05b
         );
         Check(new OverField().Add(3), 0xfbc25fa051f0ac9a, 0xdad7bc7beab53492, 0x4837be00e0e7407e, 0x83ff3319cfa4b099);
-        Check(new OtherName().Add(4), 0xc189322e251d064c, 0xd66aa29aef6f755d, 0xe840affd05076047, 0x7d83a3f7c8123564);
         Check(new Channels(), 0x84ccb3ad473ad7af, 0xdd3bebc42eeec0ce, 0xc533bc2c530f1d66, 0xf1afcc099c27397d);
         Check(new Omits { N = 0 }, 0x2540ab21d643b6fb, 0x6fc2a7162dae495c, 0x0000000000000000, 0xfbfe672a3ae83a90);
         Check(new Credit { ByName = { ["Ann"] = 2 } }, 0xe5d16d94d0be7bf6, 0xfae49a18e2ffff19, 0xa82e2913fda9be18, 0x06e32d6f7a18bd36);
-        Check(new Cached(5), 0x3f05b82e99cd5d06, 0x63f34a06ff0b63b5, 0xc823f8cef9f830e4, 0x171ab1664744c56b);
         Check(new Money(1.50m), 0x25150f3105e4ea6d, 0x52aa0c3fd12fb404, 0x528c40f09508c3d6, 0xd15af7164b1a0fec);
         Check(new Tree(1, new(2, null)), 0xdeec99de3b699b89, 0x2595c5ade936e3c2, 0xbba6dd0bd7183bb5, 0x9c71260d8d2e3c7d);
         Check(

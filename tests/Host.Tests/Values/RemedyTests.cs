@@ -18,7 +18,11 @@ public sealed class RemedyTests
     public void A_converter_for_a_type_of_dotnet()
     {
         var big = new Box<BigInteger> { Value = 7 };
-        Assert.Contains("AddJsonConverter for BigInteger", Complaint(big), StringComparison.Ordinal);
+        Assert.Contains(
+            "BigInteger, which JSON cannot read; register a converter with AddJsonConverter",
+            Complaint(big),
+            StringComparison.Ordinal
+        );
         Assert.Equal(
             7,
             Whole(
@@ -31,7 +35,7 @@ public sealed class RemedyTests
     [Fact]
     public void A_converter_that_is_added_after_a_snapshot_also_reads_the_stored_object()
     {
-        var replica = Replica.Start(static () => new Echo<int, Cents>(Cents.Of));
+        var replica = Replica.Start(static () => new Echo<int, IncludedCents>(IncludedCents.Of));
         replica.Execute("595"u8.ToArray());
         var text = new AsText<Cents>(
             static text => Cents.Of(int.Parse(text, CultureInfo.InvariantCulture)),
@@ -57,33 +61,20 @@ public sealed class RemedyTests
     }
 
     [Fact]
-    public void A_converter_or_an_auto_property_for_a_private_field()
+    public void A_converter_or_JsonInclude_for_a_private_field()
     {
-        Assert.Contains(
-            "public auto-property, or register a converter with AddJsonConverter for Cents",
-            Complaint(Cents.Of(5)),
-            StringComparison.Ordinal
-        );
+        Assert.Contains("register a converter with AddJsonConverter for Cents", Complaint(Cents.Of(5)), StringComparison.Ordinal);
         var converter = new AsText<Cents>(
             static text => Cents.Of(int.Parse(text, CultureInfo.InvariantCulture)),
             static one => $"{(int)(one.Euros * 100)}"
         );
         Assert.Equal(0.05m, Whole(Cents.Of(5), With(converter)).Euros);
-        Assert.Equal(0.05m, Whole(new ShownCents { Cents = 5 }).Euros);
+        Assert.Equal(0.05m, Whole(IncludedCents.Of(5)).Euros);
     }
 
     [Fact]
-    public void An_auto_property_that_no_constructor_changes()
+    public void A_failed_result_needs_no_remedy()
     {
-        Assert.Contains("that no constructor changes", Complaint(new Refund(5)), StringComparison.Ordinal);
-        Assert.Equal(-5, Whole(PrivateSet.Of(-5)).Amount);
-    }
-
-    [Fact]
-    public void No_refusal_advises_to_ignore_data_and_a_failed_result_needs_no_remedy()
-    {
-        Assert.DoesNotContain("JsonIgnore", Complaint(new Secret(5)), StringComparison.Ordinal);
-        Assert.StartsWith("Guarded.Value would answer differently", Complaint(new Guarded(42)), StringComparison.Ordinal);
         Assert.Equal(42, Whole(Result<int>.Success(42)).Value);
         Assert.False(Whole(Result<int>.Failure()).IsSuccess);
     }
@@ -91,7 +82,11 @@ public sealed class RemedyTests
     [Fact]
     public void An_ignored_field_that_holds_no_data()
     {
-        Assert.Contains("mark _events with [JsonIgnore]", Complaint(new Eventful().Raise()), StringComparison.Ordinal);
+        Assert.Contains(
+            "_events is not stored; mark it with [JsonInclude], or with [JsonIgnore]",
+            Complaint(new Eventful().Raise()),
+            StringComparison.Ordinal
+        );
         Whole(new Quiet().Raise());
     }
 
@@ -111,14 +106,14 @@ public sealed class RemedyTests
         var stored = ("""{"$type":"Created","Id":1}"""u8.ToArray(), default(ReadOnlyMemory<byte>));
         Assert.Contains(
             "AddJsonSubclass<Change, T>",
-            Assert.Single(PayloadJson.Default.Review([typeof(Change)]).Warnings),
+            Assert.Single(PayloadJson.Default.Review([typeof(Change)])),
             StringComparison.Ordinal
         );
         var failure = Assert.Throws<FormatException>(() => Replica.Dequeue<Change>(stored));
         Assert.Contains("AddJsonSubclass<Change, T>(\"Created\")", failure.Message, StringComparison.Ordinal);
 
         var json = With(typeof(Change), typeof(Orders.Created), "Created");
-        Assert.Empty(json.Review([typeof(Change)]).Warnings);
+        Assert.Empty(json.Review([typeof(Change)]));
         Assert.Equal(new Orders.Created(1), Replica.Dequeue<Change>(stored, json));
         Assert.Equal(stored.Item1, Replica.Enqueue<Change>(new Orders.Created(1), json).Payload);
         Assert.All<Change>([new Orders.Created(1), new Bills.Created(2)], one =>
@@ -161,14 +156,14 @@ public sealed class RemedyTests
         var value = new Box<ILookup<char, string>> { Value = "ab ac".Split(' ').ToLookup(static word => word[0]) };
         const string Type = "has the type ILookup<Char, String>, which";
         Assert.Contains(Type, Complaint(value), StringComparison.Ordinal);
-        Assert.Contains(Type, Assert.Single(PayloadJson.Default.Review([value.GetType()]).Risks), StringComparison.Ordinal);
+
         var json = With(
             new AsText<ILookup<char, string>>(
                 static text => text.Split(' ').ToLookup(static word => word[0]),
                 static all => string.Join(' ', all.SelectMany(static words => words))
             )
         );
-        Assert.Empty(json.Review([value.GetType()], value.GetType()).Risks);
+
         Assert.Equal(["ab", "ac"], Whole(value, json).Value!['a']);
     }
 
@@ -176,10 +171,7 @@ public sealed class RemedyTests
     public void A_converter_for_a_collection_that_comes_back_in_another_order()
     {
         var value = new Box<ImmutableStack<string>> { Value = ["a", "b"] };
-        Assert.Equal(
-            "Box.Value would come back in another order; register a converter with AddJsonConverter for ImmutableStack<String>",
-            Complaint(value)
-        );
+        Assert.EndsWith("or register a converter with AddJsonConverter for it", Complaint(value), StringComparison.Ordinal);
         var converter = new AsText<ImmutableStack<string>>(
             static text => [.. text.Split(' ')],
             static all => string.Join(' ', all.Reverse())
@@ -191,7 +183,7 @@ public sealed class RemedyTests
     public void A_property_in_the_place_of_a_parameter_for_a_descending_set()
     {
         var complaint = Complaint(new Bids([with(Comparer<int>.Create(static (a, b) => b.CompareTo(a))), 1, 2]));
-        Assert.StartsWith("Bids.Prices would come back in another order", complaint, StringComparison.Ordinal);
+        Assert.StartsWith("Bids.Prices would come back with another comparer", complaint, StringComparison.Ordinal);
         Assert.EndsWith("the initial value of a property that is no constructor's parameter", complaint, StringComparison.Ordinal);
         Assert.Equal([2, 1], Whole(new DescendingBids { Prices = { 1, 2 } }).Prices);
     }
@@ -209,20 +201,6 @@ public sealed class RemedyTests
     }
 
     [Fact]
-    public void An_element_or_names_that_ignore_case_for_a_node()
-    {
-        const string Json = """[{"a":1}]""";
-        Assert.Equal(
-            "Box.Value would come back with names that ignore case; declare it as a JsonElement, or make it with JsonNodeOptions.PropertyNameCaseInsensitive",
-            Complaint(new Box<JsonNode> { Value = JsonNode.Parse(Json) })
-        );
-        Assert.False(Whole(new Box<JsonElement> { Value = JsonElement.Parse(Json) }).Value[0].TryGetProperty("A", out _));
-        Assert.NotNull(
-            Whole(new Box<JsonNode> { Value = JsonNode.Parse(Json, new() { PropertyNameCaseInsensitive = true }) }).Value![0]!["A"]
-        );
-    }
-
-    [Fact]
     public void A_converter_of_property_names_for_a_typed_id()
     {
         var value = new Box<Dictionary<Key, int>> { Value = new() { [new(4)] = 1 } };
@@ -234,7 +212,7 @@ public sealed class RemedyTests
     [Fact]
     public void A_record_or_a_converter_for_a_static_instance()
     {
-        Assert.Contains("make Smart a record, or register a converter", Complaint(Smart.One), StringComparison.Ordinal);
+        Assert.Contains("make it a record, or register a converter", Complaint(Smart.One), StringComparison.Ordinal);
         Assert.Same(Smart.One, Whole(Smart.One, With(new AsText<Smart>(static _ => Smart.One, static _ => "one"))));
         Assert.Equal(SmartRecord.One, Whole(SmartRecord.One));
     }
@@ -244,7 +222,7 @@ public sealed class RemedyTests
     {
         var descending = Comparer<int>.Create(static (a, b) => b.CompareTo(a));
         Assert.Contains(
-            "give the comparer to the initial value",
+            "the comparer of the initial value",
             Complaint(new Box<SortedSet<int>> { Value = [with(descending)] }),
             StringComparison.Ordinal
         );
@@ -275,59 +253,31 @@ public sealed class RemedyTests
         );
         Assert.Equal(sorted, Whole(new Box<SortedDictionary<int, int>> { Value = sorted }).Value);
         Assert.StartsWith(
-            "Box.Value.Total is not among the items",
+            "Box.Value is a Page",
             Complaint(new Box<IReadOnlyList<int>> { Value = new Page { Total = 7 } }),
             StringComparison.Ordinal
         );
     }
 
     [Fact]
-    public void A_converter_for_a_static_instance_that_has_Equals_but_no_operator()
+    public void An_initial_immutable_array()
     {
-        Assert.Contains("is the static instance Card.Visa", Complaint(Card.Visa), StringComparison.Ordinal);
-        Assert.Same(Card.Visa, Whole(Card.Visa, With(new AsText<Card>(static _ => Card.Visa, static _ => "visa"))));
-        Assert.Equal(Card.Visa, Whole(new Card { Id = 1 }));
-    }
-
-    [Fact]
-    public void A_class_around_a_collection_and_an_initial_immutable_array()
-    {
-        Assert.Contains("move it to a class that has the collection", Complaint(new Named { Name = "a" }), StringComparison.Ordinal);
-        Assert.Equal("a", Whole(new Basket("a") { Lines = { 1 } }).S);
         Assert.Contains("the initial value []", Complaint(new Box<ImmutableArray<int>>()), StringComparison.Ordinal);
         Assert.Empty(Whole(new Box<ImmutableArray<int>> { Value = [] }).Value);
     }
 
     [Fact]
-    public void A_converter_that_keeps_all_and_text_that_is_cut_between_characters()
+    public void Text_that_is_cut_between_characters()
     {
-        var lossy = With(new AsText<Key>(static _ => new(0), static _ => ""));
-        Assert.Contains(
-            "Box.Value is changed by its converter",
-            Complaint(new Box<Key> { Value = new(1) }, lossy),
-            StringComparison.Ordinal
-        );
         Assert.Contains("cut text only between characters", Complaint(new Plain(1, "a😀"[..2])), StringComparison.Ordinal);
         Assert.Equal("a", Whole(new Plain(1, "a😀"[..1])).S);
     }
 
     [Fact]
-    public void A_hash_code_that_GetHashCode_computes()
-    {
-        var replica = Replica.Start(static () => new Echo<int, Hashed>(static _ => Hashed.Of("a")));
-        Assert.Contains(
-            "Hashed._hash, a hash code that is wrong in another process; compute it in GetHashCode",
-            replica.Loss,
-            StringComparison.Ordinal
-        );
-        Assert.Contains(new("a"), Whole(new JudgedValueTests.Coupons { Lazy = { new("a") } }).Lazy);
-    }
-
-    [Fact]
     public void The_old_name_for_a_renamed_field_and_an_ignored_member_for_dropped_data()
     {
-        var replica = Replica.Start(static () => new Echo<int, Cents>(static _ => Cents.Of(595), publishes: false));
-        ((Echo<int, Cents>)replica.Core.Machine).State.Value = Cents.Of(595);
+        var replica = Replica.Start(static () => new Echo<int, IncludedCents>(IncludedCents.Of, publishes: false));
+        replica.Execute("595"u8.ToArray());
         var failure = Assert.Throws<MachineStoppedException>(() => ReloadAs<Renamed>(replica, out _));
         Assert.Contains("mark _amount with [JsonPropertyName(\"_cents\")]", failure.Message, StringComparison.Ordinal);
         Assert.Equal(5.95m, ReloadAs<KeepsName>(replica, out var warnings).Euros);
@@ -346,24 +296,10 @@ public sealed class RemedyTests
     [Fact]
     public void The_old_name_for_a_renamed_member_on_whose_absence_a_constructor_fails()
     {
-        var message = ("""{"Title":" a "}"""u8.ToArray(), default(ReadOnlyMemory<byte>));
+        var message = ("""{"Title":"a"}"""u8.ToArray(), default(ReadOnlyMemory<byte>));
         var failure = Assert.Throws<FormatException>(() => Replica.Dequeue<Trimmed>(message));
         Assert.Contains("Trimmed.Title; after a rename, keep the old name", failure.Message, StringComparison.Ordinal);
         Assert.Equal("a", Replica.Dequeue<Titled>(message).Name);
-    }
-
-    [Fact]
-    public void A_private_setter_for_a_getter_that_shows_stored_data()
-    {
-        List<string> warnings = [];
-        var message = ("""{"Euros":5.95}"""u8.ToArray(), default(ReadOnlyMemory<byte>));
-        Replica.Dequeue<Cents>(message, log: new(warnings.Add));
-        Assert.Contains(
-            "Cents.Euros, because its getter reads a private field; give it a private setter",
-            Assert.Single(warnings),
-            StringComparison.Ordinal
-        );
-        Assert.Equal(5.95m, Replica.Dequeue<SetCents>(message).Euros);
     }
 
     private static PayloadJson With(JsonConverter converter) => PayloadJson.Default.With(new([converter], []));
@@ -371,13 +307,8 @@ public sealed class RemedyTests
     private static PayloadJson With(Type declared, Type subclass, string name) =>
         PayloadJson.Default.With(new([], [new(declared, subclass, name)]));
 
-    /// <summary>The refusal of a message, or else its first warning.</summary>
-    private static string Complaint<T>(T value, PayloadJson? json = null)
-    {
-        List<string> warnings = [];
-        var refusal = Record.Exception(() => Replica.Enqueue(value, json, new(warnings.Add)));
-        return refusal is null ? warnings[0] : Assert.IsType<WetwareException>(refusal).Message;
-    }
+    /// <summary>The refusal of a message, or of its type.</summary>
+    private static string Complaint<T>(T value) => Assert.ThrowsAny<Exception>(() => Replica.Enqueue(value)).Message;
 
     /// <summary>Passes a value through a message and a snapshot, neither of which may complain.</summary>
     private static T Whole<T>(T value, PayloadJson? json = null)
@@ -456,24 +387,14 @@ public sealed class RemedyTests
         public void OnDeserialized() => Children.ForEach(child => child.Owner = this);
     }
 
-    private sealed class ShownCents
+    private sealed class IncludedCents
     {
-        public int Cents { get; set; }
-
-        public decimal Euros => Cents / 100m;
-    }
-
-    private sealed class SetCents
-    {
+        [JsonInclude]
         private int _cents;
 
-        public decimal Euros
-        {
-            get => _cents / 100m;
-            private set => _cents = (int)(value * 100);
-        }
+        public decimal Euros => _cents / 100m;
 
-        public void Clear() => Euros = 0;
+        public static IncludedCents Of(int cents) => new() { _cents = cents };
     }
 
     private sealed class Result<T>
@@ -489,16 +410,6 @@ public sealed class RemedyTests
         public static Result<T> Success(T value) => new(value, isSuccess: true);
 
         public static Result<T> Failure() => new(default, isSuccess: false);
-    }
-
-    private sealed class Guarded(int result)
-    {
-        private readonly int _value = result;
-
-        public bool IsSuccess { get; } = result > 0;
-
-        [JsonIgnore]
-        public int Value => IsSuccess ? _value : throw new InvalidOperationException("a failure has no value");
     }
 
     private sealed class Eventful
@@ -538,23 +449,9 @@ public sealed class RemedyTests
         public int N { get; }
     }
 
-    private sealed class Hashed
-    {
-        private readonly int _hash;
-
-        private Hashed(string text, int hash) => (Text, _hash) = (text, hash);
-
-        public string Text { get; }
-
-        public static Hashed Of(string text) => new(text, HashCode.Combine(text));
-
-        public override bool Equals(object? obj) => obj is Hashed other && other.Text == Text;
-
-        public override int GetHashCode() => _hash;
-    }
-
     private sealed class Renamed
     {
+        [JsonInclude]
         private int _amount;
 
         public decimal Euros => _amount / 100m;
@@ -564,7 +461,7 @@ public sealed class RemedyTests
 
     private sealed class KeepsName
     {
-        [JsonPropertyName("_cents")]
+        [JsonInclude, JsonPropertyName("_cents")]
         private int _amount;
 
         public decimal Euros => _amount / 100m;
@@ -596,16 +493,5 @@ public sealed class RemedyTests
     public sealed class Page : List<int>
     {
         public int Total { get; set; }
-    }
-
-    public sealed class Card
-    {
-        public static readonly Card Visa = new() { Id = 1 };
-
-        public int Id { get; init; }
-
-        public override bool Equals(object? obj) => obj is Card other && other.Id == Id;
-
-        public override int GetHashCode() => Id;
     }
 }

@@ -38,7 +38,7 @@ internal sealed class Replica
 
     public string? Loss => Codec.TryVerify(int.MaxValue, out var loss) ? loss : "too large";
 
-    public static Replica Start(Func<IReplicatedMachine> create, int level = FeatureLevel.JudgedFields)
+    public static Replica Start(Func<IReplicatedMachine> create, int level = FeatureLevel.ClosedTypes)
     {
         var replica = new Replica(create, level);
         replica.Apply(MachineRequests.Switch(1, level).Encode());

@@ -83,10 +83,12 @@ public sealed class OverField
 
 public sealed class OtherName
 {
+    [JsonInclude, JsonPropertyName("Lines")]
     private readonly List<int> _all = [];
 
     public IEnumerable<int> Even => _all.Where(int.IsEvenInteger);
 
+    [JsonIgnore]
     public IReadOnlyCollection<int> Lines => _all.AsReadOnly();
 
     public OtherName Add(int n)
@@ -143,6 +145,7 @@ public sealed class GetOnly
     public IList<int> More { get; } = [];
 }
 
+[JsonDerivedType(typeof(Text), "Text")]
 public record Notice(string To);
 
 public sealed record Text(string To, int Size) : Notice(To);
@@ -207,6 +210,7 @@ public sealed record Succeeded<T>(T Value) : Attempt<T>;
 
 public sealed class Accessors
 {
+    [JsonInclude]
     private int _size;
 
     public int Half
@@ -218,6 +222,7 @@ public sealed class Accessors
 
 public sealed class Cached(int n)
 {
+    [JsonIgnore]
     private string? _text;
 
     public int N { get; } = n;
@@ -227,6 +232,7 @@ public sealed class Cached(int n)
 
 public sealed class Lazily
 {
+    [JsonIgnore]
     private int? _twice;
 
     public int N { get; init; }
@@ -244,6 +250,7 @@ public sealed record Ignores(int N)
 
 public sealed class Tools
 {
+    [JsonIgnore]
     public object Gate { get; } = new();
 
     public int N { get; set; }
@@ -251,6 +258,7 @@ public sealed class Tools
 
 public sealed class Secret(int seed)
 {
+    [JsonInclude]
     private readonly int _code = seed;
 
     public int Reveal() => _code;

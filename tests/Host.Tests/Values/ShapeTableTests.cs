@@ -54,17 +54,17 @@ public sealed class ShapeTableTests
         new Row<IEvent>(static (n, _) => new Opened(n), static v => v),
         new Row<List<Figure>>(static (n, _) => [new Circle(n), new Ring(n, 2)], static v => v),
         new Row<Declared>(static (n, _) => new Listed(n), static v => v),
-        new Row<Nameless>(static (n, _) => new Unnamed(n), static v => v, messageWarning: "Unnamed", stateRefusal: "Unnamed"),
+        new Row<Nameless>(static (n, _) => new Unnamed(n), static v => v, typeRefusal: "Unnamed"),
         new Row<Box<Notice>>(
             static (n, _) => new() { Value = new Generic<int>(n) },
             static v => v.Value,
-            messageWarning: "Value is a Generic",
+            messageRefusal: "Value is a Generic",
             stateRefusal: "Value is a Generic"
         ),
         new Row<Factory>(static (_, s) => Factory.Of(s), static v => v.Name),
         new Row<TwoConstructors>(static (n, _) => new(n), static v => v.N),
-        new Row<Adds>(static (n, _) => new(n), static v => v.N, messageRefusal: "Adds.N"),
-        new Row<Refund>(static (n, _) => new(n | 1), static v => v, messageRefusal: "Refund.Amount"),
+        new Row<Adds>(static (n, _) => new(n), static v => v.N),
+        new Row<Refund>(static (n, _) => new(n | 1), static v => v),
         new Row<Trims>(static (_, s) => new(s), static v => v),
         new Row<Attempt<int>>(static (n, _) => new Succeeded<int>(n), static v => v),
         new Row<Accessors>(static (n, _) => new() { Half = n }, static v => v.Half),
@@ -72,16 +72,11 @@ public sealed class ShapeTableTests
         new Row<Lazily>(static (n, _) => new() { N = n }, static v => v.Twice),
         new Row<Ignores>(static (n, _) => new(n), static v => v.Twice),
         new Row<Tools>(static (n, _) => new() { N = n }, static v => (v.N, v.Gate)),
-        new Row<Secret>(static (n, _) => new(n | 1), static v => v.Reveal(), messageRefusal: "Secret._code"),
-        new Row<Cents>(static (n, _) => Cents.Of(n | 1), static v => v.Euros, messageRefusal: "Cents.Euros"),
+        new Row<Secret>(static (n, _) => new(n | 1), static v => v.Reveal()),
+        new Row<Cents>(static (n, _) => Cents.Of(n | 1), static v => v.Euros, typeRefusal: "Cents._cents"),
         new Row<Omits>(static (n, _) => new() { N = n % 2 }, static v => v),
-        new Row<Smart>(
-            static (_, _) => Smart.One,
-            static v => v == Smart.One,
-            messageRefusal: "static instance",
-            stateRefusal: "static instance"
-        ),
-        new Row<Named>(static (_, s) => new() { Name = s }, static v => v.Name, messageRefusal: "Named.Name", stateRefusal: "Value.Name"),
+        new Row<Smart>(static (_, _) => Smart.One, static v => v == Smart.One, typeRefusal: "static instance"),
+        new Row<Named>(static (_, s) => new() { Name = s }, static v => v.Name, typeRefusal: "Named"),
         new Row<Colored>(static (n, _) => new((Color)(n & 3), null), static v => v),
         new Row<Dictionary<Color, int>>(static (n, _) => new() { [Color.Blue] = n }, static v => v),
         new Row<Stack<int>>(static (n, _) => new([n, 1, 2]), static v => v),
@@ -90,8 +85,7 @@ public sealed class ShapeTableTests
         new Row<Box<ImmutableStack<int>>>(
             static (n, _) => new() { Value = [n, n + 1] },
             static v => v.Value,
-            messageRefusal: "Value would come back in another order",
-            stateRefusal: "Value would come back in another order"
+            typeRefusal: "ImmutableStack"
         ),
         new Row<Queue<int>>(static (n, _) => new([n, 1]), static v => v),
         new Row<LinkedList<string>>(static (_, s) => new([s, "b"]), static v => v),
@@ -136,25 +130,10 @@ public sealed class ShapeTableTests
             messageRefusal: "Value"
         ),
         new Row<Lies>(static (_, _) => new(null!), static v => v, messageRefusal: "Name"),
-        new Row<Box<BigInteger>>(
-            static (n, _) => new() { Value = n | 1 },
-            static v => v.Value,
-            messageRefusal: "Box.Value",
-            stateRefusal: "Value.Value"
-        ),
-        new Row<Box<StringBuilder>>(
-            static (_, s) => new() { Value = new($"a{s}") },
-            static v => v.Value,
-            messageRefusal: "Box.Value",
-            stateRefusal: "Value.Value"
-        ),
-        new Row<Box<Random>>(
-            static (n, _) => new() { Value = new(n) },
-            static v => v.Value!.Next(),
-            messageRefusal: "Box.Value",
-            stateRefusal: "Value.Value"
-        ),
-        new Row<Box<object>>(static (n, _) => new() { Value = n }, static v => v.Value, stateRefusal: "Value is a Int32"),
+        new Row<Box<BigInteger>>(static (n, _) => new() { Value = n | 1 }, static v => v.Value, typeRefusal: "Box.Value"),
+        new Row<Box<StringBuilder>>(static (_, s) => new() { Value = new($"a{s}") }, static v => v.Value, typeRefusal: "Box.Value"),
+        new Row<Box<Random>>(static (n, _) => new() { Value = new(n) }, static v => v.Value!.Next(), typeRefusal: "Box.Value"),
+        new Row<Box<object>>(static (n, _) => new() { Value = n }, static v => v.Value, typeRefusal: "Box.Value"),
         new Row<(int, string)>(static (n, s) => (n, s), static v => v),
         new Row<Tuple<int, Money>>(static (n, _) => new(n, new(n)), static v => v.Item2.Amount),
         new Row<double[]>(static (n, _) => [n / 3.0, double.NaN, double.NegativeInfinity], static v => v),
@@ -163,7 +142,7 @@ public sealed class ShapeTableTests
             static (n, _) => new(DateTimeOffset.UnixEpoch.AddDays(n).ToOffset(new(2, 0, 0)), new(n), new(2030, 1, 1), new("urn:b")),
             static v => v
         ),
-        new Row<Box<string>>(static (_, s) => new() { Value = s + "😀"[..1] }, static v => v.Value, messageWarning: "Value has half"),
+        new Row<Box<string>>(static (_, s) => new() { Value = s + "😀"[..1] }, static v => v.Value, messageRefusal: "Value has half"),
         new Row<Tree>(static (n, _) => new(n, new(1, null)), static v => v),
         new Row<Parent>(
             static (n, _) => new Parent(n).Grow(),
@@ -198,13 +177,24 @@ public sealed class ShapeTableTests
         Func<T, object?> observe,
         string? messageRefusal = null,
         string? stateRefusal = null,
-        string? messageWarning = null
+        string? typeRefusal = null
     ) : IRow
     {
         public string Name => typeof(T).ToString().Replace($"{typeof(IRow).Namespace}.", "", StringComparison.Ordinal);
 
         public void Check(PayloadJson json, int number, string text)
         {
+            if (typeRefusal is not null)
+            {
+                Assert.Contains(
+                    typeRefusal,
+                    Assert.Throws<InvalidOperationException>(() => json.SerializerOf<T>()).Message,
+                    StringComparison.Ordinal
+                );
+                Assert.Contains(typeRefusal, string.Concat(json.Check(typeof(Box<T>), isState: true)), StringComparison.Ordinal);
+                return;
+            }
+
             CheckMessages(json, make(number, text));
             CheckState(json, make(number, text), shares: false);
             CheckState(json, make(number, text), shares: true);
@@ -220,15 +210,6 @@ public sealed class ShapeTableTests
 
         private void CheckMessages(PayloadJson json, T value)
         {
-            if (messageWarning is not null)
-            {
-                List<string> warnings = [];
-                Replica.Enqueue(value, json, new(warnings.Add));
-                Assert.Contains(messageWarning, Assert.Single(warnings), StringComparison.Ordinal);
-                Assert.Throws<Core.WetwareException>(() => Replica.Enqueue(value, json, new(warnings.Add, static () => true)));
-                return;
-            }
-
             if (messageRefusal is not null)
             {
                 Assert.Contains(
@@ -237,11 +218,18 @@ public sealed class ShapeTableTests
                     StringComparison.Ordinal
                 );
 
-                // A query has no effect, so its answer is refused. A command's reply fails only if it cannot be written at all.
+                if (json.Check(typeof(T)) is not [])
+                {
+                    return;
+                }
+
                 var source = Start<int>(json, _ => value, publishes: false);
                 Assert.NotEqual((byte)MachineStatus.Ok, source.Core.Query(Replica.Write(0))[0]);
-                var failure = Record.Exception(() => source.Execute(Replica.Write(0)));
-                Assert.Contains(messageRefusal, failure?.Message ?? string.Join(' ', source.Warnings), StringComparison.Ordinal);
+                Assert.Contains(
+                    messageRefusal,
+                    Assert.ThrowsAny<Exception>(() => source.Execute(Replica.Write(0))).Message,
+                    StringComparison.Ordinal
+                );
                 source.Checkpoint();
                 return;
             }
@@ -267,8 +255,13 @@ public sealed class ShapeTableTests
 
         private void CheckState(PayloadJson json, T value, bool shares)
         {
-            var replica = Start<int>(json, _ => value);
-            var state = ((Echo<int, T>)replica.Core.Machine).State;
+            var replica = Replica.Start(() =>
+            {
+                var machine = new Keeper<T>();
+                ((IJsonMachine)machine).Use(json);
+                return machine;
+            });
+            var state = ((Keeper<T>)replica.Core.Machine).State;
             state.Value = value;
             state.Self = shares ? state : null;
             if (stateRefusal is not null)
@@ -282,7 +275,7 @@ public sealed class ShapeTableTests
             }
 
             Assert.Null(replica.Loss);
-            var loaded = (Echo<int, T>)replica.Reload().Core.Machine;
+            var loaded = (Keeper<T>)replica.Reload().Core.Machine;
             Assert.Equal(Assert.NotNull(replica.Core.Machine.Digest()), loaded.Digest());
             Assert.Equal(Show(value), Show(loaded.State.Value!));
         }

@@ -60,8 +60,8 @@ public sealed class StateCopyTests
     [Fact]
     public void The_checks_of_a_large_state_give_up_before_they_read_it()
     {
-        var (replica, _) = Start(new Counted(50_000), static all => all);
-        var items = ((Copying<Counted>)replica.Core.Machine).State.Value!;
+        var (replica, _) = Start<List<Line>>(new Counted(50_000), static all => all);
+        var items = (Counted)((Copying<List<Line>>)replica.Core.Machine).State.Value!;
         Assert.False(replica.Codec.TryVerify(bytesMax: 40_000, out _));
         Assert.Equal(0, items.Read);
         Assert.Null(replica.Codec.HashFields(bytesMax: 400_000));

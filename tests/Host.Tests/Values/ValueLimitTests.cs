@@ -13,29 +13,12 @@ public sealed class ValueLimitTests
     private static readonly byte[] s_zero = "0"u8.ToArray();
 
     [Fact]
-    public void A_value_that_cannot_be_written_is_refused_with_its_path_and_a_remedy()
-    {
-        Assert.Matches("^Box.Value has the type IPAddress.*JsonConverter", Refusal(IPAddress.Loopback));
-        Assert.Matches("^Box.Value has the type Type.*JsonConverter", Refusal(typeof(int)));
-        Assert.Matches("^Box.Value has keys of the type Cell.*JsonConverter", Refusal(new Dictionary<Cell, int> { [new(1, 2)] = 3 }));
-
-        static string Refusal<T>(T value) => Assert.Throws<WetwareException>(() => Replica.Write(new Box<T> { Value = value })).Message;
-    }
-
-    [Fact]
     public void A_getter_that_throws_is_left_out() =>
         Assert.Equal("""[{"All":[1,3],"Mean":2},{"All":[]}]"""u8, Replica.Write<Grades[]>([new([1, 3]), new([])]));
 
     [Fact]
     public void The_exception_of_a_callback_stays_as_it_is() =>
         Assert.Throws<ArithmeticException>(static () => Replica.Write(new Validates()));
-
-    [Fact]
-    public void Only_keys_that_cannot_be_written_are_a_risk()
-    {
-        Assert.Matches("keys of the type Cell", Assert.Single(PayloadJson.Default.Review([typeof(Box<Dictionary<Cell, int>>)]).Risks));
-        Assert.Empty(PayloadJson.Default.Review([typeof(Box<Dictionary<Guid, Cell>>)]).Risks);
-    }
 
     [Theory]
     [InlineData(false, 8_000, 3, MachineStatus.Ok)]
@@ -118,8 +101,6 @@ public sealed class ValueLimitTests
     {
         public double Mean => All.Average();
     }
-
-    private sealed record Cell(int Row, int Column);
 
     private sealed class Validates : IJsonOnSerializing
     {

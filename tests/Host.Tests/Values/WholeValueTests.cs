@@ -18,13 +18,6 @@ public sealed class WholeValueTests
     private static readonly byte[] s_zero = "0"u8.ToArray();
 
     [Fact]
-    public void A_priority_queue_is_refused_by_the_name_of_its_member()
-    {
-        var value = new Box<PriorityQueue<string, int>> { Value = new([("a", 1)]) };
-        Assert.Contains("Box.Value", Assert.Throws<WetwareException>(() => Replica.Write(value)).Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public void A_command_from_before_the_level_replays_as_it_was_read_then()
     {
         var replica = Replica.Start(static () => new Echo<PrivateSet, decimal>(static one => one.Amount), ClusterLevel.Eighth);
@@ -106,7 +99,7 @@ public sealed class WholeValueTests
     public void The_options_of_the_application_stay_as_they_are()
     {
         var own = new PayloadJson(JsonSerializerOptions.Web);
-        Assert.Equal("""{"to":"a"}""", Encoding.UTF8.GetString(Replica.Write<Notice>(new Text("a", 1), own)));
+        Assert.Equal("""{"radius":1}""", Encoding.UTF8.GetString(Replica.Write<Circle>(new Ring(1, 2), own)));
     }
 
     [Fact]
@@ -121,13 +114,6 @@ public sealed class WholeValueTests
     }
 
     [Fact]
-    public void A_member_that_cannot_be_written_is_named_also_behind_an_unregistered_subclass()
-    {
-        var refusal = Assert.ThrowsAny<Exception>(static () => Replica.Write(new Board(new Piece<int>(1), new() { [(1, 2)] = "a" })));
-        Assert.Contains("Board.Cells has keys of the type", refusal.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public void A_comparer_with_too_many_values_is_reported_as_unchecked()
     {
         Assert.True(Comparers.AreEqual(new Ranked([.. Enumerable.Range(0, 200)]), new Ranked([.. Enumerable.Range(0, 200)])));
@@ -139,31 +125,15 @@ public sealed class WholeValueTests
     }
 
     [Theory]
-    [InlineData(99, 0, null, null)]
-    [InlineData(3, 0, "Codes would come back with another comparer; keep the comparer of the member's initial value", null)]
-    [InlineData(99, 1, null, "Codes would come back with a comparer that has other values")]
-    public void A_comparer_is_judged_by_its_fields(int length, int skipped, string? refusal, string? warning)
+    [InlineData(99, 0, true)]
+    [InlineData(3, 0, false)]
+    [InlineData(99, 1, false)]
+    public void A_comparer_is_judged_by_its_fields(int length, int skipped, bool isInitial)
     {
-        var replica = Holding(new Coupons { Codes = [with(new Prefix(length) { Skipped = skipped }), "abc1", "abc1"] }, ClusterLevel.Tenth);
-        var isHashEqual = replica.Codec.HashFields(int.MaxValue) == replica.Reload().Codec.HashFields(int.MaxValue);
-        Assert.Equal(refusal is null && warning is null, isHashEqual);
-        Assert.Equal(refusal is null, replica.Loss is null);
-        Assert.Contains(refusal ?? "", replica.Loss ?? "", StringComparison.Ordinal);
-        var warnings = replica.Warnings.FindAll(static one => one.StartsWith("in a snapshot", StringComparison.Ordinal));
-        Assert.Equal(warning is null ? 0 : 1, warnings.Count);
-        Assert.All(warnings, one => Assert.Contains(warning!, one, StringComparison.Ordinal));
-    }
+        var replica = Storing(new Coupons { Codes = [with(new Prefix(length) { Skipped = skipped }), "abc1", "abc1"] });
 
-    [Fact]
-    public void A_message_that_cannot_be_written_again_is_reported()
-    {
-        List<string> warnings = [];
-        Replica.Dequeue<Shown>(("""{"isSet":true,"value":{"key":"a"}}"""u8.ToArray(), default), log: new(warnings.Add));
-        Assert.Contains(
-            "Shown may have lost data, because it cannot be written again (JsonException at $.Value",
-            Assert.Single(warnings),
-            StringComparison.Ordinal
-        );
+        Assert.Equal(isInitial, replica.Codec.HashFields(int.MaxValue) == replica.Reload().Codec.HashFields(int.MaxValue));
+        Assert.Equal(isInitial ? null : "Box.Value.Codes would come back with another comparer", replica.Loss?.Split(';')[0]);
     }
 
     [Fact]
@@ -174,20 +144,6 @@ public sealed class WholeValueTests
         var loaded = ReloadAs<Versioned>(replica);
         Assert.Equal(1, loaded.Version);
         Assert.Contains("NEW", loaded.Tags);
-    }
-
-    [Fact]
-    public void The_default_of_a_struct_keeps_its_hash_code_or_causes_a_warning()
-    {
-        var replica = Storing(new[] { default, new Hashed<string>("a") });
-        Assert.Null(replica.Loss);
-        Assert.Equal([0, HashCode.Combine("a")], ReloadAs<Hashed<string>[]>(replica).Select(static one => one.GetHashCode()));
-        Assert.DoesNotContain(replica.Warnings, static one => one.Contains("hash code", StringComparison.Ordinal));
-
-        // Its JSON is that of a constructor's 0.
-        replica = Storing(default(Hashed<int>));
-        Assert.Null(replica.Loss);
-        Assert.Contains(replica.Warnings, static one => one.Contains("_hash is a hash code that would", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -291,20 +247,6 @@ public sealed class WholeValueTests
     }
 
     [Fact]
-    public void The_start_tells_which_types_are_not_plain_data_and_a_private_field_is_no_risk()
-    {
-        var report = PayloadJson.Default.Review([
-            typeof((Cached, Lazily, Ignores, Tools, OverField, Accessors, Figure)),
-            typeof(List<Cents>),
-        ]);
-        Assert.Empty(report.Risks);
-        Assert.Equal(["Accessors", "Cached", "Cents", "Lazily", "OverField", "Tools"], report.NotPlain.Order(StringComparer.Ordinal));
-        Assert.Empty(
-            PayloadJson.Default.Review([typeof((Plain, Unsealed, Inits, Money, Basket, Notice, Colored))], typeof(Box<Tree>)).NotPlain
-        );
-    }
-
-    [Fact]
     public void A_rename_is_refused_if_the_member_starts_empty_and_a_parameter_keeps_its_name()
     {
         const string Error = "Retitled.Name is gone and Retitled.Title is new";
@@ -333,7 +275,7 @@ public sealed class WholeValueTests
     [Fact]
     public void A_build_stops_at_a_logged_command_that_it_has_renamed_and_replays_one_that_never_fitted()
     {
-        var first = Replica.Start(static () => new Echo<First, int>(static one => one.Count));
+        var first = Replica.Start(static () => new Echo<First, int>(static one => one.Count), ClusterLevel.Tenth);
         first.Execute("""{"Name":"a","Weight":2}"""u8.ToArray());
         Assert.Contains("First.Weight", Assert.Single(first.Warnings), StringComparison.Ordinal);
         Assert.Equal(1UL, first.Replay().Core.Commands);
@@ -350,12 +292,12 @@ public sealed class WholeValueTests
     public void The_data_of_a_message_without_a_member_is_reported_once_by_its_path(string json)
     {
         List<string> warnings = [];
-        var log = new LossLog(warnings.Add, static () => true);
+        var log = new LossLog(warnings.Add);
         var message = (Encoding.UTF8.GetBytes(json), default(ReadOnlyMemory<byte>));
         Assert.Equal(2, Replica.Dequeue<Box<KeepsName[]>>(message, log: log).Value![0].Total);
         Assert.Equal(0, Replica.Dequeue<Box<Replaced[]>>(message, log: log).Value![0].Total);
         Assert.Empty(warnings);
-        Assert.All([1, 2], _ => Assert.Equal("a", Replica.Dequeue<Box<Renamed[]>>(message, log: log).Value![0].Name));
+        Assert.All([1, 2], _ => Assert.Equal("a", Replica.Dequeue<Box<Optional[]>>(message, log: log).Value![0].Name));
         Assert.Contains("Box.Value[].Count", Assert.Single(warnings), StringComparison.Ordinal);
     }
 
@@ -367,11 +309,9 @@ public sealed class WholeValueTests
     [InlineData("""{"Name":"a","Old":0}""", 0)]
     [InlineData("""{"Name":"a","Old":2,"More":[{}]}""", 0)]
     [InlineData("""{"Old":2,"Name":"a"}""", 0)]
-    [InlineData("""{"name":"a","weight":2}""", 0)]
-    [InlineData("""{"Name": "a", "Weight": 2}""", 0)]
     [InlineData("""{"Name":"a","COUNT":3}""", 3)]
-    public void An_added_or_dropped_member_and_the_JSON_of_other_programs_are_no_rename(string json, int count) =>
-        Assert.Equal(new First("a", count), Replica.Read<First>(Encoding.UTF8.GetBytes(json)));
+    public void An_added_or_dropped_member_and_the_JSON_of_other_programs_are_no_rename_at_level_10(string json, int count) =>
+        Assert.Equal(new First("a", count), Command<First>(Encoding.UTF8.GetBytes(json), ClusterLevel.Tenth));
 
     [Fact]
     public void A_command_without_the_names_of_its_enums_replays_with_those_of_the_node_that_took_it()
@@ -430,15 +370,6 @@ public sealed class WholeValueTests
         Assert.Equal(40, ((Keeps<Ledger>)replica.Reload(static () => new Keeps<Ledger>(new())).Core.Machine).State.Total);
         Says<MachineStoppedException>("Audited.Audits would be read as a Ledger", static () =>
             ReloadAs<Ledger>(Holding(new Audited { Audits = 2 }))
-        );
-    }
-
-    [Fact]
-    public void A_field_without_metadata_shows_in_the_size_of_its_object()
-    {
-        Assert.True(UnseenFields.IsLargerThan(typeof(Cached), [(typeof(int), null)]));
-        Assert.Empty(
-            UnseenFields.Find(PayloadJson.Default.Whole!.Shapes.Of(typeof((Cached, Times, Figure, Colored, Money))).InSnapshots())
         );
     }
 
@@ -512,6 +443,8 @@ public sealed class WholeValueTests
 
     private sealed record OneIndex(Dictionary<string, Notice> ByName);
 
+    private sealed record Optional(string Name, int? Total);
+
     private sealed record Renamed(string Name, int Total);
 
     public sealed class Retitled(string name, int count)
@@ -538,6 +471,7 @@ public sealed class WholeValueTests
 
     private readonly struct Journal()
     {
+        [JsonInclude]
         private readonly List<string> _events = [];
 
         [JsonIgnore]
@@ -550,41 +484,9 @@ public sealed class WholeValueTests
         }
     }
 
-    private readonly record struct Hashed<T>
-        where T : notnull
-    {
-        private readonly int _hash;
-
-        public Hashed(T key)
-        {
-            Key = key;
-            _hash = HashCode.Combine(key);
-        }
-
-        public T Key { get; }
-
-        public override int GetHashCode() => _hash;
-    }
-
-    private readonly record struct Label(string Key);
-
-    private sealed class Shown
-    {
-        private Label _renamed;
-
-        public bool IsSet { get; private set; }
-
-        public Label Value => IsSet ? _renamed : throw new InvalidOperationException();
-
-        public void Set(Label label)
-        {
-            _renamed = label;
-            IsSet = true;
-        }
-    }
-
     private sealed class Versioned
     {
+        [JsonIgnore]
         private HashSet<string> _all = [];
 
         public HashSet<string> Tags
@@ -622,12 +524,6 @@ public sealed class WholeValueTests
             return text[Skipped..Math.Min(length, text.Length)];
         }
     }
-
-    private abstract record Piece;
-
-    private sealed record Piece<T>(T Value) : Piece;
-
-    private sealed record Board(Piece First, Dictionary<(int, int), string> Cells);
 
     private sealed class Ranked(object[] order) : IComparer<int>
     {

@@ -84,5 +84,7 @@ internal sealed class Release
     private static Type? TypeOf(string name) => s_client.GetType($"Wetware.Client.{name}");
 
     private static object? LogOf(List<string> warnings) =>
-        Activator.CreateInstance(TypeOf("Serialization.LossLog")!, (Action<string>)warnings.Add, null);
+        TypeOf("Serialization.LossLog")!.GetConstructors()[0] is var make && make.GetParameters().Length == 1
+            ? make.Invoke([(Action<string>)warnings.Add])
+            : make.Invoke([(Action<string>)warnings.Add, null]);
 }

@@ -56,15 +56,6 @@ internal static class Declarations
             ? [type, .. type.GetInterfaces().Where(IsOfApplication), .. LineageOf(type.BaseType)]
             : [];
 
-    /// <summary>The static fields of a type that hold objects. A field whose type cannot be loaded holds none.</summary>
-    public static FieldInfo[] StaticsOf(Type type) =>
-        Try(() =>
-            Array.FindAll(
-                type.GetFields(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly),
-                static one => one is { IsLiteral: false, FieldType.IsValueType: false }
-            )
-        ) ?? [];
-
     /// <summary>The implementation of <see cref="IJsonOnDeserialized"/>; null if there is none.</summary>
     public static MethodInfo? CallbackOf(Type type) =>
         MethodsOf(type)
@@ -164,15 +155,6 @@ internal static class Declarations
         return blank;
     }
 
-    /// <summary>A shallow copy, which does not release what it shares with its original.</summary>
-    [SuppressMessage("Usage", "CA1816", Justification = "The original releases the resources.")]
-    public static object Clone(object original)
-    {
-        var clone = MemberwiseCloneOf(original);
-        GC.SuppressFinalize(clone);
-        return clone;
-    }
-
     /// <summary>The argument of a parameter that a call leaves out.</summary>
     public static object? DefaultOf(ParameterInfo parameter)
     {
@@ -198,7 +180,4 @@ internal static class Declarations
             return null;
         }
     }
-
-    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = nameof(MemberwiseClone))]
-    private static extern object MemberwiseCloneOf(object original);
 }

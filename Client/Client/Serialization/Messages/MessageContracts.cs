@@ -13,12 +13,15 @@ namespace Wetware.Client.Serialization.Messages;
 internal sealed class MessageContracts
 {
     private readonly IJsonTypeInfoResolver _types;
+    private readonly ContractUse _use;
 
     /// <param name="shapes">The types, under the application's settings.</param>
     /// <param name="types">Makes the contracts.</param>
     /// <param name="numbers">How the application handles numbers.</param>
-    public MessageContracts(Shapes shapes, IJsonTypeInfoResolver types, JsonNumberHandling numbers)
+    /// <param name="use">What they are for.</param>
+    public MessageContracts(Shapes shapes, IJsonTypeInfoResolver types, JsonNumberHandling numbers, ContractUse use)
     {
+        _use = use;
         Shapes = shapes;
         _types = types;
         Usual = OptionsWith(isTolerant: false);
@@ -51,32 +54,53 @@ internal sealed class MessageContracts
     private void Modify(JsonTypeInfo type, bool isTolerant)
     {
         ContractEditor.KeepOrder(type);
-        if (type is { Kind: JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary, Type.IsSealed: false })
-        {
-            type.OnSerializing = Shapes.Of(type.Type).Public.ObserveCollection + type.OnSerializing;
-        }
-
-        if (Nullable.GetUnderlyingType(type.Type) is not null || Shapes.Of(type.Type) is not { IsApplicationObject: true } shape)
+        if (Nullable.GetUnderlyingType(type.Type) is not null)
         {
             return;
         }
 
-        shape.Subclasses.AddTo(type);
-        if (shape.Public.CanSurprise)
+        var shape = Shapes.Of(type.Type);
+        if (type.Kind == JsonTypeInfoKind.Union && shape.Info?.TypeClassifier is { } classifier)
         {
-            type.OnSerializing = shape.Public.Observe + type.OnSerializing;
+            // The structural classifier refuses a polymorphic case, so it is made from the unchanged contracts.
+            type.TypeClassifier = classifier;
         }
 
-        if (type.Type.IsAbstract)
+        if (_use == ContractUse.Write)
         {
-            return;
+            WriteGuards.RequireType(type, shape);
         }
 
+        if (shape.IsApplicationObject)
+        {
+            shape.Subclasses.AddTo(type, isClosed: _use == ContractUse.Write);
+            if (!type.Type.IsAbstract)
+            {
+                ModifyMembers(type, shape, isTolerant);
+            }
+        }
+        else if (shape.Kind == ShapeKind.Object && _use == ContractUse.Write)
+        {
+            Array.ForEach(shape.Sent, part => WriteGuards.RequireComparers(type, shape, part, hasNames: false, isSet: false));
+        }
+    }
+
+    private void ModifyMembers(JsonTypeInfo type, Shape shape, bool isTolerant)
+    {
         var construction = shape.Construction;
-        var bypasses =
-            Array.Exists(construction.Arguments, one => SurrogateOf(shape, one) is not null)
-            || (!shape.HasFieldsBeside(shape.Sent) && construction.OverwritesInitialValue());
-        construction.ApplyTo(type, shape.Sent, bypasses);
+        var keepsArguments = _use == ContractUse.Read && StoredArguments.AreNeeded(type, shape);
+        if (keepsArguments)
+        {
+            type.CreateObject = () => Declarations.Blank(shape.Type);
+        }
+        else
+        {
+            var bypasses =
+                Array.Exists(construction.Arguments, one => SurrogateOf(shape, one) is not null)
+                || (!shape.HasFieldsBeside(shape.Sent) && construction.OverwritesInitialValue());
+            construction.ApplyTo(type, shape.Sent, bypasses);
+        }
+
         var mayBeObserved = shape.Members.Length > shape.Sent.Length || shape.HasFieldsBeside(shape.Sent);
         var editor = new ContractEditor(type, shape, mayBeObserved, Conversions.Separate);
         foreach (var member in shape.Members.Where(static one => one is { Property.IsExtensionData: false, IsOneWay: false }))
@@ -85,12 +109,22 @@ internal sealed class MessageContracts
             if (shape.Sent.Contains(member))
             {
                 property = Restore(editor, shape, member, property, isTolerant);
+                if (_use == ContractUse.Write)
+                {
+                    var hasNames = type.Properties.Any(one => one.Name == member.Name + Comparers.Suffix);
+                    WriteGuards.RequireComparers(type, shape, member, hasNames, isSet: !editor.IsArgument(member));
+                }
             }
 
             if (isTolerant && !member.IsAutomatic)
             {
                 ContractEditor.OmitIfThrows(property);
             }
+        }
+
+        if (keepsArguments)
+        {
+            new StoredArguments(shape).ApplyTo(type);
         }
     }
 
@@ -120,7 +154,7 @@ internal sealed class MessageContracts
 
         if (shape.SkipsUnknownMembers)
         {
-            editor.AddComparerName(member, member.Name, shape.Public.NoteSurprise);
+            editor.AddComparerName(member, member.Name);
         }
 
         if (property.Set is { } set && (member.Role == MemberRole.Filled || shape.Initial.IsFixed(member)))

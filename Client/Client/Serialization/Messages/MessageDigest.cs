@@ -19,6 +19,11 @@ internal sealed class MessageDigest
             where one.Role != MemberRole.Transient
             select (one.Name, one.StoredType)
         );
+
+        // Release 0.9 has counted a private field without sending it. Once that has [JsonInclude], a retry has other JSON than its first
+        // attempt. With the same schema, it would be a conflict.
+        Schema += (ulong)all.Sum(static shape => shape.Members.Count(MayHaveBeenPrivate));
+        Flags = EnumNames.Describe(EnumNames.Among(all, areFlags: true)) is [_, ..] flags ? JsonDigest.Hash(flags) : 0;
         Format = _rootId;
         foreach (var slot in all.Where(static one => one.Kind == ShapeKind.Object).SelectMany(static one => one.Layout.Slots))
         {
@@ -29,6 +34,9 @@ internal sealed class MessageDigest
 
     /// <summary>Changes with the names, types and initial values of the members.</summary>
     public ulong Schema { get; }
+
+    /// <summary>Changes with the numbers of the flags, which <see cref="Schema"/> leaves out; zero if there are none.</summary>
+    public ulong Flags { get; }
 
     /// <summary>Changes with anything in the declarations that changes the bytes of a message, such as the order of its members.</summary>
     public ulong Format { get; }
@@ -42,6 +50,10 @@ internal sealed class MessageDigest
         var reader = Layout.Open(json);
         Add(ref summary, ref reader, _root, _rootId + JsonDigest.Hash(queue), (ulong)place);
     }
+
+    /// <summary>A property that a subclass hides has had a name like <c>Base.Size</c>.</summary>
+    private static bool MayHaveBeenPrivate(Member member) =>
+        member.IsIncluded || (member.Property is not null && member.Name.EndsWith($".{member.SourceName}", StringComparison.Ordinal));
 
     private static void Add(ref RequestSummary summary, ref Utf8JsonReader reader, Shape? shape, ulong id, ulong place)
     {

@@ -9,7 +9,8 @@ namespace Wetware.Client.Serialization.Messages;
 /// <summary>Sends the <see cref="EnumNames"/> of a type along with its values, and translates those of other builds.</summary>
 /// <remarks>
 /// A queue's message has the names in a header, because other programs read its payload. A machine's command, query or reply has them as
-/// its last member. A command without it, such as an array or one from HTTP, enters the log with the line <c>#names</c> before it.
+/// its last member. A command or query that takes no further member, such as an array, has the line <c>#names</c> before it. A command without
+/// names, such as one from HTTP, enters the log with those of the node.
 /// </remarks>
 internal sealed class MessageEnums
 {
@@ -19,13 +20,21 @@ internal sealed class MessageEnums
     private readonly Shape _shape;
     private readonly List<Shape> _parts;
     private readonly bool _hasEnums;
+    private readonly bool _isStrict;
     private readonly byte[] _names;
 
-    public MessageEnums(Shape shape)
+    /// <param name="shape">The type.</param>
+    /// <param name="isStrict">Whether the rules of cluster level 11 apply, which also name flags.</param>
+    public MessageEnums(Shape shape, bool isStrict)
     {
+        _isStrict = isStrict;
         _shape = shape;
         _parts = shape.InMessages();
-        var all = EnumNames.Among(_parts).OrderBy(static one => EnumNames.Describe(one).Length).ToArray();
+        Type[] all =
+        [
+            .. EnumNames.Among(_parts).OrderBy(static one => EnumNames.Describe(one).Length),
+            .. EnumNames.Among(isStrict ? _parts : [], areFlags: true).OrderBy(static one => EnumNames.Describe(one).Length),
+        ];
         var count = all.Length;
         while (Encoding.UTF8.GetByteCount(EnumNames.Describe(all.Take(count))) > BytesMax)
         {
@@ -58,16 +67,44 @@ internal sealed class MessageEnums
     public static ReadOnlySpan<byte> WithoutEnding(ReadOnlySpan<byte> json) =>
         FindEnding(json) is > 0 and var at ? (byte[])[.. json[..at], (byte)'}'] : json;
 
-    /// <summary>Copies the JSON of a value, and adds the names if it is a command, a query or a reply.</summary>
-    public void Write(ReadOnlySpan<byte> json, IBufferWriter<byte> output, bool isCall)
+    /// <summary>Returns a command or a query without the line that has its names.</summary>
+    public static ReadOnlySpan<byte> WithoutLine(ReadOnlySpan<byte> json) =>
+        json is [(byte)'#', ..] ? json[(json.IndexOf((byte)'\n') + 1)..] : json;
+
+    /// <summary>Copies the JSON of a command, query or reply with the names. Other programs read replies, so those get no line.</summary>
+    public void Write(ReadOnlySpan<byte> json, IBufferWriter<byte> output, bool isRequest)
     {
-        if (isCall && Ending.Length > 0 && json is [(byte)'{', _, .., (byte)'}'])
+        if (Ending.Length > 0 && json is [(byte)'{', _, .., (byte)'}'])
         {
             output.Write(json[..^1]);
             json = Ending;
         }
+        else if (isRequest && Header is not null)
+        {
+            output.Write("#"u8);
+            output.Write(_names);
+            output.Write("\n"u8);
+        }
 
         output.Write(json);
+    }
+
+    /// <summary>Returns a command that has the names of these rules as a client of release 0.9 would have written it.</summary>
+    /// <param name="command">The command.</param>
+    /// <param name="earlier">The names of that release for the same type.</param>
+    public ReadOnlySpan<byte> ToLevel10(ReadOnlySpan<byte> command, MessageEnums earlier)
+    {
+        if (command is [(byte)'#', .. var rest] && rest.StartsWith(_names) && rest[_names.Length..] is [(byte)'\n', .. var json])
+        {
+            return json;
+        }
+
+        if (Ending.Length == 0 || Ending.SequenceEqual(earlier.Ending) || !command.EndsWith(Ending))
+        {
+            return command;
+        }
+
+        return earlier.Ending.Length == 0 ? WithoutEnding(command) : (byte[])[.. command[..^Ending.Length], .. earlier.Ending];
     }
 
     /// <summary>Returns a command as the log keeps it: with its writer's names, or else with those of this build.</summary>
@@ -118,6 +155,6 @@ internal sealed class MessageEnums
             return json;
         }
 
-        return MessageMigration.Rewrite(json, _shape, new(Encoding.UTF8.GetString(names), _parts), keepsMetadata);
+        return MessageMigration.Rewrite(json, _shape, new(Encoding.UTF8.GetString(names), _parts, _isStrict), keepsMetadata);
     }
 }

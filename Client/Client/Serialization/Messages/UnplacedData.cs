@@ -3,11 +3,6 @@ using System.Text.Json;
 namespace Wetware.Client.Serialization.Messages;
 
 /// <summary>The data in a message for which this build has no member. Finding none allocates nothing.</summary>
-/// <remarks>
-/// Each build writes all its members in their order. For Invoice(string Id, int Total), <c>{"Id":"a","Amount":40}</c> has a number under
-/// another name in the place of Total, so it looks like a rename. <c>{"Id":"a"}</c> is from before Total was added, and
-/// <c>{"Id":"a","Amount":40,"Total":3}</c> is from before Amount was dropped. That says nothing about the JSON of another program.
-/// </remarks>
 internal struct UnplacedData
 {
     /// <summary>A longer name is cut in a warning.</summary>
@@ -18,11 +13,11 @@ internal struct UnplacedData
 
     private bool _skipsCases;
 
+    // The objects that may look renamed, with their positions in the JSON. Inner ones come first.
+    private List<(Shape Shape, int Start)>? _suspects;
+
     /// <summary>Paths like <c>.Lines[].Amount</c>; null if there are none.</summary>
     public List<string>? Paths { get; private set; }
-
-    /// <summary>Null if nothing looks renamed.</summary>
-    public List<Rename>? Renames { get; private set; }
 
     /// <param name="json">The message.</param>
     /// <param name="type">Its type.</param>
@@ -36,21 +31,32 @@ internal struct UnplacedData
         return found;
     }
 
-    /// <summary>Whether a name is one that Wetware or a schema adds to an object.</summary>
-    private static bool IsMetadata(ReadOnlySpan<byte> name) =>
-        name.SequenceEqual("ww:enums"u8) || name.EndsWith(":comparer"u8) || (name.StartsWith("$"u8) && !name.SequenceEqual("$ref"u8));
-
-    private static bool AreOptional(ReadOnlySpan<Layout.Slot> slots)
+    /// <summary>Returns the first object of a message that looks renamed; null if there is none, or if the JSON is malformed.</summary>
+    public static Rename? FindRename(ReadOnlySpan<byte> json, Shape type, RenameRule rule)
     {
-        foreach (var slot in slots)
+        try
         {
-            if (slot.Needs != JsonTokenType.None)
+            return Find(json, type).FindRename(json, rule);
+        }
+        catch (Exception failure) when (failure is JsonException or InvalidOperationException)
+        {
+            // Reading the message reports that.
+            return null;
+        }
+    }
+
+    /// <summary>Returns the first object of the same message that looks renamed; null if there is none.</summary>
+    public readonly Rename? FindRename(ReadOnlySpan<byte> json, RenameRule rule)
+    {
+        for (var i = 0; i < _suspects?.Count; i++)
+        {
+            if (rule(json[_suspects[i].Start..], _suspects[i].Shape) is { } rename)
             {
-                return false;
+                return rename;
             }
         }
 
-        return true;
+        return null;
     }
 
     private void Visit(ref Utf8JsonReader reader, Shape? shape, string step)
@@ -64,7 +70,7 @@ internal struct UnplacedData
         switch (reader.TokenType, shape?.Kind)
         {
             case (JsonTokenType.StartObject, _) when shape?.Cases.Union is { } union:
-                VisitFields(ref reader, union);
+                VisitFields(ref reader, shape, union);
                 break;
             case (JsonTokenType.StartObject, ShapeKind.Object):
                 VisitObject(ref reader, shape!.Layout.FindType(reader));
@@ -97,60 +103,48 @@ internal struct UnplacedData
 
     private void VisitObject(ref Utf8JsonReader reader, Shape shape)
     {
-        var slots = shape.Layout.Slots;
+        var layout = shape.Layout;
         var start = (int)reader.TokenStartIndex;
-        var isInOrder = !shape.Layout.HandlesUnknown;
-        var next = 0;
-        Rename? rename = null;
+        var isSuspect = layout.Views.Length > 0;
+        var found = -1;
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
         {
-            var found = shape.Layout.Find(ref reader, next);
-            var unknown =
-                found < 0 && !IsMetadata(reader.ValueSpan) && !reader.ValueTextEquals(shape.Subclasses.Discriminator)
-                    ? reader.GetString()
-                    : null;
+            found = layout.Find(ref reader, found + 1);
+            var other = found < 0 && !layout.IsMetadata(ref reader) ? reader.GetString() : null;
             reader.Read();
-            var slot = found < 0 ? null : slots[found];
-            if (slot is not null)
+            var slot = found < 0 ? null : layout.Slots[found];
+            if (other is not null)
             {
-                isInOrder &= found >= next && AreOptional(slots.AsSpan(next..found));
-                next = found + 1;
-            }
-            else if (unknown is not null)
-            {
-                isInOrder &= next < slots.Length;
-                slot = shape.Layout.FindInAnyCase(unknown);
-                if (slot is null && reader.TokenType != JsonTokenType.Null && !shape.Layout.HandlesUnknown && !shape.Ignores(unknown))
+                slot = layout.FindInAnyCase(other);
+                var isUnknown = slot is null && !layout.HandlesUnknown && !shape.Ignores(other);
+                isSuspect |= isUnknown;
+                if (isUnknown && reader.TokenType != JsonTokenType.Null)
                 {
-                    Add(unknown);
-                    if (isInOrder && reader.TokenType == slots[next].Needs && !reader.ValueSpan.SequenceEqual("0"u8))
-                    {
-                        rename ??= new(shape, unknown, slots[next].Member, start);
-                    }
+                    Add(other);
                 }
-
-                next++;
             }
 
             Visit(ref reader, slot?.Value, slot?.Member.SourceName ?? "");
         }
 
-        if (isInOrder && rename is not null && AreOptional(slots.AsSpan(next)))
+        if (isSuspect)
         {
-            (Renames ??= []).Add(rename);
+            (_suspects ??= []).Add((shape, start));
         }
     }
 
-    private void VisitFields(ref Utf8JsonReader reader, FSharpUnion union)
+    private void VisitFields(ref Utf8JsonReader reader, Shape shape, FSharpUnion union)
     {
+        var start = (int)reader.TokenStartIndex;
         var fields = union.FieldsOf(reader) ?? [];
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
         {
             var name = reader.GetString()!;
             reader.Read();
             var field = FSharpUnion.Find(fields, name);
-            if (field is null && reader.TokenType != JsonTokenType.Null && !union.IsMetadata(name))
+            if (field is null && reader.TokenType != JsonTokenType.Null && !union.IsMetadata(name) && name != "ww:enums")
             {
+                (_suspects ??= []).Add((shape, start));
                 Add(name);
             }
 

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Text.Json.Serialization;
 using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization.Released;
@@ -77,8 +78,10 @@ internal sealed class Level9Comparison(Level9Messages all)
     private static bool CanBeCache(Level9Shape shape, Member member) =>
         member.Role == MemberRole.Hidden
         && (
-            Level9Tolerance.SetsHiddenFields(shape.Base.Type, shape.Members)
-            || Level9Tolerance.IsNamedAsCache(member)
+            shape.Base.Type.IsAssignableTo(typeof(IJsonOnDeserialized))
+            || Array.Exists(shape.Members, static one => one is { Role: MemberRole.Settable, IsAutomatic: false, Field: null })
+            || member.SourceName.Contains("cache", StringComparison.OrdinalIgnoreCase)
+            || member.SourceName.Contains("lazy", StringComparison.OrdinalIgnoreCase)
             || !(member.Field!.IsInitOnly || member.Field.Name[0] == '<')
             || member.Type.IsAssignableTo(typeof(IDictionary))
             || shape.Base.Of(member.Type).Kind == ShapeKind.Opaque

@@ -242,7 +242,7 @@ internal sealed class Level9Contract(JsonTypeInfo type, Level9Shape shape, bool 
         var initial = Comparers.Of(stored, shape.InitialValueOf(member));
         var name = _editor.Replace(null, typeof(string), member.Name + Comparers.Suffix);
         name.Order = int.MaxValue;
-        name.Get = owner => Comparers.Describe(stored, member.GetStored(owner), initial, onUnnamed: null);
+        name.Get = owner => Comparers.Describe(stored, member.GetStored(owner), initial);
         name.Set = (owner, names) =>
             set(owner, Comparers.Apply(stored, member.GetStored(owner), (string?)names ?? "", Conversions.Separate));
         name.ShouldSerialize = static (_, names) => names is not null;

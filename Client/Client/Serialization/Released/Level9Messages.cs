@@ -13,7 +13,7 @@ namespace Wetware.Client.Serialization.Released;
 /// </summary>
 internal sealed class Level9Messages
 {
-    private const string Remedy = "run 'ww upgrade finalize', after which a machine refuses less, and names a remedy";
+    private const string Remedy = "run 'ww upgrade finalize', after which a machine names a remedy";
 
     private readonly ConcurrentDictionary<Shape, Level9Shape> _all = new();
     private readonly ConcurrentDictionary<Shape, bool> _isPlain = new();
@@ -32,18 +32,10 @@ internal sealed class Level9Messages
     public Level9Shape ShapeOf(Type type) => _all.GetOrAdd(_shapes.Of(type), static (shape, all) => new(shape, all), this);
 
     /// <inheritdoc cref="MessageJson.Write" path="/exception"/>
-    public void Write<T>(T value, MessageJson current, IBufferWriter<byte> output, bool isCall)
+    public void Write<T>(T value, MessageJson level10, IBufferWriter<byte> output, bool isCall)
     {
-        if (
-            typeof(T) == typeof(object)
-            && value is not null
-            && _shapes.Of(value.GetType()) is { Kind: ShapeKind.Object, Name: [not '<', ..] }
-        )
-        {
-            current = current.For(value.GetType());
-        }
-
-        Write(value, current.Info.Type, current.Enums, output, isCall);
+        var json = level10.ForOwnTypeOf(value);
+        Write(value, json.Info.Type, json.Enums, output, isCall);
     }
 
     /// <summary>Reads a command whose enums have the numbers of this build.</summary>
@@ -51,21 +43,14 @@ internal sealed class Level9Messages
     public T? Read<T>(ReadOnlySpan<byte> json)
     {
         var value = JsonSerializer.Deserialize(json, _options.GetTypeInfo<T>());
-        foreach (var rename in UnplacedData.Find(json, _shapes.Of(typeof(T)), skipsCases: true).Renames ?? [])
-        {
-            if (IsOwnForm(json, rename) && !HasDefault(rename))
-            {
-                throw rename.ToException();
-            }
-        }
-
-        return value;
+        var rename = UnplacedData.Find(json, _shapes.Of(typeof(T)), skipsCases: true).FindRename(json, FindRename);
+        return rename is null ? value : throw rename.ToException();
     }
 
     /// <summary>That level takes JSON without spaces, whose names all start in the same case, for that of another build.</summary>
     private static bool IsOwnForm(ReadOnlySpan<byte> json, Rename rename)
     {
-        var reader = Layout.Open(json[rename.Start..]);
+        var reader = Layout.Open(json);
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
         {
             var nameEnd = reader.BytesConsumed;
@@ -81,6 +66,11 @@ internal sealed class Level9Messages
         return rename.Gone is [>= 'A' and <= 'Z', ..] == rename.Added.Name is [>= 'A' and <= 'Z', ..]
             && !rename.Gone.AsSpan().ContainsAny('$', ':');
     }
+
+    private Rename? FindRename(ReadOnlySpan<byte> json, Shape shape) =>
+        Level10Renames.FindByOrder(json, shape) is { } rename && IsOwnForm(json, rename) && !HasDefault(rename)
+            ? rename
+            : Renames.FindMovedView(json, shape);
 
     private bool HasDefault(Rename rename) =>
         rename.Added.Property!.AssociatedParameter is not { IsMemberInitializer: false }
@@ -117,12 +107,20 @@ internal sealed class Level9Messages
         {
             if (new Level9Comparison(this).Compare(shape, value, JsonSerializer.Deserialize(json, info)) is { } path)
             {
-                throw MessageJson.Refuse(new(LossKind.Damage, "would come back with another value", Remedy) { Path = shape.Name + path });
+                throw MessageJson.Refuse(new("would come back with another value", Remedy) { Path = shape.Name + path });
             }
         }
 
         // Replicas compare the bytes of a union, to which release 0.8 adds no names.
-        enums.Write(json, output, isCall && !shape.IsUnion);
+        if (isCall && !shape.IsUnion)
+        {
+            enums.Write(json, output, isRequest: false);
+        }
+        else
+        {
+            output.Write(json);
+        }
+
         buffer.Return();
     }
 }

@@ -17,23 +17,18 @@ internal sealed class Level9Reader(SnapshotContracts contracts, Level9Messages s
 
     private JsonSerializerOptions Graphs => field ??= contracts.OptionsWith(ReferenceHandler.Preserve, Modify);
 
-    public IEnumerable<Loss> FindLosses(Shape shape, object? state, Stream json, bool isGraph)
+    public Loss? FindLoss(Shape shape, object? state, Stream json, bool isGraph)
     {
         try
         {
             var loaded = JsonSerializer.Deserialize(json, (isGraph ? Graphs : Trees).GetTypeInfo(shape.Type));
-            var losses = new FieldComparison(static _ => false).Compare(shape, state, loaded);
-            return losses.Select(static loss =>
-                loss with
-                {
-                    Problem = "would have another value in a replica of release 0.8",
-                    Remedy = Remedy,
-                }
-            );
+            return new FieldComparison(isState: true).Compare(shape, state, loaded) is { } loss
+                ? new("would have another value in a replica of release 0.8", Remedy) { Path = loss.Path }
+                : null;
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
-            return [new(LossKind.Damage, $"would not load in a replica of release 0.8 ({failure.Message})", Remedy)];
+            return new($"would not load in a replica of release 0.8 ({failure.Message})", Remedy);
         }
     }
 

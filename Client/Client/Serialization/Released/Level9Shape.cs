@@ -79,6 +79,10 @@ internal sealed class Level9Shape(Shape shape, Level9Messages all)
             });
     }
 
+    /// <summary>Whether the order of its items depends on more than their order in JSON.</summary>
+    private static bool IsOrderFragile(Type type) =>
+        type.Name.Contains("Stack", StringComparison.Ordinal) || type.Name.Contains("Sorted", StringComparison.Ordinal);
+
     private static string SourceNameOf(JsonPropertyInfo property) => (property.AttributeProvider as MemberInfo)?.Name ?? property.Name;
 
     private static bool IsSettable(JsonPropertyInfo property) =>
@@ -236,7 +240,7 @@ internal sealed class Level9Shape(Shape shape, Level9Messages all)
                     is null
                         or { UnknownDerivedTypeHandling: JsonUnknownDerivedTypeHandling.FailSerialization }
                 && (shape.Type.IsAbstract ? IsReadable : shape.IsCreatable && Array.TrueForAll(Members, IsPlain) && !ChangesArguments()),
-            _ => shape.IsCreatable && !Declarations.IsOfApplication(shape.Type) && !Items.IsOrderFragile(shape.Type),
+            _ => shape.IsCreatable && !Declarations.IsOfApplication(shape.Type) && !IsOrderFragile(shape.Type),
         };
 
     private bool IsPlain(Member member) =>

@@ -116,7 +116,7 @@ internal sealed class CopyCheck
             return " is a query, which reads its source only when it is saved";
         }
 
-        if (!Comparers.AreAlike(Comparers.Of(type.Shape, Items.Unwrap(value)), Comparers.Of(type.Shape, Items.Unwrap(copy))))
+        if (!Comparers.AreEqual(Comparers.Of(type.Shape, Items.Unwrap(value)), Comparers.Of(type.Shape, Items.Unwrap(copy))))
         {
             return " has another comparer in the copy";
         }

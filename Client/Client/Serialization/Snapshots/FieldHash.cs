@@ -119,7 +119,6 @@ internal sealed class FieldHash
             return;
         }
 
-        Mix(type.Shape.Kind == ShapeKind.Object && type.Shape.Public.FindStatic(value) is not null ? 1 : 0);
         _bytesLeft -= type.NameBytes;
         foreach (var field in type.Fields)
         {

@@ -99,7 +99,7 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
             return;
         }
 
-        shape.Subclasses.AddTo(type);
+        shape.Subclasses.AddTo(type, isClosed: false);
         if (!type.Type.IsSealed)
         {
             type.OnSerializing = (value => RefuseUnlisted(value, shape)) + type.OnSerializing;

@@ -237,7 +237,7 @@ internal sealed class SnapshotMigration(EnumNames enums, JsonSerializerOptions o
             && read?.Contains(member.Field!) != false
             && (read is not null || CanHold(shape.Of(member.StoredType), gone.Value))
         );
-        if (added is not null && !isEmpty && (known is null || added.Role == MemberRole.Hidden))
+        if (added is not null && !isEmpty && (known is null || added.Role == MemberRole.Hidden || added.IsIncluded))
         {
             throw new Rename(shape, gone.Name, added).ToException();
         }

@@ -24,15 +24,22 @@ internal sealed class StateJson
     private readonly List<Shape> _parts;
     private readonly string _schema;
     private readonly string _enums;
+    private readonly Type[] _flags;
+    private readonly bool _isClosed;
 
-    public StateJson(SnapshotContracts contracts, Type type)
+    /// <param name="contracts">The contracts.</param>
+    /// <param name="type">The type of the state.</param>
+    /// <param name="isClosed">Whether the rules of cluster level 11 apply, which name flags, and refuse unlisted subclasses.</param>
+    public StateJson(SnapshotContracts contracts, Type type, bool isClosed)
     {
+        _isClosed = isClosed;
         _contracts = contracts;
         _type = type;
         Shape = contracts.Shapes.Of(type);
         _parts = Shape.InSnapshots();
         _schema = TypeReview.SchemaOf(_parts, contracts.SchemaOf).ToString("x", CultureInfo.InvariantCulture);
-        _enums = EnumNames.Describe(EnumNames.Among(_parts)) + EnumNames.DescribeClasses(_parts);
+        _flags = [.. EnumNames.Among(isClosed ? _parts : [], areFlags: true)];
+        _enums = EnumNames.Describe(EnumNames.Among(_parts).Concat(_flags)) + EnumNames.DescribeClasses(_parts);
     }
 
     public Shape Shape { get; }
@@ -47,28 +54,28 @@ internal sealed class StateJson
     public object? Load(Stream input, LossLog? log)
     {
         var (layout, schema, enums) = ReadFirstLine(input);
-        return schema == _schema
+        var names = new EnumNames(enums, _parts, _isClosed);
+        return schema == _schema && !Array.Exists(_flags, names.Differs)
             ? JsonSerializer.Deserialize(input, OptionsOf(layout).GetTypeInfo(_type))
-            : Migrate(input, OptionsOf(layout), new(new(enums, _parts), OptionsOf(layout), hasComputed: false), log);
+            : Migrate(input, OptionsOf(layout), new(names, OptionsOf(layout), hasComputed: false), log);
     }
 
     /// <summary>Reads a snapshot from below cluster level 9 that a build with other types has written.</summary>
     /// <inheritdoc cref="Load" path="/exception"/>
     public object? LoadEarlier(Stream json, LossLog? log) =>
-        Migrate(json, _contracts.Trees, new(new("", _parts), _contracts.Trees, hasComputed: true), log);
+        Migrate(json, _contracts.Trees, new(new("", _parts, isStrict: false), _contracts.Trees, hasComputed: true), log);
 
     /// <summary>Saves and loads a state, and compares the two.</summary>
     /// <param name="writer">Saves it, as this or as an earlier cluster level does.</param>
     /// <param name="earlier">An earlier release that may load it too; null if there is none.</param>
     /// <param name="state">The state.</param>
     /// <param name="bytesMax">The size of the largest snapshot that is tried.</param>
-    /// <param name="log">Is told of the differences that do not refuse the snapshot.</param>
     /// <param name="loss">What a snapshot would lose, and the remedy; null if nothing.</param>
     /// <returns>False if the state is too large, so that nothing is known.</returns>
-    public bool TryVerify(StateJson writer, IEarlierReader? earlier, object? state, int bytesMax, LossLog? log, out string? loss)
+    public bool TryVerify(StateJson writer, IEarlierReader? earlier, object? state, int bytesMax, out string? loss)
     {
         using var saved = new BoundedStream(bytesMax);
-        Loss[] found;
+        Loss? found;
         try
         {
             if (!writer.TrySave(saved, state, bytesMax))
@@ -78,40 +85,28 @@ internal sealed class StateJson
             }
 
             using var input = OpenAfterMark(saved);
-            found = [.. new FieldComparison(static _ => false).Compare(Shape, state, Load(input, log: null)), .. FindStoredHashes()];
-            if (earlier is not null && !Array.Exists(found, static one => one.RefusesSnapshot))
+            found = new FieldComparison(isState: true, _isClosed).Compare(Shape, state, Load(input, log: null))
+                ?? FindStoredHashes().FirstOrDefault();
+            if (earlier is not null && found is null)
             {
                 using var again = OpenAfterMark(saved);
-                var isGraph = ReadFirstLine(again).Layout == Graph;
-                var own = found;
-                found =
-                [
-                    .. own,
-                    .. earlier
-                        .FindLosses(Shape, state, again, isGraph)
-                        .Where(loss => loss.RefusesSnapshot || !Array.Exists(own, one => one.Path == loss.Path)),
-                ];
+                found = earlier.FindLoss(Shape, state, again, isGraph: ReadFirstLine(again).Layout == Graph);
             }
         }
         catch (LossException refused)
         {
-            found = [refused.Loss];
+            found = refused.Loss;
         }
         catch (Exception) when (saved.HasOverflowed)
         {
-            found = [];
+            found = null;
         }
         catch (Exception failure)
         {
-            found = [UnsupportedMembers.InSnapshot(Shape, state) ?? UnsupportedMembers.Unreadable(failure)];
+            found = UnsupportedMembers.Find(Shape, state, isState: true) ?? UnsupportedMembers.Unreadable(failure);
         }
 
-        loss = Array.Find(found, static one => one.RefusesSnapshot)?.In(Shape).ToString();
-        foreach (var doubt in found.Where(static one => !one.RefusesSnapshot))
-        {
-            log?.Warn($"in a snapshot, {doubt.In(Shape)}");
-        }
-
+        loss = found?.In(Shape).ToString();
         return !saved.HasOverflowed;
     }
 
@@ -156,7 +151,6 @@ internal sealed class StateJson
         from hash in shape.Loaded
         where hash.IsHash
         select new Loss(
-            LossKind.Damage,
             $"can hold {Declarations.PathOf(hash.Field!)}, a hash code that is wrong in another process",
             "compute it in GetHashCode"
         );
