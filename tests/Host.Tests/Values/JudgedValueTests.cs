@@ -1,9 +1,7 @@
 using System.Text;
 using System.Text.Json.Serialization;
-using Microsoft.AspNetCore.Mvc;
 using Wetware.Client;
 using Wetware.Client.Serialization;
-using Wetware.Core;
 using Wetware.Protocol;
 using Wetware.Protocol.Machines;
 

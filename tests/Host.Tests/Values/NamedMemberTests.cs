@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Wetware.Client;
-using Wetware.Client.Serialization;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.Host.Tests.Values;

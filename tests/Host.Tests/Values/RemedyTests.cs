@@ -2,11 +2,9 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Numerics;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Mvc;
 using Wetware.Client;
-using Wetware.Core;
 using Wetware.Queue.Applications;
 
 namespace Wetware.Host.Tests.Values;

@@ -24,7 +24,7 @@ public sealed class TypeRuleTests
     [InlineData(typeof(HidesValue), "HidesValue._value is not stored")]
     [InlineData(typeof(Locked), "Locked._gate is not stored; mark it with [JsonIgnore]")]
     [InlineData(typeof(Observable), "Observable.Changed is not stored; mark the event with [field: JsonIgnore]")]
-    [InlineData(typeof(Failure), "Failure inherits private fields from Exception")]
+    [InlineData(typeof(OwnException), "OwnException inherits private fields from Exception")]
     [InlineData(typeof(Box<object>), "Box.Value has the type Object, which would come back as a JsonElement")]
     [InlineData(typeof(Box<Dictionary<string, object>>), "Box.Value[] has the type Object")]
     [InlineData(typeof(Box<BigInteger>), "Box.Value has the type BigInteger, which JSON cannot read")]
@@ -160,8 +160,9 @@ public sealed class TypeRuleTests
     [Fact]
     public void A_collection_of_another_class_is_refused()
     {
-        Assert.StartsWith("Box.Value is a Named", Refusal(new Box<List<int>> { Value = new Named() }), StringComparison.Ordinal);
-        Assert.StartsWith("Box.Value is a Named", Refusal(new Box<IReadOnlyList<int>> { Value = new Named() }), StringComparison.Ordinal);
+        Named named = [];
+        Assert.StartsWith("Box.Value is a Named", Refusal(new Box<List<int>> { Value = named }), StringComparison.Ordinal);
+        Assert.StartsWith("Box.Value is a Named", Refusal(new Box<IReadOnlyList<int>> { Value = named }), StringComparison.Ordinal);
         Assert.StartsWith(
             "Box.Value is a HashSet",
             Refusal(new Box<ICollection<int>> { Value = new HashSet<int>() }),
@@ -267,7 +268,7 @@ public sealed class TypeRuleTests
 
     public sealed class Seeded(int seed)
     {
-        public int Next() => seed++;
+        public int Next() => seed + 1;
     }
 
     public sealed class Shelf
@@ -315,7 +316,7 @@ public sealed class TypeRuleTests
         public IReadOnlyList<int> Items => _items.Count > 0 ? _items : throw new InvalidOperationException();
     }
 
-    public sealed class Failure : Exception;
+    public sealed class OwnException : Exception;
 
     public interface IUnknown;
 
@@ -349,9 +350,9 @@ public sealed class TypeRuleTests
     public sealed record Bank(string Iban);
 
     [JsonUnion(TypeClassifier = typeof(JsonUnionTypeStructuralClassifier))]
-    public union Method(Card, Bank);
+    public readonly union Method(Card, Bank);
 
-    public union Either(Card, Bank);
+    public readonly union Either(Card, Bank);
 
     public closed record Gate;
 

@@ -1,6 +1,4 @@
-using System.Net;
 using System.Text.Json.Serialization;
-using Wetware.Client;
 using Wetware.Core;
 using Wetware.Protocol.Machines;
 

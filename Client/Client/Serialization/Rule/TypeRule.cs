@@ -74,7 +74,8 @@ internal sealed class TypeRule
             Refuse(
                 place,
                 shape,
-                "which would come back as a JsonElement; declare the real type, or JsonElement, or mark the member with [JsonIgnore]"
+                "which would come back as a JsonElement; declare the real type, or JsonElement, or mark the member with [JsonIgnore]. "
+                    + $"If you cannot edit the class, {Loss.AddConverter} for it"
             );
         }
         else if (shape.HasItems)

@@ -41,6 +41,8 @@ public sealed class Coupon(string code) : ValueObject
 
 public static class FunctionalValueObject
 {
+    public static JsonConverter[] Converters => [Via.Of<Coupon, string>(one => one.Code, code => new(code))];
+
     public static Holds<HashSet<Coupon>> Make(int n, string s) => new([new(s), new($"{n}")]);
 
     public static Probes Probe(Holds<HashSet<Coupon>> v, int n, string s) => [("Value", () => v.Value.Contains(new(s)))];
