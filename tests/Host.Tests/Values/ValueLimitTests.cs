@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using Wetware.Core;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.Host.Tests.Values;
