@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Net.Http.Headers;
 using System.Text;
 using Wetware.Bench.Measurements;
 using Wetware.Bench.Reports;
@@ -27,7 +28,7 @@ internal static class HttpBench
         {
             var ours = owner.Add(await new WwBroker(folder, WwBuild.Own) { HasHttp = true }.StartAsync(stop));
             await AddAsync(ours.Name + (isIdempotent ? " with Idempotency-Key" : ""), ours, ours.Urls, (payload, _) =>
-                Publish(payload, isIdempotent)
+                Publish(payload, isIdempotent, ours.Login)
             );
         }
 
@@ -48,11 +49,12 @@ internal static class HttpBench
         }
     }
 
-    private static HttpRequestMessage Publish(ReadOnlyMemory<byte> payload, bool isIdempotent)
+    private static HttpRequestMessage Publish(ReadOnlyMemory<byte> payload, bool isIdempotent, AuthenticationHeaderValue login)
     {
         var post = new HttpRequestMessage(HttpMethod.Post, $"/v1/queues/{WwBroker.Queue}/messages")
         {
             Content = new ReadOnlyMemoryContent(payload),
+            Headers = { Authorization = login },
         };
         if (isIdempotent)
         {

@@ -1,6 +1,8 @@
+using System.Net.Http.Headers;
 using System.Text.Json.Nodes;
 using Wetware.Bench.Start;
 using Wetware.Client;
+using Wetware.Host.Sessions;
 using Wetware.Protocol.Members;
 
 namespace Wetware.Bench.Brokers;
@@ -26,6 +28,9 @@ internal sealed class WwBroker(TemporaryFolder folder, WwBuild build) : IBroker
 
     /// <summary>The base URLs of the nodes that serve HTTP.</summary>
     public List<string> Urls { get; } = [];
+
+    /// <summary>A token for the HTTP ports, by the automatic secret. Valid once a node runs.</summary>
+    public AuthenticationHeaderValue Login => field ??= NewLogin();
 
     /// <summary>Whether each node has an HTTP port. With one, it collects all its metrics, which takes time.</summary>
     public bool HasHttp { get; init; }
@@ -137,7 +142,7 @@ internal sealed class WwBroker(TemporaryFolder folder, WwBuild build) : IBroker
     /// <summary>The value of a metric without labels, on each node that reports it.</summary>
     public async Task<double[]> ReadMetricAsync(string name, CancellationToken stop) =>
         [
-            .. from page in HasHttp ? await Task.WhenAll(Urls.Select(url => _http.GetStringAsync(url + "/metrics", stop))) : []
+            .. from page in HasHttp ? await Task.WhenAll(Urls.Select(url => ScrapeAsync(url, stop))) : []
             from line in page.Split('\n')
             where line.StartsWith(name + " ", StringComparison.Ordinal)
             select double.Parse(line.Split(' ')[1]),
@@ -167,6 +172,19 @@ internal sealed class WwBroker(TemporaryFolder folder, WwBuild build) : IBroker
         _http.Dispose();
         Servers.Dispose();
         return ValueTask.CompletedTask;
+    }
+
+    private async Task<string> ScrapeAsync(string url, CancellationToken stop)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, url + "/metrics") { Headers = { Authorization = Login } };
+        using var response = await _http.SendAsync(request, stop);
+        return await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync(stop);
+    }
+
+    private static AuthenticationHeaderValue NewLogin()
+    {
+        using var key = WetwareClientOptions.Default.LoadKey();
+        return new("Bearer", LoginToken.Sign(key, WetwareClientOptions.Default.Namespace, DateTimeOffset.UtcNow.AddDays(30)));
     }
 
     private async Task AddAsync(int count, CancellationToken stop)
