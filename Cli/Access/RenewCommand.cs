@@ -42,6 +42,13 @@ internal static class RenewCommand
             async (parsed, cancellationToken) =>
             {
                 var named = Array.ConvertAll(parsed.GetValue(peers) ?? [], NamedPeer.Parse);
+                if (!File.Exists(parsed.GetValue(key)))
+                {
+                    throw new CommandException(
+                        $"there is no authority's key {parsed.GetValue(key)}; name it with --key. A certificate that a secret has signed is renewed with 'ww auth issue FILE'"
+                    );
+                }
+
                 using var authority = IdentityFile.Load(parsed.GetValue(key)!);
                 var ledger = new AuthorityLedger(parsed.GetValue(key)!);
                 ledger.WarnIfReplaced();

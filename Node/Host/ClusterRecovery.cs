@@ -147,7 +147,7 @@ public sealed class ClusterRecovery : IDisposable
         return new([
             .. RecoveryEffects.OfFolders(_survivors),
             .. RecoveryEffects.OfDamage(this),
-            .. Access.SecurityGuard.WasClosed(_folder) ? [RecoveryEffects.OfAccess] : Array.Empty<Effect>(),
+            .. Access.SecurityGuard.MayHaveRules(_folder) ? [RecoveryEffects.OfAccess] : Array.Empty<Effect>(),
             .. RecoveryEffects.OfBlobs(_groups.First, _survivors),
             .. OfflineEffects.OfPrograms(_groups.First, _survivors),
         ]);

@@ -458,7 +458,7 @@ public record RuntimeOptions
         }
     }
 
-    /// <summary>Checks all values and their combinations.</summary>
+    /// <summary>Checks all values and their combinations. It reads no file or variable, so a node's start checks its secret.</summary>
     /// <exception cref="WetwareOptionsException">A value is invalid. The message names it and what to do.</exception>
     public void Validate()
     {
@@ -471,6 +471,11 @@ public record RuntimeOptions
             nameof(Allow)
         );
         Require(PolicyFile is not "", "PolicyFile must not be empty", nameof(PolicyFile));
+        Require(
+            PolicyFile is null || !(Open || Insecure),
+            "PolicyFile needs a closed cluster: in an open one, every peer can be a node, which has all rights",
+            nameof(PolicyFile)
+        );
         Require(
             PolicyFile is null || ReferenceEquals(SessionPolicy, SessionPolicies.AllowAll),
             "PolicyFile and SessionPolicy exclude each other",
@@ -495,7 +500,6 @@ public record RuntimeOptions
             nameof(ElectionTicks),
             nameof(HeartbeatTicks)
         );
-        _ = new AccessMode(this);
     }
 
     /// <summary>Lists the options, and hides the secret.</summary>

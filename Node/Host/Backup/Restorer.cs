@@ -73,6 +73,7 @@ public static class Restorer
     {
         ArgumentNullException.ThrowIfNull(options);
         options.Validate();
+        var mode = new AccessMode(options);
         using var source = Open(backup);
         using var folder = DataFolder.Open(options.DataFolder);
         RequireNoLog(folder.FullPath);
@@ -105,7 +106,7 @@ public static class Restorer
             var report = Load(all.Groups, groups, payloads, blobs.Holds, options);
             // Start with an empty directory of members: the new cluster does not replace the backup's cluster, which may still be running.
             groups.Continue(log, self, new MemberDirectory(), progress);
-            SecurityGuard.MarkRestored(folder, options, report.Recorded);
+            SecurityGuard.MarkRestored(folder, options, mode, report.Recorded);
             folder.SaveAlone(DateTimeOffset.UtcNow);
             return report;
         }

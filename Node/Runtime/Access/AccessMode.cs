@@ -38,12 +38,10 @@ internal sealed class AccessMode
         HasAutomaticSecret = !hasOption && NetworkAddress is null && !options.Insecure && !options.IsIsolated;
         IsClosedByOption = hasOption && !options.Open;
         IsOpen = options.Open || !(hasOption || HasAutomaticSecret);
-        if (IsOpen && options.PolicyFile is not null)
+        if (IsOpen && options is { IsIsolated: true, PolicyFile: not null })
         {
-            throw Contradiction(
-                "PolicyFile needs a closed cluster (Secret, Authority or Allow): in an open one, every peer can be a node, which has all rights",
-                nameof(options.PolicyFile)
-            );
+            // Only a test's node is open without an option that says so.
+            throw Contradiction("PolicyFile needs Secret, Authority or Allow in a test cluster", nameof(options.PolicyFile));
         }
     }
 

@@ -134,7 +134,7 @@ internal sealed class ClusterAdmission : IAdmission
     /// <exception cref="WetwareException">The policy did not arrive in time.</exception>
     public async ValueTask<SessionRights> RightsOfAsync(PeerId peer)
     {
-        if (!Rules.IsKnown && !GrantRules.HasAll(CertificateOf(peer)?.Roles ?? []))
+        if (!Rules.IsKnown && peer != _self && !GrantRules.HasAll(CertificateForRights(peer)?.Roles ?? []))
         {
             try
             {
@@ -165,7 +165,7 @@ internal sealed class ClusterAdmission : IAdmission
     /// <summary>Returns the rights of an accepted peer by the known policy.</summary>
     public SessionRights RightsOf(in PeerId peer)
     {
-        var certificate = CertificateOf(peer);
+        var certificate = CertificateForRights(peer);
         return peer == _self ? new SessionRights(peer, SessionGrant.All, "this node", permits: _permits)
             : IsOpen ? Unwatched(peer)
             : _rights.Get(peer, certificate);
@@ -176,7 +176,7 @@ internal sealed class ClusterAdmission : IAdmission
     public IReadOnlyList<(SessionRights Rights, string Reason)> RenewRights()
     {
         ForgetHolders();
-        return _rights.Renew(peer => Judge(peer, default, asNode: false), peer => CertificateOf(peer));
+        return _rights.Renew(peer => Judge(peer, default, asNode: false), peer => CertificateForRights(peer));
     }
 
     /// <summary>Returns the rights of HTTP requests without a token, where <see cref="AllowsAnonymous"/> is true.</summary>
@@ -200,6 +200,20 @@ internal sealed class ClusterAdmission : IAdmission
     /// <summary>The best known certificate of a peer, which may have expired.</summary>
     public MembershipCertificate? CertificateOf(in PeerId peer) => _shown.GetValueOrDefault(peer);
 
+    /// <summary>
+    /// The certificate whose roles an admitted peer has. A listed peer stays admitted when its certificate ends, and then loses the roles.
+    /// </summary>
+    private MembershipCertificate? CertificateForRights(in PeerId peer)
+    {
+        var known = CertificateOf(peer);
+        if (known is not null && _listed.Contains(peer) && (known.End < _clock.GetUtcNow() || Authorities.IndexOf(known.Issuer) < 0))
+        {
+            return null;
+        }
+
+        return known;
+    }
+
     /// <summary>The rights of an account without a certificate, which no change of the policy ends.</summary>
     private SessionRights Unwatched(in PeerId peer) => new(peer, Rules.Decide(peer, null), Rules.Explain(peer, null), permits: _permits);
 
@@ -219,7 +233,7 @@ internal sealed class ClusterAdmission : IAdmission
         }
 
         var refusal = WhyNoMember(peer, certificate, asNode);
-        if (refusal is not null || !asNode || Rules.Decide(peer, CertificateOf(peer)).Includes(ServiceNames.Peering))
+        if (refusal is not null || !asNode || Rules.Decide(peer, CertificateForRights(peer)).Includes(ServiceNames.Peering))
         {
             return refusal;
         }
@@ -253,14 +267,14 @@ internal sealed class ClusterAdmission : IAdmission
 
     private string? WhyNoMember(in PeerId peer, ReadOnlySpan<byte> certificate, bool asNode)
     {
-        if (IsOpen && Authorities.IsOfSecret)
-        {
-            // Remember who has the secret, to list the others.
-            _ = Find(peer, certificate);
-        }
-
         if (IsOpen || _listed.Contains(peer))
         {
+            // The peer needs no certificate. But an open node lists who lacks the secret, and a listed peer has the rights of its roles.
+            if (!Authorities.IsNone)
+            {
+                _ = Find(peer, certificate);
+            }
+
             return null;
         }
 

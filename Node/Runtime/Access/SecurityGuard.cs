@@ -63,13 +63,19 @@ internal sealed class SecurityGuard
     private bool IsOpened => !_now.IsClosed && (_options.Open || _stored?.IsOpened == true);
 
     /// <summary>
-    /// Whether the data folder was used in a closed cluster (one that admits only known keys). True if the record is damaged.
+    /// Whether the folder's cluster can be expected to have revocations or a policy: an authority or an allow list has closed it, or a
+    /// secret has and the node knows of some. True if the record is damaged.
     /// </summary>
-    public static bool WasClosed(DataFolder folder)
+    public static bool MayHaveRules(DataFolder folder)
     {
         try
         {
-            return Load(folder)?.IsClosed ?? (folder.HasPolicy || folder.HasRevocations);
+            return Load(folder) switch
+            {
+                null => folder.HasPolicy || folder.HasRevocations,
+                { HasSecret: true } => folder.HasRevocations || folder.LoadPolicy() is [_, ..],
+                var record => record.IsClosed,
+            };
         }
         catch (StorageException)
         {
@@ -80,13 +86,13 @@ internal sealed class SecurityGuard
     /// <summary>Records the options of a restore, and makes the first start read the record in the backup.</summary>
     /// <param name="folder">The restored folder.</param>
     /// <param name="options">The options of the restore.</param>
+    /// <param name="mode">How these options keep strangers out.</param>
     /// <param name="recorded">
     /// The record in the backup. If it names an authority, the first start is checked against that one, and the authority in the options is
     /// not recorded.
     /// </param>
-    public static void MarkRestored(DataFolder folder, RuntimeOptions options, SecurityRecord recorded)
+    public static void MarkRestored(DataFolder folder, RuntimeOptions options, AccessMode mode, SecurityRecord recorded)
     {
-        var mode = new AccessMode(options);
         var record = SecurityRecord.Of(options, mode);
         if (mode.HasAutomaticSecret)
         {

@@ -123,6 +123,25 @@ public sealed class PolicyOpeningTests : IAsyncDisposable
 
     [Fact]
     [Simulated]
+    [NeedsVirtualTime]
+    public async Task A_listed_peer_has_the_roles_of_its_certificate_until_that_ends()
+    {
+        var (file, peer) = _cluster.Identity("client");
+        var end = DateTimeOffset.UtcNow.AddMinutes(1);
+        var certificate = MembershipCertificate.Issue(_cluster.Authority, "ww", peer, end, MembershipCertificate.AdminRole);
+        await File.WriteAllTextAsync(Path.ChangeExtension(file, ".cert"), Convert.ToBase64String(certificate), Limit);
+        var options = await ListingAsync("one", "[anyone]\nview = true", peer) with { Authority = $"{_cluster.Authority.Peer}" };
+        _cluster.Identity("one", MembershipCertificate.NodeRole);
+        await using var node = await WetwareNode.StartAsync(options, cancellationToken: Limit);
+        await using var client = await ClosedNodes.ConnectAsync(node, file);
+        Assert.Equal("its role", client.Session.Account.Rule);
+
+        await Task.Delay(TimeSpan.FromSeconds(70), Limit);
+        Assert.Equal(["view"], client.Session.Account.Grants);
+    }
+
+    [Fact]
+    [Simulated]
     public async Task A_listed_node_joins_only_with_the_section_that_its_refusal_names()
     {
         PeerId[] peers = [_cluster.Identity("one").Peer, _cluster.Identity("two").Peer];

@@ -91,8 +91,13 @@ public sealed class SecretTests : IAsyncDisposable
         Assert.True(Mode(listening with { Allow = [$"{relay.Peer}"] }).IsClosedByOption);
         Assert.True(Mode(listening with { Open = true, Secret = Old }) is { IsOpen: true, IsClosedByOption: false });
         Assert.True(Mode(Default(0)) is { IsOpen: false, IsClosedByOption: false });
-        Assert.Throws<WetwareOptionsException>((listening with { Secret = Old, Insecure = true }).Validate);
-        Assert.Throws<WetwareOptionsException>((listening with { Secret = Old, Authority = $"{relay.Peer}" }).Validate);
+        await RefusedAsync(StartAsync(Given(0, Old) with { Insecure = true }), "Insecure does not verify keys");
+        await RefusedAsync(StartAsync(Given(0, Old) with { Authority = $"{relay.Peer}" }), "Authority cannot be combined");
+
+        // A test can still replace the options of an application whose file exists only in production.
+        var absent = Default(0) with { SecretFile = "absent" };
+        absent.Validate();
+        await RefusedAsync(StartAsync(absent), "absent does not exist");
 
         static Access.AccessMode Mode(WetwareOptions options)
         {

@@ -31,6 +31,7 @@ public sealed class UpgradeTests
         {
             DataFolder = Path.Combine(cluster.Folder, "old"),
             Join = [$"{node.Addresses[0]}"],
+            Open = true,
             Release = s_old,
             JoinTimeout = TimeSpan.FromSeconds(1),
         };

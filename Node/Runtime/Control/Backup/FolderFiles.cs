@@ -185,8 +185,18 @@ internal sealed class FolderFiles(List<string> found, List<string> problems, Act
         if (ReadSecurity(folder)?.Record is { IsClosed: true, IsRestored: false } record)
         {
             Require(!record.Authority.IsNone, IdentityFile.CertificateOf(key), "issue it again with 'ww auth issue'");
-            Require(!record.HasPolicy, Path.Combine(folder, PolicyCopy.FileName), "the node learns it from the cluster");
-            Require(hasRevocations && !record.Authority.IsNone, Path.Combine(folder, Revocations), "the node learns them from the cluster");
+
+            // Every default node has a secret, and one that has run only for a moment has not saved the policy yet.
+            Require(
+                !record.HasPolicy && !record.HasSecret,
+                Path.Combine(folder, PolicyCopy.FileName),
+                "the node learns it from the cluster"
+            );
+            Require(
+                hasRevocations && (record.HasSecret || !record.Authority.IsNone),
+                Path.Combine(folder, Revocations),
+                "the node learns them from the cluster"
+            );
         }
 
         void Require(bool isExpected, string path, string advice)

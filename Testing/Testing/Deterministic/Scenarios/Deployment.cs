@@ -60,6 +60,8 @@ internal sealed class Deployment(SimulatedCluster cluster)
             Listen = [AddressOf(host)],
             Join = [.. Nodes.Where(other => other != host).Select(AddressOf)],
             IsIsolated = true,
+            Secret = options.SecretFile is { } file ? ReadSecret(file) : options.Secret,
+            SecretFile = null,
             Open = options.Open || options is { Secret: null, SecretFile: null, Authority: null, Allow: [] },
             FoundAfter = Nodes.Count == 1 ? TimeSpan.Zero : options.FoundAfter,
         };
@@ -192,6 +194,9 @@ internal sealed class Deployment(SimulatedCluster cluster)
             _backup = null;
         }
     }
+
+    /// <summary>Reads a simulated host's file of a secret. If the test has written none, all nodes get one fixed secret.</summary>
+    private static string ReadSecret(string file) => File.Exists(file) ? File.ReadAllText(file) : "a-secret-for-simulated-clusters-only";
 
     /// <summary>The settings of a lean node that an operator passes to <c>ww restore</c>.</summary>
     private static WetwareOptions ForRestore(RuntimeOptions lean) =>
