@@ -61,7 +61,10 @@ internal static class ConditionDefaults
             ConditionKind.DuplicateMember => (ConditionSeverity.Warning, "give each process its own data folder and key"),
             // Only Info: a warning would mark all other instances of the application as degraded during each restart.
             ConditionKind.VoterDown => (ConditionSeverity.Info, "start it; if it is gone for good, run 'ww member remove'"),
-            ConditionKind.OpenAccess => (ConditionSeverity.Info, "set an authority or an allow list; see docs/operate/security.md"),
+            ConditionKind.OpenAccess => (
+                ConditionSeverity.Info,
+                "give the nodes a secret or set an authority, and remove Open; see docs/operate/security.md"
+            ),
             ConditionKind.JobFailed => (ConditionSeverity.Error, "read the node's log; a restart starts the job again"),
             ConditionKind.StopUnsafe => (ConditionSeverity.Error, "start the missing members or a spare, and wait until they are ready"),
             ConditionKind.MachineStopped => (ConditionSeverity.Error, "deploy a build that can run the machine"),

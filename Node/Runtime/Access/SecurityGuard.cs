@@ -152,7 +152,7 @@ internal sealed class SecurityGuard
     /// if the node has no access control.
     /// </summary>
     /// <exception cref="WetwareException">The node would open the cluster. <see cref="Refused"/> has failed.</exception>
-    public async Task RequireJoinAsync(RemoteNode member, PolicyWatch _, CancellationToken limit)
+    public async Task RequireJoinAsync(RemoteNode member, CancellationToken limit)
     {
         if (!_now.IsClosed && !IsOpened && await IsClosedAsync(member, limit).ConfigureAwait(false))
         {

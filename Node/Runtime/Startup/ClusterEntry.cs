@@ -205,7 +205,7 @@ internal sealed class ClusterEntry(
         // turned on node by node.
         if (consensus.Group.Status.Voters.IsEmpty)
         {
-            await access.Guard.RequireJoinAsync(member, access.Policy, limit).ConfigureAwait(false);
+            await access.Guard.RequireJoinAsync(member, limit).ConfigureAwait(false);
         }
 
         await copy.CopyAsync(member, limit).ConfigureAwait(false);

@@ -76,7 +76,8 @@ public sealed class HabitTests(ServedNode served) : IClassFixture<ServedNode>
     {
         using var folder = new Folder();
         (string, string)[] home = [("XDG_CONFIG_HOME", folder.FullPath)];
-        (await Ww.RunAsync(home, "context", "add", "lab", "--join", served.Node.Address)).Succeeded();
+        var secret = Core.Files.SecretFiles.FindOwn()!.Source;
+        (await Ww.RunAsync(home, "context", "add", "lab", "--join", served.Node.Address, "--secret-file", secret)).Succeeded();
         (await Ww.RunAsync(home, "context", "use", "../lab")).Refused(2, "the name of a context");
         (await Ww.RunAsync([.. home, ("WW_JOIN", Nowhere)], "health", "--context", "lab")).Succeeded();
         (await Ww.RunAsync(home, "context", "use", "lab")).Succeeded();
