@@ -147,7 +147,7 @@ public sealed record RaftConfig
     public bool WaitsAlone { get; init; }
 
     /// <summary>Where the member keeps evidence of old copies of disks; null if its host stores none. Requires <see cref="AsksAfterRestart"/>.</summary>
-    internal Consensus.Marks? Marks { get; init; }
+    internal Marks? Marks { get; init; }
 
     /// <summary>Checks the values.</summary>
     /// <exception cref="RaftConfigException">A value is invalid, or two values contradict each other. The message names them.</exception>

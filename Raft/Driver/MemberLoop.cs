@@ -13,6 +13,8 @@ namespace Wetware.Raft.Driver;
 /// The thread of a member. It owns the <see cref="Replica"/>, and passes it what arrives in the inbox. Once the inbox is closed, it lets
 /// the requests in progress finish, hands the leadership over, and ends.
 /// </summary>
+// The loop disposes of its metrics itself, when its thread ends.
+#pragma warning disable CA1001
 internal sealed class MemberLoop(
     IStateMachine machine,
     string folder,
@@ -22,6 +24,7 @@ internal sealed class MemberLoop(
     Calls calls,
     ErrorLog errors
 ) : IReplicaHost
+#pragma warning restore CA1001
 {
     /// <summary>How long a stop waits for the requests in progress, and then how long for a new leader.</summary>
     private const int StopTicks = 2 * DriverLimits.ElectionTicks;
@@ -276,7 +279,7 @@ internal sealed class MemberLoop(
     {
         if (_replica is { } replica)
         {
-            replica.Describe(Board);
+            Board.Set(replica);
             ImmutableInterlocked.InterlockedExchange(ref _voters, replica.Voters);
             if (!string.Equals(replica.Leader, _leader, StringComparison.Ordinal))
             {

@@ -1,6 +1,5 @@
 using System.Diagnostics.Metrics;
 using Wetware.Core;
-using Wetware.Raft.Driver.Replicas;
 
 namespace Wetware.Raft.Driver;
 

@@ -10,7 +10,7 @@ internal static class FileNames
     public const string Identity = "identity";
     public const string State = "state";
 
-    /// <summary>The file of the <see cref="FolderStamp"/>. The log itself neither reads nor needs it.</summary>
+    /// <summary>The file of the <see cref="Files.FolderStamp"/>. The log itself neither reads nor needs it.</summary>
     public const string Stamp = "stamp";
 
     /// <summary>The suffix of incomplete files. They are deleted when the log is opened.</summary>

@@ -51,7 +51,7 @@ internal sealed class Founding(NodeId self, ReplicaSettings settings, Peers peer
         if (settings.HasLostFolder)
         {
             return $"its former folder was refused, so {Waits}. To found a new, empty group instead, delete the file "
-                + $"'*.lost' beside the folder, and restart this member";
+                + "'*.lost' beside the folder, and restart this member";
         }
 
         foreach (var address in Others())

@@ -107,6 +107,9 @@ internal sealed class Replica : IDisposable
     /// <summary>The addresses of the voters, as far as this member has applied the log.</summary>
     public ImmutableArray<string> Voters { get; private set; } = [];
 
+    /// <summary>What the status of this member is read from.</summary>
+    public (RawNode Node, Roster Roster, LogIndex Applied) State => (_node, _peers.Roster, _applied);
+
     public bool IsLeader => _node.SoftState.Role == Role.Leader;
 
     /// <summary>Whether no command or read of this member is in progress.</summary>
@@ -263,9 +266,6 @@ internal sealed class Replica : IDisposable
 
     /// <summary>Opens a snapshot with all applied entries, now or after it is saved. The receiver gets the reader, or else the reason.</summary>
     public void OpenSnapshot(Action<SnapshotReader?, string?> receive) => _snapshots.Want(_applied, receive);
-
-    /// <summary>Copies the state of this member to a board. It allocates nothing.</summary>
-    public void Describe(StatusBoard board) => board.Set(_node, _peers.Roster, Leader, _applied);
 
     /// <inheritdoc cref="MemberPlanner.TryHandOver"/>
     public bool TryHandOver() => _planner.TryHandOver();

@@ -1,6 +1,7 @@
 using System.Text;
 using Wetware.Core;
 using Wetware.Raft.Log;
+using Wetware.Raft.Log.Files;
 using Wetware.Raft.Log.Format;
 
 namespace Wetware.Raft.Driver.Replicas;

@@ -10,6 +10,7 @@ using Wetware.Host.Replication;
 using Wetware.Protocol.Members;
 using Wetware.Raft;
 using Wetware.Raft.Log;
+using Wetware.Raft.Log.Files;
 
 namespace Wetware.Host.Control.Placement;
 

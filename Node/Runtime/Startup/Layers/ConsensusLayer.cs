@@ -145,7 +145,7 @@ internal sealed class ConsensusLayer : IFoundingMember, IRaftOutputs, IDisposabl
 
     public bool IsFresh { get; }
 
-    /// <inheritdoc cref="FolderStamp.IsCopy"/>
+    /// <inheritdoc cref="Raft.Log.Files.FolderStamp.IsCopy"/>
     public bool IsCopy => _stamp.Stamp.IsCopy;
 
     public TimeSpan ProposalTimeout => _env.Options.ProposalTimeout;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Wetware.Core;
 
-namespace Wetware.Raft.Consensus;
+namespace Wetware.Raft;
 
 /// <summary>
 /// What a member keeps beside its log, to recognize old copies of disks: the high-water mark of each voter, and whether its own disk is

@@ -1,6 +1,7 @@
 using Wetware.Core;
+using Wetware.Raft.Driver.Replicas;
 
-namespace Wetware.Raft.Driver.Replicas;
+namespace Wetware.Raft.Driver;
 
 /// <summary>Passes the state of a member from its thread to all others. Only a reader allocates. Safe for concurrent use.</summary>
 internal sealed class StatusBoard
@@ -8,11 +9,12 @@ internal sealed class StatusBoard
     private readonly List<(string Address, RaftRole Role, ulong? Lag)> _members = [];
     private (Term Term, string? Leader, LogIndex Last, LogIndex Commit, LogIndex Applied) _own;
 
-    public void Set(RawNode node, Roster roster, string? leader, LogIndex applied)
+    public void Set(Replica replica)
     {
+        var (node, roster, applied) = replica.State;
         lock (_members)
         {
-            _own = (node.HardState.Term, leader, node.LastIndex, node.HardState.Commit, applied);
+            _own = (node.HardState.Term, replica.Leader, node.LastIndex, node.HardState.Commit, applied);
             _members.Clear();
             foreach (var (id, address) in roster.Seats)
             {

@@ -1,8 +1,7 @@
 using System.Buffers.Binary;
 using Wetware.Core;
-using Wetware.Raft.Consensus;
 
-namespace Wetware.Raft.Log;
+namespace Wetware.Raft.Log.Files;
 
 /// <summary>
 /// A small file that shows whether a log's folder is a copy, and stores the <see cref="Marks"/> of its groups. It contains its own birth
