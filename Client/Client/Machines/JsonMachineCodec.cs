@@ -156,8 +156,10 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
         {
             serializer.Serialize(value, payload);
         }
-        catch (Exception failure) when (failure is not OutOfMemoryException)
+        catch (Exception failure) when (failure is not OutOfMemoryException && !HasClosedTypes)
         {
+            // Earlier levels fail only the command, and keep what it has changed so far: money is withdrawn, and its payout is never
+            // sent. From level 11 on, the exception stops the replica until a fixed build applies the command whole.
             throw context.RefuseOptions($"its message cannot be serialized ({MessageJson.Explain(failure)})");
         }
 

@@ -96,6 +96,17 @@ public sealed class TypeRuleTests
     }
 
     [Fact]
+    public void A_value_that_a_machine_cannot_publish_stops_it_and_fails_no_command_half_way()
+    {
+        var sound = Replica.Start(static () => new Publishes<string>("😀"));
+        sound.Execute(s_zero);
+        Assert.Single(sound.Core.Unpublished);
+
+        var cut = Replica.Start(static () => new Publishes<string>("😀"[..1]));
+        Assert.Contains("surrogate", Assert.Throws<MachineStoppedException>(() => cut.Execute(s_zero)).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_subclass_of_a_concrete_class_is_refused_unless_it_is_listed()
     {
         var row = new UserRow { Name = "ann", PasswordHash = "5f4d" };
