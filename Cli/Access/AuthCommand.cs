@@ -351,9 +351,16 @@ internal static class AuthCommand
         var result = ResultLine.ByFlag(command);
         command.SetAction(parsed =>
         {
-            var ledger = new AuthorityLedger(parsed.GetValue(key)!);
+            var file = parsed.GetValue(key)!;
+            var ledger = new AuthorityLedger(file);
             ledger.WarnIfReplaced();
-            foreach (var entry in ledger.Read(TimeProvider.System.GetUtcNow()))
+            var entries = ledger.Read(TimeProvider.System.GetUtcNow()).ToList();
+            if (entries.Count == 0 && !File.Exists(file))
+            {
+                throw new CommandException($"there is no {file}; only an authority's key has a list, and a secret has none");
+            }
+
+            foreach (var entry in entries)
             {
                 var end = entry.End.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
                 var fields = new

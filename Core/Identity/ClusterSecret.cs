@@ -94,6 +94,30 @@ public sealed class ClusterSecret
             return $"has a secret of fewer than {CharsMin} characters, which could be guessed";
         }
 
+        if (entries.Any(static entry => entry[0] == '#' || !entry.Any(char.IsAsciiLetterOrDigit)))
+        {
+            return "has a comment or a separator line, which would count as a secret";
+        }
+
+        if (entries.Any(IsPath))
+        {
+            return "has a path in place of a secret; name a file with --secret-file, WW_SECRET_FILE or SecretFile";
+        }
+
         return entries.Length > CountMax ? $"has more than {CountMax} secrets" : null;
+    }
+
+    /// <summary>
+    /// Whether a text is a path, which others could guess. The file need not exist: its volume may be missing. Random base64 can start with
+    /// a slash too, but has capitals, and no dot.
+    /// </summary>
+    private static bool IsPath(string entry)
+    {
+        if (entry is ['/', ..])
+        {
+            return entry.Contains('.', StringComparison.Ordinal) || !entry.Any(char.IsAsciiLetterUpper);
+        }
+
+        return entry is ['.' or '~', '/' or '\\', ..] or ['.', '.', '/' or '\\', ..] or [_, ':', '\\', ..];
     }
 }

@@ -40,12 +40,24 @@ public sealed class ClusterSecretTests : IDisposable
     [InlineData("0123456789abcdefghijklmnopqrstu", "fewer than 32")]
     [InlineData(One + ",hunter2", "fewer than 32")]
     [InlineData("hunter2 hunter2 hunter2 hunter2 hunter2", "has a space")]
+    [InlineData("########################################\n" + One, "a comment")]
+    [InlineData(One + "\n----------------------------------------", "a separator")]
+    [InlineData("/run/secrets/hunter2/production/cluster", "a path")]
+    [InlineData("/Users/hunter2/Documents/production.secret", "a path")]
+    [InlineData("../secrets/hunter2/production/cluster", "a path")]
+    [InlineData(@"C:\secrets\hunter2\production\cluster", "a path")]
     public void A_text_that_is_no_secret_is_refused_and_not_repeated(string text, string fault)
     {
         var message = Assert.Throws<WetwareOptionsException>(() => SecretFiles.FindGiven(text, null)).Message;
         Assert.Contains(fault, message, StringComparison.Ordinal);
         Assert.DoesNotMatch("hunter2|0123456789", message);
     }
+
+    [Theory]
+    [InlineData("/x7Qm2+Lr9aVb/0KcT4sWnE8yUhD1fGj3pZo5iRlA6w=")]
+    [InlineData("9f86d081884c7d659a2feaa0c55ad015")]
+    [InlineData("k#7.Qm2!Lr9a/Vb0KcT4s$WnE8yUhD1f")]
+    public void The_secrets_of_other_generators_are_accepted(string text) => Assert.Equal(1, SecretFiles.FindGiven(text, null)!.Count);
 
     [Fact]
     public void A_file_gives_the_same_secret_as_its_text_and_neither_is_shown()

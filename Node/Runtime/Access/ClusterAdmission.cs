@@ -305,7 +305,8 @@ internal sealed class ClusterAdmission : IAdmission
             return "it shows no certificate of this cluster's authority";
         }
 
-        var own = _mode.GivenSecret?.ToString() ?? "the automatic secret of its user";
+        // Strangers read this over HTTP, so it names no file.
+        var own = _mode.GivenSecret is null ? "the automatic secret of its user" : "the secret of its cluster";
         return certificate.IsEmpty
             ? $"it has no secret, and this node needs {own} (an open cluster is closed in two rolls, the first with --open)"
             : $"it has another secret than this node, which has {own}";

@@ -61,7 +61,7 @@ internal sealed class ClusterPolicy
     public string Explain(in PeerId peer, IReadOnlyList<string> roles)
     {
         var sections = string.Join(" and ", Applying(peer, roles).Select(static section => $"[{section}]"));
-        return sections.Length > 0 ? $"{sections} of {Source}" : $"{Source}, which has no section for it";
+        return sections.Length > 0 ? $"{sections} of {Source}" : $"{Source} (which has no section for this peer or its roles)";
     }
 
     private IEnumerable<string> Applying(PeerId peer, IReadOnlyList<string> roles)

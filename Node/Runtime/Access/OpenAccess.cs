@@ -48,7 +48,7 @@ internal sealed class OpenAccess(AccessMode mode, ClusterAdmission admission, st
             .ToList();
         if (lacking.Count == 0)
         {
-            return $"{open}; all members and connected clients have the secret";
+            return $"{open}; the members and this node's present clients have the secret, and its log names others";
         }
 
         var more = lacking.Count > NamedMax ? $" and {lacking.Count - NamedMax} more" : "";

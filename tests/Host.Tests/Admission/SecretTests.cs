@@ -140,7 +140,7 @@ public sealed class SecretTests : IAsyncDisposable
 
         await LogsAsync("lacks the secret");
         await SwitchAsync(Old);
-        await LacksAsync("all members and connected clients have the secret");
+        await LacksAsync("present clients have the secret");
 
         await RollAllAsync(Old);
         await RefusedAsync(ConnectAsync(_cluster[0], s_stranger), "it needs a secret");

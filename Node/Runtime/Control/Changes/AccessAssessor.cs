@@ -184,7 +184,7 @@ internal sealed class AccessAssessor(
         {
             yield return new(EffectKind.Unchecked, ConditionSeverity.Warning, subject, $"the cluster knows no certificate of peer {peer}")
             {
-                Remedy = "compare the id with 'ww auth list'",
+                Remedy = "compare the id with that of 'ww auth id FILE', or with 'ww auth list'",
             };
         }
 
