@@ -7,7 +7,8 @@ using static Wetware.Formats.ItemText;
 namespace Wetware.Formats;
 
 /// <summary>A state machine that joins its commands, with a timer and a published message for each.</summary>
-internal sealed class MachineItems : IReplicatedMachine, ICommandValidator
+/// <param name="setsDateTimers">False for the code that has written format 6. A replica whose replay differs does not answer.</param>
+internal sealed class MachineItems(bool setsDateTimers) : IReplicatedMachine, ICommandValidator
 {
     private const string Name = "fixture";
 
@@ -17,8 +18,8 @@ internal sealed class MachineItems : IReplicatedMachine, ICommandValidator
 
     private string _text = "";
 
-    public static MachineRegistration Registration { get; } =
-        new(Name, static () => new MachineItems()) { IdempotencyKeyLifetime = TimeSpan.FromDays(365) };
+    public static MachineRegistration Registration(bool setsDateTimers = true) =>
+        new(Name, () => new MachineItems(setsDateTimers)) { IdempotencyKeyLifetime = TimeSpan.FromDays(365) };
 
     /// <summary>Executes two commands, and waits until their messages have arrived.</summary>
     public static async Task WriteAsync(WetwareSession session, string prefix, CancellationToken limit)
@@ -116,7 +117,11 @@ internal sealed class MachineItems : IReplicatedMachine, ICommandValidator
 
         _text += $" {word}";
         context.SetTimer(word, context.Time.AddYears(90));
-        context.SetDateTimer($"{word} on a date", context.Date.AddYears(90));
+        if (setsDateTimers)
+        {
+            context.SetDateTimer($"{word} on a date", context.Date.AddYears(90));
+        }
+
         context.Publish($"{word}/published", command);
     }
 

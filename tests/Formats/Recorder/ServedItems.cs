@@ -17,7 +17,7 @@ internal static class ServedItems
         {
             DataFolder = dataFolder,
             Allow = ["12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA"],
-            Machines = [MachineItems.Registration],
+            Machines = [MachineItems.Registration()],
         };
 
     public static async Task<List<string>> ListAsync(WetwareOptions options, bool hasBlobs, CancellationToken limit)

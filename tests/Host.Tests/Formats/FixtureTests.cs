@@ -40,7 +40,7 @@ public sealed class FixtureTests : IDisposable
 
         Assert.Empty(Verifier.Verify(fixture.Folder).Problems);
         Assert.Equal(fixture.Expected("folder-stored"), StoredItems.OfFolder(fixture.Folder));
-        Assert.Equal(fixture.Expected("folder-served"), await ServeAsync(fixture.Folder, hasBlobs: true));
+        Assert.Equal(fixture.Expected("folder-served"), await ServeAsync(fixture.Folder, format, hasBlobs: true));
         Assert.Equal(format, ItemText.FormatOf(fixture.Folder));
     }
 
@@ -55,7 +55,7 @@ public sealed class FixtureTests : IDisposable
         Restorer.Restore(backup, ServedItems.Options(restored));
 
         // Backups of format 3 have no blobs.
-        Assert.Equal(fixture.Expected("backup-served"), await ServeAsync(restored, hasBlobs: format > 3));
+        Assert.Equal(fixture.Expected("backup-served"), await ServeAsync(restored, format, hasBlobs: format > 3));
     }
 
     [Theory]
@@ -87,12 +87,13 @@ public sealed class FixtureTests : IDisposable
     /// With a clock before the recording, the cluster continues at the time of its last command. So no stored lease has expired, whatever
     /// the date is.
     /// </summary>
-    private Task<List<string>> ServeAsync(string folder, bool hasBlobs) =>
+    private Task<List<string>> ServeAsync(string folder, int format, bool hasBlobs) =>
         ServedItems.ListAsync(
             ServedItems.Options(folder) with
             {
                 Clock = new FakeTimeProvider(),
                 KeepsDates = false,
+                Machines = [MachineItems.Registration(setsDateTimers: format > 6)],
             },
             hasBlobs,
             _limit.Token
