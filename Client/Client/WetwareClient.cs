@@ -119,7 +119,7 @@ public sealed class WetwareClient : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(options);
         PackageVersions.RequireSame();
         var parsed = addresses.Select(Endpoints.ParseDial).ToArray();
-        var identity = new Identity.ClientIdentity(options);
+        var identity = new ClientIdentity(options);
         var key = identity.Key;
         var dialer = new Dialer(key, options.Namespace, Dialer.NewSecurity(key, options.Namespace, options.Insecure), options.Timeout)
         {

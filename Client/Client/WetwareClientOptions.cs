@@ -86,5 +86,5 @@ public sealed record WetwareClientOptions
         return text.Append(" }").ToString();
     }
 
-    internal PeerKey LoadKey() => new Identity.ClientIdentity(this).Key;
+    internal PeerKey LoadKey() => new Net.ClientIdentity(this).Key;
 }

@@ -33,7 +33,7 @@ internal sealed record Dialer(PeerKey Key, string Namespace, IConnectionSecurity
     /// The source of the certificate of a client's <c>Key</c>; null for a node. It is reloaded before each connection, and now and then
     /// while one is open.
     /// </summary>
-    public Identity.ClientIdentity? Client { get; init; }
+    public ClientIdentity? Client { get; init; }
 
     /// <summary>Creates the quota for the memory that the peer of a new connection can take; null for the default.</summary>
     public Func<MemoryQuota>? NewQuota { get; init; }

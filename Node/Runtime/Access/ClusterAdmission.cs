@@ -308,7 +308,7 @@ internal sealed class ClusterAdmission : IAdmission
         // Strangers read this over HTTP, so it names no file.
         var own = _mode.GivenSecret is null ? "the automatic secret of its user" : "the secret of its cluster";
         return certificate.IsEmpty
-            ? $"it has no secret, and this node needs {own} (an open cluster is closed in two rolls, the first with --open)"
+            ? $"it has no secret, and this node needs {own} (an open cluster is closed in two rolls, the first with --open, option Open)"
             : $"it has another secret than this node, which has {own}";
     }
 

@@ -84,7 +84,8 @@ internal sealed class PolicyHandler(
             throw new WetwareException(
                 FailureReason.Conflict,
                 rules.IsOpen
-                    ? "an open cluster has no policy, because every peer can be a node; start the nodes with a secret, --authority or --allow, and without --open"
+                    ? "an open cluster has no policy, because every peer can be a node; start the nodes with a secret, --authority or --allow, "
+                        + "and without --open (options Secret, Authority, Allow, Open)"
                     : "the application that embeds this node decides about the rights of clients"
             );
         }

@@ -1,8 +1,9 @@
+using Wetware.Client.Identity;
 using Wetware.Core;
 using Wetware.Core.Files;
 using Wetware.Core.Identity;
 
-namespace Wetware.Client.Identity;
+namespace Wetware.Client.Net;
 
 /// <summary>
 /// The key of a client, and its certificate: the one beside its key file, or else one that it signs with the cluster's secret. Safe for
