@@ -127,7 +127,7 @@ public sealed class ResultsCrashTests
             },
             TestContext.Current.CancellationToken
         );
-        using var key = PeerKey.Create();
+        using var key = SecretHolder.NewKey(MembershipCertificate.NodeRole);
         var dialer = new Dialer(key, "ww", Dialer.NewSecurity(key, "ww", isInsecure: false), Patience.Limit) { IsPeer = true };
         using var security = dialer.Security;
         await using var remote = await dialer.DialAsync(

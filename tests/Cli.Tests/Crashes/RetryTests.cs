@@ -19,7 +19,7 @@ namespace Wetware.Cli.Tests.Crashes;
 [Long]
 public sealed class RetryTests : IDisposable
 {
-    private readonly PeerKey _key = PeerKey.Create();
+    private readonly PeerKey _key = SecretHolder.NewKey(MembershipCertificate.AdminRole);
     private readonly Dialer _dialer;
 
     public RetryTests() => _dialer = new Dialer(_key, "ww", Dialer.NewSecurity(_key, "ww", isInsecure: false), Patience.Limit);
