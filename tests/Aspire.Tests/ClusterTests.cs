@@ -2,6 +2,7 @@ using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Testing;
 using Wetware.Client;
+using Wetware.Core.Identity;
 
 namespace Wetware.Aspire.Tests;
 
@@ -72,8 +73,13 @@ public sealed class ClusterTests : IDisposable
 
         var first = await app.ResourceNotifications.WaitForResourceHealthyAsync("shop-1", Stop);
         Assert.Contains(first.Snapshot.Urls, url => url.Url == $"{app.GetEndpoint("shop-1", "http")}wetware/");
-        await using var client = await WetwareClient.ConnectAsync([$"127.0.0.1:{app.GetEndpoint("shop-2", "wetware").Port}"], new(), Stop);
+        var address = $"127.0.0.1:{app.GetEndpoint("shop-2", "wetware").Port}";
+        await using var client = await WetwareClient.ConnectAsync([address], new(), Stop);
         await Eventually.TrueAsync(async () => (await client.Session.StatusAsync(Stop))[0].Voters.Length == 3);
+        var refusal = await Assert.ThrowsAnyAsync<WetwareException>(() =>
+            WetwareClient.ConnectAsync([address], new() { Secret = ClusterSecret.Generate() }, Stop)
+        );
+        Assert.Contains("another secret", refusal.Message, StringComparison.Ordinal);
 
         Assert.True((await app.ResourceCommands.ExecuteCommandAsync("shop-1", KnownResourceCommands.StopCommand, Stop)).Success);
         using var http = app.CreateHttpClient("shop-3", "http");

@@ -8,6 +8,8 @@ from contextlib import contextmanager
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
+OUTPUT = "bin/Release/net11.0"
+WW = Path(os.environ.get("WETWARE_BIN", ROOT / "Cli" / OUTPUT))
 SERVER, OTHER = "192.0.2.1", "192.0.2.2"
 # The programs are mounted here, because other users may have no access to the repository.
 BUILDS = "/mnt/builds"
@@ -29,6 +31,19 @@ def until(what: Callable[[], str], holds: Callable[[], object]) -> None:
     while not holds():
         require(time.monotonic() < deadline, f"waited for {what()}")
         time.sleep(0.3)
+
+
+def run_checks(checks: dict[str, Callable[[], None]]) -> None:
+    failed = 0
+    for name, check in checks.items():
+        try:
+            check()
+            print(f"ok {name}", flush=True)
+        except Failure as failure:
+            failed += 1
+            print(f"FAILED {name}: {failure}", flush=True)
+    print(f"{len(checks) - failed} passed, {failed} failed")
+    sys.exit(failed > 0)
 
 
 def isolate(builds: dict[str, Path]) -> None:
@@ -94,5 +109,5 @@ class User:
         try:
             yield read
         finally:
-            process.kill()
-            process.wait()
+            process.terminate()
+            process.wait(PATIENCE_SECONDS)

@@ -48,10 +48,10 @@ internal sealed class ClientIdentity
     public ClusterSecret? Secret => _secret;
 
     /// <summary>
-    /// Whether a node need not prove that it belongs to this client's cluster. The automatic secret does not say that the user's cluster is
-    /// closed: it may be open, or run release 0.9.0. Once a node has shown that it is, a stranger cannot take the place of a stopped node.
+    /// Whether a node can be used although it does not prove this client's secret. The automatic secret does not say that the user's cluster
+    /// is closed: it may be open, or run release 0.9.0. Once a node has shown that it is closed, all must prove it.
     /// </summary>
-    public bool TrustsAnyNode => _secret is { IsAutomatic: true } && !_hasMetClosedNode;
+    public bool AcceptsOpenNodes => _secret is { IsAutomatic: true } && !_hasMetClosedNode;
 
     /// <summary>Records that a node has proved the secret, and has asked for it.</summary>
     public void NoteClosedNode() => _hasMetClosedNode = true;

@@ -33,6 +33,12 @@ internal sealed class PeerCheck(byte[] protocol, PeerId expected, VerifiedCertif
     public PeerId Other { get; private set; } = PeerId.None;
 
     /// <summary>
+    /// Whether the peer has proved its key, and is not admitted. A dialer still completes that handshake, so that the peer sees its
+    /// certificate and can log the cause too. <see cref="Finish"/> then refuses the connection.
+    /// </summary>
+    public bool IsStranger { get; private set; }
+
+    /// <summary>
     /// Checks a certificate. No certificate authority is involved: the certificate is valid if the peer's own key has signed it.
     /// </summary>
     /// <param name="certificate">In DER; empty if there is none.</param>
@@ -73,6 +79,7 @@ internal sealed class PeerCheck(byte[] protocol, PeerId expected, VerifiedCertif
 
         if (admission.Refuse(proved.Peer, proved.Membership.Span, asNode: false) is { } refusal)
         {
+            IsStranger = true;
             return $"peer {proved.Peer} is not let in: {refusal}";
         }
 

@@ -1,3 +1,4 @@
+using System.Net;
 using Wetware.Core;
 using Wetware.Rpc.Transport;
 
@@ -11,4 +12,7 @@ internal sealed record PeerConnection(FrameTransport Transport, PeerId Peer, Cha
 {
     /// <summary>The membership certificate that a dialed node has presented, unverified; empty for none.</summary>
     public ReadOnlyMemory<byte> Membership { get; init; }
+
+    /// <summary>The two ends of a TCP connection that was dialed without an expected peer; null for any other.</summary>
+    public (IPEndPoint Own, IPEndPoint Other)? Ends { get; init; }
 }

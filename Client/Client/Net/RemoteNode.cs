@@ -127,7 +127,7 @@ internal sealed class RemoteNode : IAsyncDisposable
             // In TLS 1.3, a client learns that the server has rejected its certificate only after the client's handshake has completed.
             throw new WetwareException(
                 FailureReason.Unavailable,
-                $"{address} ended the connection: {failure.Message} ({GuessRefusal(dialer, ofNode.Span)})",
+                $"{address} ended the connection: {GuessRefusal(dialer, ofNode.Span)} ({failure.Message})",
                 failure
             );
         }
@@ -224,15 +224,15 @@ internal sealed class RemoteNode : IAsyncDisposable
     }
 
     /// <summary>Checks that a node belongs to the cluster of a client that has a certificate, before the client sends any data.</summary>
-    private static void RequireOwnCluster(Dialer dialer, Multiaddr address, PeerId node, Terminal.LoginResults.Reader login)
+    private static void RequireOwnCluster(Dialer dialer, Multiaddr address, PeerConnection secured, Terminal.LoginResults.Reader login)
     {
         var authority = MembershipCertificate.SignerOf(dialer.Key.Certificate.Span);
-        if (dialer.IsPeer || node.IsNone || authority.IsNone)
+        if (dialer.IsPeer || secured.Peer.IsNone || authority.IsNone)
         {
             return;
         }
 
-        if (NodeCredentials.Prove(login.Credentials, node, authority, dialer.Namespace))
+        if (NodeCredentials.Prove(login.Credentials, secured.Peer, authority, dialer.Namespace))
         {
             // Only a closed node reports the roles in a client's certificate.
             if (login.Session.Account.Roles.Count > 0)
@@ -240,13 +240,22 @@ internal sealed class RemoteNode : IAsyncDisposable
                 dialer.Client?.NoteClosedNode();
             }
         }
-        else if (dialer.Client is not { TrustsAnyNode: true })
+        else if (dialer.Client is not { AcceptsOpenNodes: true })
         {
             var lack = dialer.Client?.Secret is { } secret
                 ? $"it does not have {secret}; check the address, and give the nodes the secret before their clients"
                 : $"it has no certificate of authority {authority} for namespace '{dialer.Namespace}'; "
                     + "check the address, or run 'ww auth issue' for that node's key";
             throw new WetwareException(FailureReason.Denied, $"{address} is not a node of this client's cluster: {lack}");
+        }
+        else if (secured.Ends is var (own, other) && LocalSockets.FindOtherUser(own, other) is { } user)
+        {
+            // Any user can listen at the port of a stopped node.
+            throw new WetwareException(
+                FailureReason.Denied,
+                $"{address} is not a node of this client's cluster: it does not have {dialer.Client.Secret}, and belongs to another user "
+                    + $"of this host ({user}). If you mean that node, use the address {address}/p2p/{secured.Peer}"
+            );
         }
     }
 
@@ -306,7 +315,7 @@ internal sealed class RemoteNode : IAsyncDisposable
                 throw new WetwareException(FailureReason.Unsupported, $"{address}: {dialer.Gate.Own.RefusalOfCommit11057b5}");
             }
 
-            RequireOwnCluster(dialer, address, secured.Peer, results);
+            RequireOwnCluster(dialer, address, secured, results);
             if (dialer.IsPeer && dialer.Gate.Refuse(Protocol.Release.Read(results.Session.Local.Release)) is { } refusal)
             {
                 throw new WetwareException(FailureReason.Unsupported, $"cannot connect to {address}: {refusal}");

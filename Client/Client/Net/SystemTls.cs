@@ -91,7 +91,7 @@ internal sealed class SystemTls(X509Certificate2 own) : ITlsProvider
     private static void Finish(SslStream stream, PeerCheck check)
     {
         // The platform may skip the validation callback for a resumed TLS session, so the certificate is checked here.
-        if (check.Peer.IsNone)
+        if (check is { Peer.IsNone: true, Refusal: null })
         {
             _ = IsBelieved(stream.RemoteCertificate, chain: null, check);
         }
@@ -106,7 +106,7 @@ internal sealed class SystemTls(X509Certificate2 own) : ITlsProvider
             EnabledSslProtocols = SslProtocols.Tls13,
             ApplicationProtocols = [new SslApplicationProtocol(check.Protocol)],
             ClientCertificateContext = _context,
-            RemoteCertificateValidationCallback = (_, certificate, chain, _) => IsBelieved(certificate, chain, check),
+            RemoteCertificateValidationCallback = (_, certificate, chain, _) => IsBelieved(certificate, chain, check) || check.IsStranger,
             CertificateChainPolicy = NoChain(),
         };
 

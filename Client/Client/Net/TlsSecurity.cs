@@ -63,12 +63,20 @@ internal sealed class TlsSecurity : IConnectionSecurity
         _protocol = Encoding.UTF8.GetBytes($"ww/{ProtocolMajor}/{ns}");
     }
 
-    public Task<PeerConnection> ConnectAsync(EndPoint endPoint, PeerId expected, CancellationToken cancellationToken) =>
-        ConnectAsync(expected, async (own, check) =>
+    public async Task<PeerConnection> ConnectAsync(EndPoint endPoint, PeerId expected, CancellationToken cancellationToken)
+    {
+        (IPEndPoint, IPEndPoint)? ends = null;
+        var secured = await ConnectAsync(expected, DialAsync).ConfigureAwait(false);
+        return expected.IsNone ? secured with { Ends = ends } : secured;
+
+        async Task<FrameTransport> DialAsync(ITlsProvider own, PeerCheck check)
         {
-            var socket = StreamSocket.For(await Transports.DialAsync(endPoint, cancellationToken).ConfigureAwait(false), _threads);
-            return await own.ConnectAsync(socket, $"{endPoint}", check, cancellationToken).ConfigureAwait(false);
-        });
+            var socket = await Transports.DialAsync(endPoint, cancellationToken).ConfigureAwait(false);
+            ends = (socket.LocalEndPoint, socket.RemoteEndPoint) is (IPEndPoint local, IPEndPoint remote) ? (local, remote) : null;
+            return await own.ConnectAsync(StreamSocket.For(socket, _threads), $"{endPoint}", check, cancellationToken)
+                .ConfigureAwait(false);
+        }
+    }
 
     public Task<PeerConnection> ConnectAsync(Stream stream, string name, PeerId expected, CancellationToken cancellationToken) =>
         ConnectAsync(expected, (own, check) => own.ConnectAsync(stream, name, check, cancellationToken));

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Wetware.Client;
@@ -44,15 +45,16 @@ public sealed class SecretTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData(null, "it needs a secret|it has no secret")]
-    [InlineData(New, "another secret")]
-    public async Task A_node_without_the_secret_does_not_join(string? secret, string cause)
+    [InlineData(null, "it needs a secret|it has no secret", "it has no secret")]
+    [InlineData(New, "another secret", "another secret")]
+    public async Task A_node_without_the_secret_does_not_join(string? secret, string cause, string logged)
     {
         await using var one = await StartAsync(Given(0, Old));
         var refusal = await Assert.ThrowsAnyAsync<WetwareException>(() =>
             StartAsync(Given(1, secret) with { JoinTimeout = TimeSpan.FromSeconds(5) })
         );
         Assert.Matches(cause, refusal.Message);
+        Assert.Contains(_log.Lines, line => Regex.IsMatch(line, $"connection from .* refused: .*{logged}"));
         Assert.Equal((1, 0), (one.Groups[0].Voters.Length, one.Groups[0].Learners.Length));
         Assert.DoesNotMatch($"{Old}|{New}", string.Join('\n', _log.Lines.Append(refusal.Message)));
     }
