@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
+using Wetware.Core.Files;
 using Wetware.Testing.Deterministic.Patching;
 
 namespace Wetware.Testing.Deterministic.Runs;
@@ -91,6 +92,7 @@ internal sealed class WorkerProcess : IDisposable
     private static bool IsAboutTheComputer(string variable) =>
         variable.EndsWith("_proxy", StringComparison.OrdinalIgnoreCase)
         || variable.StartsWith("XDG_", StringComparison.Ordinal)
+        || variable is SecretFiles.Variable or SecretFiles.FileVariable
         // Profilers are not passed on to the worker. A profiler such as a coverage collector would inject code that communicates with a
         // real process.
         || variable is "CORECLR_ENABLE_PROFILING" or "DOTNET_ENABLE_PROFILING";
