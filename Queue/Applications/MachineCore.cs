@@ -596,8 +596,13 @@ public sealed class MachineCore
                 _effects.Switch((int)request.Version());
                 Notify(nameof(_machine.OnVersion), static (machine, context, from) => machine.OnVersion(context, from), former);
                 break;
+            case MachineRequestKind.Published when body.IsEmpty:
+                _effects.Trim(new(request.FirstUnpublished(), LogIndex.Zero));
+                break;
             case MachineRequestKind.Published:
-                _effects.Trim(request.FirstUnpublished());
+                // From cluster level 11 on, the body is the whole cursor.
+                _effects.Trim(PublishCursor.Decode(body));
+                _effects.SkipTo(request.FirstUnpublished());
                 break;
             case MachineRequestKind.Compare:
                 Compare(request.ComparedIndex(), request.Digest());

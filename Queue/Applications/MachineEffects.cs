@@ -218,12 +218,30 @@ internal sealed class MachineEffects : MachineContext
     public override void Reject(string reason) =>
         Rejection = reason ?? throw Refuse(new ArgumentNullException(nameof(reason)), "a rejection has a reason");
 
-    /// <summary>Forgets the published messages whose numbers are below the given one.</summary>
-    public void Trim(ulong number)
+    /// <summary>Forgets the published messages that have been passed on.</summary>
+    public void Trim(PublishCursor cursor)
     {
-        while (_messages.TryPeek(out var first) && first.Number < number)
+        while (_messages.TryPeek(out var first) && cursor.HasPassed(first))
         {
             BytesWaiting -= Cost(_messages.Dequeue());
+        }
+    }
+
+    /// <summary>
+    /// Numbers the waiting and later messages from at least a number on. That changes something only after a replica with other results has
+    /// passed on more messages than this one has.
+    /// </summary>
+    public void SkipTo(ulong number)
+    {
+        if (NextMessage - (ulong)_messages.Count >= number)
+        {
+            return;
+        }
+
+        NextMessage = number;
+        for (var left = _messages.Count; left > 0; left--)
+        {
+            _messages.Enqueue(_messages.Dequeue() with { Number = NextMessage++ });
         }
     }
 
@@ -276,7 +294,7 @@ internal sealed class MachineEffects : MachineContext
                 length = input.ReadInt32();
             }
 
-            Add(queue, input.ReadBytes(Math.Min(length, MachineLimits.CommandBytesMax)), options);
+            Add(queue, input.ReadBytes(Math.Min(length, MachineLimits.CommandBytesMax)), options, LogIndex.Zero);
         }
     }
 
@@ -341,7 +359,7 @@ internal sealed class MachineEffects : MachineContext
             options = (given with { Headers = Enums.AddTo(given.Headers, MachineLimits.CommandBytesMax - payload.Length) }).Encode();
         }
 
-        Add(queue, payload.ToArray(), options);
+        Add(queue, payload.ToArray(), options, _index);
     }
 
     /// <summary>
@@ -392,9 +410,9 @@ internal sealed class MachineEffects : MachineContext
         Checksum += StateHash.Mix(HashOf(name), due);
     }
 
-    private void Add(string queue, byte[] payload, byte[] options)
+    private void Add(string queue, byte[] payload, byte[] options, LogIndex entry)
     {
-        var message = new PublishedMessage(NextMessage++, queue, payload) { Options = options };
+        var message = new PublishedMessage(NextMessage++, queue, payload) { Options = options, Entry = entry };
         _messages.Enqueue(message);
         BytesWaiting += Cost(message);
     }

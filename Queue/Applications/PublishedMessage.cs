@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Wetware.Core;
 
 namespace Wetware.Queue.Applications;
 
@@ -11,4 +12,7 @@ public readonly record struct PublishedMessage(ulong Number, string Queue, ReadO
 {
     /// <summary>The message's encoded time of delivery, time to live, group, priority and headers; empty if it has none.</summary>
     public ReadOnlyMemory<byte> Options { get; init; }
+
+    /// <summary>The log entry that has published it; zero if it was loaded from a snapshot.</summary>
+    internal LogIndex Entry { get; init; }
 }

@@ -5,7 +5,7 @@ using Wetware.Protocol.Machines;
 
 namespace Wetware.Host.Tests.Machines;
 
-/// <summary>No two replicas of a machine have the same results.</summary>
+/// <summary>The replicas of a machine have different results.</summary>
 [Simulated]
 [NeedsVirtualTime]
 public sealed class DisputeTests : ShopCluster
@@ -39,8 +39,49 @@ public sealed class DisputeTests : ShopCluster
         Assert.Equal(chosen, await QueryAsync(2));
     }
 
+    [Fact]
+    public async Task Later_messages_arrive_although_a_dropped_state_has_published_more()
+    {
+        // Only the leader publishes for the first command, because no other replica has a message to pass on.
+        var talkative = -1;
+        var instances = Enumerable.Range(0, 3).Select(node => new MachineRegistration("sum", () => new Crier(() => node == talkative)));
+        await FoundWithBuildsAsync([.. instances]);
+        talkative = Enumerable.Range(0, 3).Single(node => Nodes[node].Groups[1].IsLeader);
+        var queue = await Session.Queues.OpenAsync("cries", default, Limit);
+        var machine = Session.Machines.Get("sum");
+        await machine.ExecuteAsync([0], Limit);
+        await UntilAsync(talkative, static one => one.Condition == ConditionKind.MachineDiverged);
+        await machine.ExecuteAsync([1], Limit);
+        await Session.Machines.AcceptAsync("sum", Limit);
+        await machine.ExecuteAsync([2], Limit);
+        await machine.ExecuteAsync([3], Limit);
+
+        await Eventually.TrueAsync(async () => await queue.ScanAsync(cancellationToken: Limit).CountAsync(Limit) >= 8);
+        var cries = await queue.ScanAsync(cancellationToken: Limit).Select(static one => one.Payload.Span[0]).ToArrayAsync(Limit);
+        Assert.Equal([0, 0, 0, 0, 0, 1, 2, 3], cries);
+    }
+
     private async Task<long> QueryAsync(int node) =>
         BitConverter.ToInt64(await Nodes[node].Session.Machines.Get("sum").QueryAsync([], Limit));
+
+    /// <summary>Publishes each command. For the command 0, a talkative instance publishes five messages, and any other none.</summary>
+    private sealed class Crier(Func<bool> isTalkative) : IReplicatedMachine
+    {
+        public void Apply(MachineContext context, ReadOnlySpan<byte> command, IBufferWriter<byte> reply)
+        {
+            var extra = isTalkative() ? 5 : 0;
+            for (var left = command[0] == 0 ? extra : 1; left > 0; left--)
+            {
+                context.Publish("cries", command);
+            }
+        }
+
+        public void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) { }
+
+        public void Save(Stream output, int version) { }
+
+        public void Load(Stream input, int version) { }
+    }
 
     private sealed class Lottery(Func<long> draw, bool tells, int paddingBytes) : IReplicatedMachine
     {

@@ -41,11 +41,13 @@ public abstract class ShopCluster : IAsyncDisposable
         await Nodes.UntilAsync(node, static status => status.IsReady);
     }
 
-    private protected async Task FoundThreeAsync(MachineRegistration machine)
+    private protected Task FoundThreeAsync(MachineRegistration machine) => FoundWithBuildsAsync([machine, machine, machine]);
+
+    private protected async Task FoundWithBuildsAsync(MachineRegistration[] builds)
     {
         for (var node = 0; node < 3; node++)
         {
-            await DeployAsync(machine, node);
+            await DeployAsync(builds[node], node);
         }
 
         await Nodes.WholeAsync();

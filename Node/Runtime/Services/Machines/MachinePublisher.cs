@@ -1,9 +1,9 @@
-using System.Buffers.Binary;
 using System.Text;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Replication;
 using Wetware.Host.Services.Queues;
+using Wetware.Protocol;
 using Wetware.Protocol.Machines;
 using Wetware.Protocol.Queues;
 using Wetware.Queue.Applications;
@@ -45,10 +45,17 @@ internal sealed class MachinePublisher(IGroupRouter groups, IQueueCommands comma
     public async Task MoveAsync(GroupId group, string machine, PublishedMessage[] messages, CancellationToken stop)
     {
         var cursor = (await groups.AskAsync(QueueQuery.Get(Cursor).In(group), stop).ConfigureAwait(false)).Keys.SingleOrDefault();
-        var next = BinaryPrimitives.TryReadUInt64LittleEndian(cursor.Value.Span, out var stored) ? stored : 0;
+        var moved = PublishCursor.Decode(cursor.Value.Span);
+        var renumbers = groups.LevelOf(group) >= FeatureLevel.AdoptedStates;
+        if (renumbers && Array.Exists(messages, message => message.Number < moved.Next && !moved.HasPassed(message)))
+        {
+            // Another replica has used the number of a message that is still due. The confirmation below gives it a new one.
+            messages = [];
+        }
+
         var queues = new Dictionary<string, QueueInfo>(StringComparer.Ordinal);
         List<QueueOperation> operations = [QueueOperation.Expect(Cursor, cursor.Revision).In(group)];
-        foreach (var message in messages.Where(message => message.Number >= next))
+        foreach (var message in messages.Where(message => message.Number >= moved.Next))
         {
             var (number, name, payload) = message;
             var queue = queues.TryGetValue(name, out var known) ? known : queues[name] = await OpenAsync(name, stop).ConfigureAwait(false);
@@ -59,9 +66,8 @@ internal sealed class MachinePublisher(IGroupRouter groups, IQueueCommands comma
 
         if (operations.Count > 1)
         {
-            var value = new byte[sizeof(ulong)];
-            BinaryPrimitives.WriteUInt64LittleEndian(value, next = messages[^1].Number + 1);
-            operations.Add(QueueOperation.Put(Cursor, value).In(group));
+            moved = new(messages[^1].Number + 1, renumbers ? messages[^1].Entry : LogIndex.Zero);
+            operations.Add(QueueOperation.Put(Cursor, moved.Encode()).In(group));
             var reply = await commands.ExecuteAsync(QueueCommand.Transact(operations), stop).ConfigureAwait(false);
             if (reply.Status == QueueStatus.KeyChanged)
             {
@@ -79,7 +85,7 @@ internal sealed class MachinePublisher(IGroupRouter groups, IQueueCommands comma
             QueueFailures.ThrowUnlessOk(reply.Status, string.Join("', '", queues.Keys));
         }
 
-        var published = MachineRequests.Published(firstUnpublished: next).Encode();
+        var published = MachineRequests.Published(firstUnpublished: moved.Next).Encode(renumbers ? moved.Encode() : []);
         _ = GroupCalls.ReplyOf(group, await groups.SendAsync(new(group, RequestKind.Command, published), stop).ConfigureAwait(false));
     }
 
