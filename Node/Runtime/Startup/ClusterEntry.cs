@@ -47,11 +47,12 @@ internal sealed class ClusterEntry(
     public bool JoinsInBackground { get; init; }
 
     /// <summary>
-    /// Whether more than an address ties this node to a cluster that finds it: it admits only peers with its secret or authority, it was
-    /// told to search for a cluster, its folder has been that of a member, or it is in a test cluster, which owns all its addresses.
+    /// Whether more than an address ties this node to a cluster that finds it: it admits only peers with the secret or authority that it
+    /// was given, it was told to search for a cluster, its folder has been that of a member, or it is in a test cluster, which owns all its
+    /// addresses. The automatic secret is no tie, because all clusters of a user share it.
     /// </summary>
     private bool IsBound =>
-        !access.Admission.IsOpen
+        access.Mode.IsClosedByOption
         || env.Options.IsIsolated
         || env.Options.Discover.Count > 0
         || access.History.HasHeldLog
@@ -150,7 +151,7 @@ internal sealed class ClusterEntry(
                 : new(() => membership.Told.Concat(bootstrap.Members).Where(address => !IsOwn(address)), SharesSecret),
         };
 
-    private bool SharesSecret(PeerId peer) => access.Admission.Authorities.IsOfSecret && !access.Admission.LacksSecret(peer);
+    private bool SharesSecret(PeerId peer) => access.Mode.GivenSecret is not null && !access.Admission.LacksSecret(peer);
 
     private bool IsOwn(Multiaddr address) => membership.Addresses.Any(own => Endpoints.AreSame([own], [address]));
 

@@ -18,8 +18,7 @@ public class LostMachineTests
             lost.Kill();
             Directory.Delete(lost.Data, recursive: true);
             // Its identity was in the folder too, so it is a new peer at the same address.
-            // The address to join may be that of a host that was retired long ago.
-            await lost.StartAsync(lost == trio.Nodes[2] ? "/ip4/127.0.0.1/tcp/1" : others[0].Address, "--found-after", "1m");
+            await lost.StartAsync(others[0].Address);
             foreach (var node in trio.Nodes)
             {
                 var status = await Patience.Until(

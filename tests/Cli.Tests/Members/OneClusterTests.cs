@@ -5,7 +5,7 @@ using Wetware.Protocol;
 
 namespace Wetware.Cli.Tests.Members;
 
-/// <summary>Hosts lose their disks and start again with the same command. There must be one cluster, and no data may be lost.</summary>
+/// <summary>Hosts lose their disks and start again. There must be one cluster, and no data may be lost.</summary>
 [Long]
 public class OneClusterTests
 {
@@ -27,12 +27,20 @@ public class OneClusterTests
         await founder.StartAsync(null, isHasty ? [] : s_patient);
         await Patience.Until(
             founder.StatusAsync,
+            static status => status?.Note.Contains("To join it, start the node with --join", StringComparison.Ordinal) == true,
+            "the founder to ask for its cluster's name",
+            founder.Log.ToString
+        );
+        Assert.Equal(isHasty, founder.Log.ToString().Contains("the one of this node has no data", StringComparison.Ordinal));
+        founder.Kill();
+        await founder.StartAsync(other.Address);
+        await Patience.Until(
+            founder.StatusAsync,
             status => status is { Voters.Length: 3 } && status.Voters.Intersect(before).Count() == 2,
             "the founder to take its old place",
             founder.Log.ToString
         );
         Assert.Contains("kept", await QueuesOf(founder), StringComparison.Ordinal);
-        Assert.Equal(isHasty, founder.Log.ToString().Contains("the one of this node has no data", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -48,8 +56,8 @@ public class OneClusterTests
             Directory.Delete(node.Data, recursive: true);
         }
 
-        await lost[0].StartAsync(null, s_patient);
-        await lost[1].StartAsync($"/ip4/{lost[0].Ip}/tcp/{lost[0].Port}");
+        await lost[0].StartAsync(survivor.Address);
+        await lost[1].StartAsync(survivor.Address);
         var recover = $"'ww recover --data {survivor.Data}'";
         foreach (var node in trio.Nodes)
         {

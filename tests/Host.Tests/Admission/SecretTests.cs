@@ -45,6 +45,51 @@ public sealed class SecretTests : IAsyncDisposable
     }
 
     [Theory]
+    [NeedsVirtualTime]
+    [InlineData(null, 0)]
+    [InlineData(null, 30)]
+    [InlineData(Old, 0)]
+    [InlineData(Old, 30)]
+    public async Task An_empty_node_at_a_voters_address_is_adopted_only_with_a_given_secret(string? secret, int foundAfterSeconds)
+    {
+        var plain = Default(0) with { Secret = secret };
+        var first = await StartAsync(plain);
+        await using var second = await StartAsync(Default(1) with { Secret = secret });
+        await using var third = await StartAsync(Default(2) with { Secret = secret });
+        await Eventually.TrueAsync(() => second.Groups[0].Voters.Length == 3);
+        await second.Session.Keys.PutAsync("k", "1"u8.ToArray(), default, Limit);
+        await first.DisposeAsync();
+        Directory.Delete(_cluster.Data(0), recursive: true);
+
+        plain = plain with { FoundAfter = TimeSpan.FromSeconds(foundAfterSeconds) };
+        var empty = await WetwareNode.StartAsync(plain, _log, Limit);
+        if (foundAfterSeconds == 0)
+        {
+            // It has founded an empty cluster, gives that up, and starts again.
+            await RefusedAsync(empty.Completion, "the one of this node has no data");
+            await empty.DisposeAsync();
+            empty = await WetwareNode.StartAsync(plain, _log, Limit);
+        }
+
+        if (secret is null)
+        {
+            await Eventually.TrueAsync(() =>
+                empty.Conditions.Any(static one => one.Message.Contains("start the node with --join", StringComparison.Ordinal))
+            );
+            await Task.Delay(TimeSpan.FromSeconds(20), Limit);
+            Assert.Empty(empty.Groups[0].Voters);
+            await empty.DisposeAsync();
+            empty = await StartAsync(plain with { Join = [_cluster.Address(1)] });
+        }
+
+        await using (empty)
+        {
+            await Eventually.TrueAsync(() => empty.Groups is [{ IsReady: true, Voters.Length: 3 }, ..]);
+            Assert.NotNull(await empty.Session.Keys.GetAsync("k", Limit));
+        }
+    }
+
+    [Theory]
     [InlineData(null, "it needs a secret|it has no secret", "it has no secret")]
     [InlineData(New, "another secret", "another secret")]
     public async Task A_node_without_the_secret_does_not_join(string? secret, string cause, string logged)
