@@ -13,6 +13,9 @@ internal static class FileNames
     /// <summary>The file of the <see cref="Files.FolderStamp"/>. The log itself neither reads nor needs it.</summary>
     public const string Stamp = "stamp";
 
+    /// <summary>The name of a stamp that could not be renewed.</summary>
+    public const string StaleStamp = "stamp.stale";
+
     /// <summary>The suffix of incomplete files. They are deleted when the log is opened.</summary>
     public const string Temporary = ".tmp";
 

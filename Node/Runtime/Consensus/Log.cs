@@ -167,14 +167,14 @@ internal static partial class Log
     [LoggerMessage(
         12301,
         LogLevel.Information,
-        "the data folder is a copy, or has moved to another disk: the node votes only once a leader or all voters have answered"
+        "the data folder is a copy, has moved to another disk, or has a stale stamp: the node votes only once a leader or all voters have answered"
     )]
     public static partial void FolderIsCopy(ILogger logger);
 
     [LoggerMessage(
         12302,
         LogLevel.Warning,
-        "the stamp of the log could not be renewed, so an old copy of a data folder may go unnoticed: {Reason}"
+        "the stamp of the log could not be renewed, so a start would take the data folder for a copy, and wait for a leader or all voters: {Reason}"
     )]
     public static partial void StampNotSaved(ILogger logger, string reason);
 

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Wetware.Protocol.Members;
 using Wetware.Raft.Log;
 using Wetware.Raft.Log.Files;
 
@@ -31,14 +32,14 @@ internal sealed class StampKeeper
     public async Task RunAsync(RaftLoop loop, CancellationToken stop)
     {
         // The start does not wait for this save. Until it has ended, the former stamp shows the same evidence.
-        await Task.Run(Save, stop).ConfigureAwait(false);
+        await Task.Run(() => Save(loop), stop).ConfigureAwait(false);
         while (!loop.Ended.IsCompleted)
         {
             var changed = loop.Groups.Changed;
             for (var round = 0; round < RoundsAfterChange; round++)
             {
                 await loop.Jobs.Pulse.NextAsync(s_interval, stop).ConfigureAwait(false);
-                Save();
+                Save(loop);
             }
 
             // Nobody sends marks to a single voter, so an idle one need not wake.
@@ -49,9 +50,20 @@ internal sealed class StampKeeper
         }
     }
 
-    private void Save()
+    private void Save(RaftLoop loop)
     {
-        var failure = Stamp.Save();
+        Exception? failure;
+        try
+        {
+            failure = Stamp.Save();
+        }
+        catch (IOException fatal)
+        {
+            // The loop ends, as after a failed write of the log.
+            _ = loop.Post(new RaftEvent(RaftEventKind.Call, GroupInfo.First) { Subject = (Action)(() => throw fatal) });
+            return;
+        }
+
         if (failure is not null && !_isFailing)
         {
             Log.StampNotSaved(_logger, failure.Message);

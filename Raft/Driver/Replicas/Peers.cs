@@ -137,6 +137,30 @@ internal sealed class Peers(NodeId self, ReplicaSettings settings, IReplicaHost 
         }
     }
 
+    /// <summary>Tells the other members why the group stops.</summary>
+    public void AnnounceDefeat()
+    {
+        foreach (var (id, _) in Roster.Seats)
+        {
+            if (id != self)
+            {
+                Begin(FrameKind.Defeat, id).Bytes(Encoding.ASCII.GetBytes(Defeat!));
+                Send(id);
+            }
+        }
+    }
+
+    /// <summary>Takes the news of another member. One that was removed no longer speaks for the group.</summary>
+    public void HearDefeat(NodeId from, ref FieldReader fields)
+    {
+        var reason = fields.Bytes();
+        fields.RequireEnd();
+        if (Roster.AddressOf(from) is not null)
+        {
+            Defeat = Encoding.ASCII.GetString(reason);
+        }
+    }
+
     /// <summary>Whether a group is not this member's. For a member without a group, none is.</summary>
     public bool IsForeign(ulong group) => group != 0 && Roster.Group != 0 && group != Roster.Group;
 

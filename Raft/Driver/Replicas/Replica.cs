@@ -46,6 +46,10 @@ internal sealed class Replica : IDisposable
     private LogIndex _configuredAt;
     private bool _campaignsAtOnce;
 
+    // Set once the group has given way to another one. The member then only tells its peers, for an election timeout, and stops.
+    private StorageException? _defeat;
+    private int _defeatTicks;
+
     private Replica(
         IStateMachine machine,
         ReplicaFolder folder,
@@ -102,7 +106,7 @@ internal sealed class Replica : IDisposable
     }
 
     /// <summary>The address of the leader; null if none is known.</summary>
-    public string? Leader => _peers.AddressOf(_node.SoftState.Leader);
+    public string? Leader => _defeat is null ? _peers.AddressOf(_node.SoftState.Leader) : null;
 
     /// <summary>The addresses of the voters, as far as this member has applied the log.</summary>
     public ImmutableArray<string> Voters { get; private set; } = [];
@@ -110,12 +114,13 @@ internal sealed class Replica : IDisposable
     /// <summary>What the status of this member is read from.</summary>
     public (RawNode Node, Roster Roster, LogIndex Applied) State => (_node, _peers.Roster, _applied);
 
-    public bool IsLeader => _node.SoftState.Role == Role.Leader;
+    public bool IsLeader => _defeat is null && _node.SoftState.Role == Role.Leader;
 
     /// <summary>Whether no command or read of this member is in progress.</summary>
     public bool IsIdle => _proposer.IsIdle && _reads.IsIdle;
 
-    public bool HasWork => _node.HasReady || _proposer.HasWork || _reads.HasWork || (_download.IsComplete && !_snapshots.IsBusy);
+    public bool HasWork =>
+        _defeat is null && (_node.HasReady || _proposer.HasWork || _reads.HasWork || (_download.IsComplete && !_snapshots.IsBusy));
 
     /// <summary>Why requests wait, as far as this member knows; null if nothing is in their way.</summary>
     public string? Obstacle
@@ -167,7 +172,11 @@ internal sealed class Replica : IDisposable
 
     public void Submit(IRequest request)
     {
-        if (IsRemoved)
+        if (_defeat is not null)
+        {
+            request.Fail(FailureReason.Unavailable, $"the request was dropped: {_defeat.Message}");
+        }
+        else if (IsRemoved)
         {
             request.Fail(FailureReason.Unavailable, $"the request was dropped: {Removed}");
         }
@@ -186,6 +195,11 @@ internal sealed class Replica : IDisposable
     public void Receive(ReadOnlySpan<byte> bytes)
     {
         var frame = Frame.Open(bytes, out var fields);
+        if (_defeat is not null)
+        {
+            return;
+        }
+
         if (frame.Kind != FrameKind.Hello && (frame.To != _node.Id || !_peers.Accepts(frame)))
         {
             // It is for the process that had this address before.
@@ -196,11 +210,9 @@ internal sealed class Replica : IDisposable
         {
             case FrameKind.Hello:
                 _peers.Hear(frame, ref fields);
-                if (_peers.Defeat is { } reason)
-                {
-                    throw _folder.Supersede(reason);
-                }
-
+                break;
+            case FrameKind.Defeat:
+                _peers.HearDefeat(frame.From, ref fields);
                 break;
             case FrameKind.Proposals:
                 _intake.Accept(frame.From, ref fields);
@@ -215,10 +227,28 @@ internal sealed class Replica : IDisposable
                 Receive(_codec.Read(ref fields, frame.To));
                 break;
         }
+
+        if (_peers.Defeat is { } reason)
+        {
+            _defeat = _folder.Supersede(reason);
+            FailRequests(_defeat.Message);
+            _peers.AnnounceDefeat();
+        }
     }
 
     public void Tick()
     {
+        if (_defeat is not null)
+        {
+            if (++_defeatTicks == DriverLimits.ElectionTicks)
+            {
+                throw _defeat;
+            }
+
+            _peers.AnnounceDefeat();
+            return;
+        }
+
         _node.Tick();
         _node.ForgetSilentLeader();
         _peers.Tick();
@@ -237,6 +267,12 @@ internal sealed class Replica : IDisposable
     /// <summary>Does one round of work: sends, applies, and writes to the log.</summary>
     public void Pump()
     {
+        if (_defeat is not null)
+        {
+            _host.Flush();
+            return;
+        }
+
         RequireReadable();
         _snapshots.Poll();
         _download.DropIfOutdated();

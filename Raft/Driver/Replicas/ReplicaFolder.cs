@@ -201,7 +201,12 @@ internal sealed class ReplicaFolder : IDisposable
         _ticksSinceStamp = 0;
         if (Stamp.Save() is { } failure)
         {
-            _host.Warn(new StorageException($"the stamp of the folder could not be renewed: {failure.Message}", failure));
+            _host.Warn(
+                new StorageException(
+                    $"the stamp could not be renewed, so a start would take the folder for a copy: {failure.Message}",
+                    failure
+                )
+            );
         }
     }
 
@@ -209,8 +214,9 @@ internal sealed class ReplicaFolder : IDisposable
 
     private StorageException RefuseSuperseded(string reason) =>
         LostFolderException.Refuse(
-            $"{reason}. The folder keeps its data. To join that group, {LostFolderException.Advice}. To continue with this folder "
-                + $"instead, stop that group or remove this address from it, and delete the file '{Superseded}' in {_files.Name}"
+            $"{reason}. The folder keeps its data. To join that group, {LostFolderException.Advice}; then add it there, if its address is new. "
+                + "To continue with this group instead, stop that one or remove the shared address from it, and delete the file "
+                + $"'{Superseded}' in {_files.Name} and in the folders of the other members"
         );
 
     private void Check(string name, IReplicaHost host)

@@ -56,7 +56,7 @@ internal readonly record struct Frame(FrameKind Kind, ulong Group, NodeId From, 
 
         fields = new(body);
         var header = new Frame((FrameKind)fields.Byte(), fields.Number(), new(fields.Number()), new(fields.Number()));
-        FieldReader.Require(header.Kind is >= FrameKind.Hello and <= FrameKind.Chunk, "an unknown kind");
+        FieldReader.Require(header.Kind is >= FrameKind.Hello and <= FrameKind.Defeat, "an unknown kind");
         FieldReader.Require(header.From != NodeId.None && !LocalNodes.Contains(header.From), "no sender");
         return header;
     }

@@ -17,4 +17,7 @@ internal enum FrameKind : byte
 
     /// <summary>The answer to <see cref="Fetch"/>.</summary>
     Chunk = 5,
+
+    /// <summary>Says why the sender's group must stop in favour of another one.</summary>
+    Defeat = 6,
 }

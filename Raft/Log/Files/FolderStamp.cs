@@ -11,6 +11,10 @@ namespace Wetware.Raft.Log.Files;
 /// Each save creates the file anew. An operator copies the folder on Monday, and on Friday copies those files over the present ones.
 /// That keeps the birth time of each present file. But Friday's stamp was born on Friday, and now says "Monday".
 /// <para>
+/// So a stamp that cannot be renewed, as on a full disk, would vouch for Monday's files. It gets another name instead, which needs no room.
+/// A folder with that name counts as a copy, and so does any copy that is taken of it.
+/// </para>
+/// <para>
 /// The file has a CRC-32C and then 64-bit numbers, all little-endian: the birth time, and for each group its id, 1 if it is suspect, the
 /// number of its marks, and the member, term and index of each.
 /// </para>
@@ -31,6 +35,7 @@ internal sealed class FolderStamp
     // Guards the file, and the values that it has.
     private readonly Lock _saving = new();
     private (GroupId Group, Marks.Value Value)[]? _saved;
+    private bool _isStale;
     private bool _isClosed;
 
     private FolderStamp(IFileSystem files) => _files = files;
@@ -44,9 +49,10 @@ internal sealed class FolderStamp
     public static FolderStamp Open(IFileSystem files, IEnumerable<GroupId> groups)
     {
         var stamp = new FolderStamp(files);
-        var stored = stamp.Read(out var recorded);
+        stamp._isStale = files.List().Contains(FileNames.StaleStamp);
+        var stored = stamp.Read(stamp._isStale ? FileNames.StaleStamp : FileNames.Stamp, out var recorded);
         var birth = files.BirthOf(FileNames.Stamp);
-        stamp.IsCopy = recorded != 0 && birth != 0 && recorded != birth;
+        stamp.IsCopy = stamp._isStale || (recorded != 0 && birth != 0 && recorded != birth);
         foreach (var group in groups)
         {
             var value = stored.GetValueOrDefault(group, Marks.Value.None);
@@ -74,7 +80,8 @@ internal sealed class FolderStamp
     }
 
     /// <summary>Writes a new stamp at the first call, and then whenever marks have changed, as they do while the log grows.</summary>
-    /// <returns>The failure of the disk, if any. The former stamp then stays, and the next call tries again.</returns>
+    /// <returns>The failure of the disk, if any. The folder then counts as a copy at a start, until a later call has succeeded.</returns>
+    /// <exception cref="IOException">The stamp can be neither renewed nor withdrawn. The member must stop.</exception>
     public Exception? Save()
     {
         lock (_saving)
@@ -93,26 +100,44 @@ internal sealed class FolderStamp
                 }
 
                 _files.Rename(Draft, FileNames.Stamp);
+                if (_isStale)
+                {
+                    _files.Delete(FileNames.StaleStamp);
+                    _isStale = false;
+                }
+
                 _files.SyncFolder();
                 _saved = values;
                 return null;
             }
-            catch (Exception failure) when (failure is IOException or DiskFullException or UnauthorizedAccessException)
+            catch (Exception failure) when (IsOfDisk(failure))
             {
+                _saved = null;
+                Withdraw();
                 return failure;
             }
         }
     }
 
-    /// <summary>Saves for the last time, before the lock of the log is released. A failure only loses the latest marks.</summary>
+    /// <summary>Saves for the last time, before the lock of the log is released.</summary>
     public void Close()
     {
         lock (_saving)
         {
-            _ = Save();
+            try
+            {
+                _ = Save();
+            }
+            catch (IOException)
+            {
+                // The member stops anyway.
+            }
+
             _isClosed = true;
         }
     }
+
+    private static bool IsOfDisk(Exception failure) => failure is IOException or DiskFullException or UnauthorizedAccessException;
 
     private static byte[] Encode(long birth, (GroupId Group, Marks.Value Value)[] groups)
     {
@@ -137,6 +162,40 @@ internal sealed class FolderStamp
         return bytes;
     }
 
+    private void Withdraw()
+    {
+        try
+        {
+            if (!_isStale)
+            {
+                MarkStale();
+                _isStale = true;
+            }
+
+            _files.SyncFolder();
+        }
+        catch (Exception failure) when (IsOfDisk(failure))
+        {
+            // A sync that fails, as without a free file descriptor, is repeated with the next save.
+            if (!_isStale)
+            {
+                throw new IOException($"the stamp of {_files.Name} can be neither renewed nor withdrawn: {failure.Message}", failure);
+            }
+        }
+    }
+
+    private void MarkStale()
+    {
+        try
+        {
+            _files.Rename(FileNames.Stamp, FileNames.StaleStamp);
+        }
+        catch (FileNotFoundException)
+        {
+            _files.Create(FileNames.StaleStamp, 0).Dispose();
+        }
+    }
+
     /// <summary>The values of all groups; null if the file has them already.</summary>
     private (GroupId Group, Marks.Value Value)[]? FindChanged()
     {
@@ -149,11 +208,11 @@ internal sealed class FolderStamp
         }
     }
 
-    private Dictionary<GroupId, Marks.Value> Read(out long birth)
+    private Dictionary<GroupId, Marks.Value> Read(string name, out long birth)
     {
         try
         {
-            using var file = _files.Open(FileNames.Stamp);
+            using var file = _files.Open(name);
             var bytes = new byte[Math.Min(file.Length, BytesMax)];
             using var input = new BinaryReader(new MemoryStream(bytes, 0, file.ReadAt(bytes, 0)));
             if (input.ReadUInt32() == Crc32C.Of(bytes.AsSpan(sizeof(uint))))

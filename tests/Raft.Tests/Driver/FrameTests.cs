@@ -69,7 +69,7 @@ public class FrameTests
                 group.Network.Watch = null;
                 group.Settle();
                 group.Judge();
-                Assert.Equal(Enum.GetValues<FrameKind>(), kinds.Order());
+                Assert.Equal(Enum.GetValues<FrameKind>().Except([FrameKind.Defeat]), kinds.Order());
             },
             cases: 3
         );

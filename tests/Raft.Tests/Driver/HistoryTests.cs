@@ -179,6 +179,58 @@ public class HistoryTests
         Assert.Equal(3, _group.Voters.Length);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void All_members_of_a_second_group_stop_and_either_advice_works(bool joins)
+    {
+        _group.Settle();
+        Array.ForEach(_group.Hosts, host => host.Kill(losesPower: false));
+        var second = _group.Hosts[2..];
+        List<long> record = [];
+        foreach (var host in second)
+        {
+            host.Wipe();
+            (host.Founders, host.Record, host.MayBeSuperseded) = (["m2", "m3", "m4"], record, true);
+            host.Start();
+        }
+
+        Commit(Behind);
+        _group.Network.Loss = 0.2;
+        Holder.Start();
+        Copied.Start();
+        _group.RunUntil(() => second.All(host => host.Refusal is not null), "the stop of the second group");
+        Assert.All(second, host => Assert.Contains("is older, and has a member at m2", host.Refusal, StringComparison.Ordinal));
+        _group.Network.Heal();
+        Commit(Holder);
+
+        if (joins)
+        {
+            foreach (var host in second)
+            {
+                host.Wipe();
+                (host.Founders, host.Record) = ([], _group.Record);
+                host.Start();
+                Assert.Equal(CallOutcome.Known, _group.Await(_group.Change(Holder, host, adds: true)));
+            }
+
+            _group.Settle();
+            Assert.Equal(5, _group.Voters.Length);
+            return;
+        }
+
+        Assert.Equal(CallOutcome.Known, _group.Await(_group.Change(Holder, Behind, adds: false)));
+        _group.Run(10);
+        foreach (var host in second)
+        {
+            host.Disk.Delete("superseded");
+            host.Start();
+        }
+
+        _group.Run(50);
+        Array.ForEach(_group.Hosts, Commit);
+    }
+
     [Fact]
     public void A_group_that_is_added_to_another_by_mistake_goes_on()
     {

@@ -1,6 +1,7 @@
 using Wetware.Core;
 using Wetware.Raft.Log;
 using Wetware.Raft.Log.Files;
+using Wetware.Testing.Disks;
 
 namespace Wetware.Raft.Tests.Log;
 
@@ -54,6 +55,45 @@ public sealed class FolderStampTests : IDisposable
         Directory.Move(Folder, Folder + "2");
         Assert.False(Open(Folder + "2").Of(new(1)).Current.IsSuspect);
     }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_folder_counts_as_a_copy_while_its_stamp_cannot_be_renewed(bool hadStamp)
+    {
+        var disk = new SimulatedDisk(seed: 1);
+        if (hadStamp)
+        {
+            Assert.Null(Open(disk).Save());
+        }
+
+        var stamp = Open(disk);
+        disk.Capacity = disk.UsedBytes;
+        Assert.IsType<DiskFullException>(stamp.Save());
+        Assert.IsType<DiskFullException>(stamp.Save());
+
+        // An older stamp that is copied into the folder finds no file whose birth time it could keep.
+        Assert.DoesNotContain(FileNames.Stamp, disk.List());
+        var copy = disk.Copy(seed: 2);
+        copy.Crash();
+        Assert.True(Open(copy).IsCopy);
+
+        disk.Capacity = long.MaxValue;
+        Assert.Null(stamp.Save());
+        Assert.False(Open(disk).Of(new(1)).Current.IsSuspect);
+    }
+
+    [Fact]
+    public void A_stamp_that_can_be_neither_renewed_nor_withdrawn_stops_the_member()
+    {
+        var disk = new SimulatedDisk(seed: 1);
+        Assert.Null(Open(disk).Save());
+        var stamp = Open(disk);
+        disk.Stepping = static _ => throw new UnauthorizedAccessException();
+        Assert.Contains("neither renewed nor withdrawn", Assert.Throws<IOException>(() => stamp.Save()).Message, StringComparison.Ordinal);
+    }
+
+    private static FolderStamp Open(SimulatedDisk disk) => FolderStamp.Open(disk, [new GroupId(1)]);
 
     private static FolderStamp Open(string folder) => FolderStamp.Open(new DiskFileSystem(folder), [new GroupId(1)]);
 }
