@@ -202,4 +202,16 @@ internal static class FeatureLevel
 
     /// <summary>All replicas of a machine can take the state of one of them, which travels through the log.</summary>
     public const int AdoptedStates = ClusterLevel.Eleventh;
+
+    /// <summary>
+    /// A queue records how it is used, and refuses a use that would take messages from another. Its backlog stays ahead of new messages
+    /// when it gets subscribers.
+    /// </summary>
+    public const int QueueUses = ClusterLevel.Eleventh;
+
+    /// <summary>An accepted message that its queue can never take becomes a dead letter there, and holds up no later one.</summary>
+    public const int UndeliverableLetters = ClusterLevel.Eleventh;
+
+    /// <summary>A lease tells whether further messages wait for its end.</summary>
+    public const int AwaitedLeases = ClusterLevel.Eleventh;
 }

@@ -51,7 +51,8 @@ internal sealed class LiveQueue(
     /// </summary>
     public QueueIndexBuilder? Opening;
 
-    public readonly DedupeWindow? Keys = options is { Dedupe: true, IsPacked: false } ? new(options.DedupeMilliseconds, cold) : null;
+    /// <summary>Its dedupe keys; null if it has no deduplication or is packed. Only <see cref="QueueState.SetOptions"/> sets them.</summary>
+    public DedupeWindow? Keys = options is { Dedupe: true, IsPacked: false } ? new(options.DedupeMilliseconds, cold) : null;
 
     /// <summary>When the messages were published.</summary>
     public Timeline Timeline = new();
@@ -94,6 +95,12 @@ internal sealed class LiveQueue(
     public QueuePhase Phase;
 
     /// <summary>
+    /// The part of <see cref="Bytes"/> that is in dead letters which were never leased, because the queue could not take them. They do not
+    /// count towards its limit, or one large message would keep out all later ones.
+    /// </summary>
+    public ulong UndeliverableBytes;
+
+    /// <summary>
     /// Whether the queue was in a transaction with keys of clients, or with leases of another queue. A split could separate the queue from
     /// those. Not part of the digest (the hash of the replicated state).
     /// </summary>
@@ -129,6 +136,9 @@ internal sealed class LiveQueue(
     public ulong PendingBytesAdded;
     public ulong PendingBytesRemoved;
 
+    /// <summary>Whether that transaction stores its new messages here, instead of giving them to subscribers.</summary>
+    public bool PendingStores;
+
     /// <summary>The number of the queue's dedupe keys at the end of the last command that changed it.</summary>
     public int KeysSealed;
 
@@ -140,10 +150,30 @@ internal sealed class LiveQueue(
     /// <summary>Whether the queue was deleted, and is no longer part of the state.</summary>
     public bool IsRemoved;
     private ulong _hash;
+    private ulong _usesHash;
+
+    public QueueUses Uses
+    {
+        get;
+        set
+        {
+            field = value;
+            _usesHash = value.Hash;
+        }
+    } = QueueUses.None;
 
     public bool IsServing => Phase == QueuePhase.Serving;
 
     public bool HasSubscribers => Subscribers.Length > 0;
+
+    /// <inheritdoc cref="QueueTraits.Source"/>
+    public bool IsSource => Uses.Has(QueueTraits.Source);
+
+    /// <summary>Whether a new message is stored here: there is no subscriber, or it must not overtake earlier messages on its way to them.</summary>
+    public bool Stores => !HasSubscribers || (IsSource && Live > Dead);
+
+    /// <summary>The bytes that count towards <see cref="BytesMax"/>.</summary>
+    public ulong LimitedBytes => Bytes - UndeliverableBytes;
 
     /// <summary>
     /// Whether it has no deduplication, limit on accepted messages, lanes, packing or subscribers. Then a run (many enqueues in one
@@ -203,7 +233,15 @@ internal sealed class LiveQueue(
     public ulong BytesMax => Options.BytesMax == 0 ? ulong.MaxValue : Options.BytesMax;
 
     /// <summary>Whether it has reached half of its limit on messages or on bytes.</summary>
-    public bool IsHalfFull => 2 * Live >= MessagesMax || 2 * Bytes >= BytesMax;
+    public bool IsHalfFull => 2 * Live >= MessagesMax || 2 * LimitedBytes >= BytesMax;
+
+    /// <summary>
+    /// Whether no further message can be leased until a lease ends, and something waits for that: the limit on concurrency is reached, the
+    /// other messages are behind leased ones of their groups, or the queue is full.
+    /// </summary>
+    public bool AwaitsAcks =>
+        (Options.ConcurrencyMax > 0 && Leased >= Options.ConcurrencyMax)
+        || (Ready == 0 && (Waiting > 0 || (!Options.DropsOldest && Live >= MessagesMax)));
 
     /// <summary>Whether the queue removes messages or forgets dedupe keys by itself.</summary>
     public bool IsRetaining => Options.DropsOldest || Options.RetentionMilliseconds > 0 || Options.DedupeMilliseconds > 0;
@@ -268,15 +306,43 @@ internal sealed class LiveQueue(
     }
 
     /// <summary>Whether dead messages of other queues can move here, if there is room.</summary>
-    public bool TakesDeadLetters => IsServing && Keys is null && (Options.AcceptedMax == 0 || Accepted < Options.AcceptedMax);
+    public bool TakesDeadLetters => IsServing && !IsSource && Keys is null && (Options.AcceptedMax == 0 || Accepted < Options.AcceptedMax);
 
     /// <summary>Whether a message of another queue fits.</summary>
     /// <param name="bytes">Bytes of its payload and headers.</param>
     public bool HasRoom(ulong bytes) =>
         Backlog is null
         && Lanes is null
-        && (Options.DropsOldest ? bytes <= BytesMax : Live < MessagesMax && Bytes + bytes <= BytesMax)
+        && (Options.DropsOldest ? bytes <= BytesMax : Live < MessagesMax && LimitedBytes + bytes <= BytesMax)
         && NextOffset - Index.Oldest(NextOffset) < QueueLimits.OffsetSpanMax;
+
+    /// <summary>Why the queue cannot take a message, however many others leave it; null if it can.</summary>
+    /// <param name="bytes">Bytes of its payload and headers.</param>
+    public string? WhyNever(int bytes) =>
+        (ulong)bytes > BytesMax ? "the message is larger than the queue's BytesMax"
+        : Options.AcceptedMax > 0 && Accepted >= Options.AcceptedMax ? "the queue had reached its AcceptedMax"
+        : null;
+
+    /// <summary>Replaces the subscribers. A queue that loses its last one is an ordinary queue again.</summary>
+    public void SetSubscribers(Subscription[] subscribers)
+    {
+        Subscribers = subscribers;
+        if (!HasSubscribers && IsSource)
+        {
+            Uses = Uses with { Traits = Uses.Traits & ~QueueTraits.Source };
+        }
+    }
+
+    /// <inheritdoc cref="QueueAnswer.IssuedFrom"/>
+    public ulong IssuedFrom(ulong offset)
+    {
+        if (Recovery.Count > 0 && Uses.ResumedAt == 0)
+        {
+            return Math.Max(1, Timeline.StartOf(offset));
+        }
+
+        return Math.Max(1, Recovery.Count > 0 && offset >= Recovery.ReusedFrom ? Uses.ResumedAt : Uses.Since);
+    }
 
     /// <summary>Recomputes the queue's hash, which is its part of the digest, and returns the new hash minus the old one.</summary>
     public ulong Seal()
@@ -286,6 +352,11 @@ internal sealed class LiveQueue(
         if (Timeline.Spans.Count > 1)
         {
             Timeline.Trim(Index.FindFrom(0) is not 0 and var oldest ? messages.OffsetOf(oldest) : NextOffset);
+        }
+
+        if (Uses.ResumedAt == QueueUses.NotYet && IsServing && NextOffset > Recovery.ReusedFrom && Timeline.Spans is [.., var newest])
+        {
+            Uses = Uses with { ResumedAt = newest.Last };
         }
 
         var hash = StateHash.Mix(StateHash.Of(Name) ^ (ulong)Number ^ ((ulong)Account << 32), Options.AcceptedMax);
@@ -299,7 +370,7 @@ internal sealed class LiveQueue(
         hash += (Lanes?.Hash ?? 0) + (ulong)Phase + (IsPaused || Lanes is { IsPaused: true } ? 4u : 0);
         hash += (Lanes?.Progress.Hash ?? 0) + ((Opening?.Done ?? 0) << 8);
         hash += Recovery.Count == 0 ? 0 : StateHash.Mix(Recovery.Count, Recovery.ReusedFrom);
-        hash += Subscription.HashOf(Subscribers);
+        hash += Subscription.HashOf(Subscribers) + _usesHash + UndeliverableBytes;
         Lanes?.IsDirty = false;
         hash = IsRemoved ? 0 : hash;
         var moved = hash - _hash;

@@ -43,6 +43,14 @@ internal sealed class MessageLifecycle(QueueState owner)
         return Enqueue(queue, stored, !added.Headers.IsEmpty, owner.HashOf(stored), added);
     }
 
+    /// <summary>Adds a message that the queue can never take as a dead letter, with the reason.</summary>
+    public ulong EnqueueDead(LiveQueue queue, in NewMessage added, string reason)
+    {
+        var stored = Content.Join(added.Headers, added.Payload, ref _scratch);
+        var slot = Store(queue, stored, !added.Headers.IsEmpty, owner.HashOf(stored), added);
+        return Refuse(queue, slot, reason);
+    }
+
     /// <summary>Adds a copy of a new message to the inlet of each subscriber of a queue. The queue itself only counts it, as acked.</summary>
     /// <returns>An offset of the queue that no message has or will get. So removing the message at this offset removes nothing.</returns>
     public ulong FanOut(LiveQueue queue, in NewMessage added)
@@ -51,7 +59,15 @@ internal sealed class MessageLifecycle(QueueState owner)
         var hash = owner.HashOf(stored);
         foreach (var subscription in queue.Subscribers)
         {
-            Enqueue(subscription.InletIn(owner.Queues)!, stored, !added.Headers.IsEmpty, hash, added);
+            var inlet = subscription.InletIn(owner.Queues)!;
+            if (added.IsDelivery && inlet.WhyNever(stored.Length) is { } reason)
+            {
+                Refuse(inlet, Store(inlet, stored, !added.Headers.IsEmpty, hash, added), reason);
+            }
+            else
+            {
+                Enqueue(inlet, stored, !added.Headers.IsEmpty, hash, added);
+            }
         }
 
         queue.Timeline.Add(owner.Clock, queue.NextOffset);
@@ -285,6 +301,7 @@ internal sealed class MessageLifecycle(QueueState owner)
     public void Revive(LiveQueue queue, int slot)
     {
         Invariant.Check(_messages.Read(slot).State == MessageState.Dead);
+        ForgetUndeliverable(queue, slot);
         _messages.Unseal(slot);
         _messages.SetTries(slot, new(_messages.TriesOf(slot).Lease, Attempts: 0));
         if (owner.Letters.Find(queue, _messages.OffsetOf(slot))?.IsFrom(queue) == true)
@@ -378,13 +395,14 @@ internal sealed class MessageLifecycle(QueueState owner)
         var message = _messages.Read(slot);
         var health = _payloads.Inspect(message, queue.Number, _messages.OffsetOf(slot), out var stored);
         // The copy keeps the hash. A replica with a damaged payload would compute a different hash, and diverge.
-        var offset = Enqueue(other, stored, message.Payload.HasHeaders, message.PayloadHash, terms);
+        var reason = terms.IsDelivery ? other.WhyNever(stored.Length) : null;
+        var copy = Store(other, stored, message.Payload.HasHeaders, message.PayloadHash, terms);
         if (health != PayloadHealth.Sound)
         {
-            _payloads.MarkLost(_messages.Read(other.Index.Find(offset)).Payload);
+            _payloads.MarkLost(_messages.Read(copy).Payload);
         }
 
-        return offset;
+        return reason is null ? Begin(other, copy, terms) : Refuse(other, copy, reason);
     }
 
     /// <summary>Whether a leased message is dead when its lease ends.</summary>
@@ -453,9 +471,13 @@ internal sealed class MessageLifecycle(QueueState owner)
         return new(tries.Lease, tries.Attempts, LeaseMark.Suspect, Halvings: needsHalving ? DeliveryCount.Unhalved : default);
     }
 
-    private ulong Enqueue(LiveQueue queue, ReadOnlySpan<byte> stored, bool hasHeaders, uint hash, in NewMessage added)
+    private ulong Enqueue(LiveQueue queue, ReadOnlySpan<byte> stored, bool hasHeaders, uint hash, in NewMessage added) =>
+        Begin(queue, Store(queue, stored, hasHeaders, hash, added), added);
+
+    /// <summary>Gives a new message its offset, its slot and its content. <see cref="Begin"/> or <see cref="Refuse"/> must follow.</summary>
+    private int Store(LiveQueue queue, ReadOnlySpan<byte> stored, bool hasHeaders, uint hash, in NewMessage added)
     {
-        Invariant.Check(stored.Length <= QueueLimits.StoredBytesMax && (ulong)stored.Length <= queue.BytesMax);
+        Invariant.Check(stored.Length <= QueueLimits.StoredBytesMax && (added.IsDelivery || (ulong)stored.Length <= queue.BytesMax));
         var offset = queue.NextOffset++;
         var slot = queue.Index.Add(offset);
         ref var message = ref _messages[slot];
@@ -470,13 +492,38 @@ internal sealed class MessageLifecycle(QueueState owner)
             _messages.SetGroup(slot, added.Group);
         }
 
+        return slot;
+    }
+
+    private ulong Begin(LiveQueue queue, int slot, in NewMessage added)
+    {
         if (added is { IsDated: true, Delay: > 0 } && owner.Level >= Protocol.FeatureLevel.Dates)
         {
             _messages.SetTries(slot, DeliveryCount.Dated);
         }
 
         ScheduleInOrder(queue, slot, added.Delay);
+        return queue.NextOffset - 1;
+    }
+
+    /// <summary>Makes a new message a dead letter.</summary>
+    private ulong Refuse(LiveQueue queue, int slot, string reason)
+    {
+        var offset = queue.NextOffset - 1;
+        Become(queue, slot, MessageState.Dead, sortKey: 0);
+        queue.UndeliverableBytes += (uint)_messages.Read(slot).Payload.Length;
+        owner.Letters.Unlogged = new(owner.Letters.Unlogged.Count + 1, queue.Name, offset);
+        Bury(queue, slot, new(System.Text.Encoding.UTF8.GetBytes(reason)));
         return offset;
+    }
+
+    /// <summary>Called when a dead message leaves that state. The copy of a queue in a split takes the count from its source instead.</summary>
+    private void ForgetUndeliverable(LiveQueue queue, int slot)
+    {
+        if (queue is { UndeliverableBytes: > 0, Phase: not QueuePhase.Arriving } && _messages.TriesOf(slot).Lease == 0)
+        {
+            queue.UndeliverableBytes -= Math.Min(queue.UndeliverableBytes, (uint)_messages.Read(slot).Payload.Length);
+        }
     }
 
     private NackFate EndLease(LiveQueue queue, int slot, ulong delay, bool givesBack, AttemptFailure failure)
@@ -658,6 +705,11 @@ internal sealed class MessageLifecycle(QueueState owner)
         else if (queue.IsServing && state != MessageState.Dead)
         {
             Pass(queue, slot);
+        }
+
+        if (state == MessageState.Dead)
+        {
+            ForgetUndeliverable(queue, slot);
         }
 
         queue.Lanes?.Remove(slot);

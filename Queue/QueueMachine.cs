@@ -366,6 +366,30 @@ public sealed class QueueMachine : IDisposable
     /// <summary>How often a new message of a queue is stored: once, or once for each subscriber.</summary>
     internal int CopiesOf(QueueId queue) => Math.Max(1, _state.Queues.Find(queue)?.Subscribers.Length ?? 0);
 
+    /// <summary>Whether a queue has messages that its leader must pass on to its subscribers.</summary>
+    internal bool HasBacklog(QueueId queue) => _state.Queues.Find(queue) is { IsSource: true } source && source.Ready + source.Delayed > 0;
+
+    /// <summary>
+    /// Whether copying a message of a queue for its subscribers can count as a move. Either there is one copy, or the consumers of the
+    /// subscribers have taken all that they had, and so wait for the copies in order to free room.
+    /// </summary>
+    internal bool CanMoveToSubscribers(QueueId queue) =>
+        _state.Queues.Find(queue) is not { Subscribers.Length: > 1 } source
+        || Array.TrueForAll(source.Subscribers, subscription => subscription.InletIn(_state.Queues) is null or { Ready: 0 });
+
+    /// <summary>An upper bound for the bytes that <see cref="QueueCommand.PassOn"/> would copy; 0 if the index cannot be read.</summary>
+    internal long BytesToPass(QueueId queue)
+    {
+        try
+        {
+            return _state.Queues.Find(queue) is { } source ? SubscriptionHandler.BytesToPass(_state, source) : 0;
+        }
+        catch (IOException)
+        {
+            return 0;
+        }
+    }
+
     /// <summary>The bytes of a message's payload and headers; 0 if it does not exist, or its index cannot be read.</summary>
     internal int BytesOf(QueueId queue, ulong offset)
     {

@@ -133,6 +133,20 @@ internal sealed class QueueState : IDisposable
     /// <summary>Raises the level, unless it is that high already. One raise visits the timers of the queues with delayed messages.</summary>
     public void RaiseLevel(int level)
     {
+        if (Level < FeatureLevel.QueueUses && level >= FeatureLevel.QueueUses)
+        {
+            foreach (
+                var queue in Queues.All.Where(static queue => queue is { IsOfClients: true, HasSubscribers: false, Uses.Consumers: [] })
+            )
+            {
+                if (queue.Acked + queue.Leased + queue.Nacked + queue.Expired > 0)
+                {
+                    queue.Uses = queue.Uses.WithConsumer(new(ApplicationTag.Earlier, []));
+                    Dirty.Add(queue);
+                }
+            }
+        }
+
         Level = Math.Max(Level, level);
         if (Level >= FeatureLevel.DelayedExpiry && !Messages.ExpiresDelayed)
         {
@@ -263,7 +277,12 @@ internal sealed class QueueState : IDisposable
     /// </summary>
     public void SetOptions(LiveQueue queue, in QueueOptions options)
     {
-        Invariant.Check(options is { Lanes: null, IsPacked: false } && options.Dedupe == queue.Options.Dedupe);
+        Invariant.Check(options is { Lanes: null, IsPacked: false } && (options.Dedupe || !queue.Options.Dedupe));
+        if (options.Dedupe)
+        {
+            queue.Keys ??= new(options.DedupeMilliseconds, Cold);
+        }
+
         (queue.Options, queue.DeadLetters) = (options, System.Text.Encoding.UTF8.GetBytes(options.DeadLetters));
         queue.Keys?.Milliseconds = options.DedupeMilliseconds;
         if (options.RateMax == 0)

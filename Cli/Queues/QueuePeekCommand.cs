@@ -34,6 +34,10 @@ internal static class QueuePeekCommand
             HelpName = "name",
         };
         OldNames.Hide(readerName, "--group");
+        var skips = new Option<bool>("--skip-removed")
+        {
+            Description = "With --reader, go on if messages were removed before it got them. Otherwise that is an error.",
+        };
         var follow = new Option<bool>("--follow", "-f", "--watch") { Description = "Wait for new messages until interrupted." };
         var count = Count("Print at most this many messages. [default: all]");
         var (hex, json) = (Hex(), SharedOptions.Json());
@@ -43,6 +47,7 @@ internal static class QueuePeekCommand
             from,
             since,
             readerName,
+            skips,
             follow,
             count,
             hex,
@@ -67,6 +72,11 @@ internal static class QueuePeekCommand
             var messages = parsed.GetValue(follow)
                 ? found.FollowUntilOutageAsync(QueuePosition.At(first), stop)
                 : RequestTimeout.WithinAsync(timeout, limit => found.ScanAsync(first, deadOnly: false, limit), stop);
+            if (reader is not null && !parsed.GetValue(skips))
+            {
+                messages = WithoutGapsAsync(messages, reader, stop);
+            }
+
             await PrintAsync(messages, parsed.GetValue(count), text, reader).ConfigureAwait(false);
         });
     }
@@ -147,6 +157,35 @@ internal static class QueuePeekCommand
                 {
                     throw new CommandException("the position may not have been stored, so the next reader may print some messages again");
                 }
+            }
+        }
+    }
+
+    /// <summary>Passes a reader's messages on, and fails at the first that is missing.</summary>
+    private static async IAsyncEnumerable<ScannedMessage> WithoutGapsAsync(
+        IAsyncEnumerable<ScannedMessage> messages,
+        QueueReader reader,
+        [EnumeratorCancellation] CancellationToken stop
+    )
+    {
+        var next = reader.Position;
+
+        // A queue that has lost all its messages returns none by which the gap would show.
+        var end = await reader.Queue.OffsetOfAsync(QueuePosition.End, stop).ConfigureAwait(false);
+        await foreach (var message in messages.WithCancellation(stop).ConfigureAwait(false))
+        {
+            RequireNext(message.Offset);
+            next++;
+            yield return message;
+        }
+
+        RequireNext(end);
+
+        void RequireNext(ulong offset)
+        {
+            if (offset > next)
+            {
+                throw reader.Missed(new(next, offset - next), "to go on, add --skip-removed (in C#, pass a callback to ReadAsync)");
             }
         }
     }

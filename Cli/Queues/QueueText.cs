@@ -42,6 +42,7 @@ internal static class QueueText
             nacked        {stats.Nacked}
             retrying      {queue.RetryCount}
             paused        {(queue.IsPaused ? "yes" : "no")}
+            consumers     {Printable.Of(QueueUsers.ListConsumers(queue))}
             subscribers   {Subscribers(queue)}
             """;
     }

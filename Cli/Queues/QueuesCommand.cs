@@ -32,6 +32,7 @@ internal static class QueuesCommand
             Pause("pause", "Deliver no messages of a queue, and spend no attempts. Publishing goes on.", isPaused: true),
             Pause("resume", "Deliver the messages of a paused queue again.", isPaused: false),
             QueueUnsubscribeCommand.Create(),
+            QueueReleaseCommand.Create(),
             RetriesCommand.Create(),
             DeadCommand.Create(),
         };
@@ -236,7 +237,21 @@ internal static class QueuesCommand
                 counts = await Task.WhenAll(found.Partitions.Select(part => part.PurgeAsync(progress.Add, stop))).ConfigureAwait(false);
             }
 
-            result.Print(parsed, new { queue = found.Name, removed = counts.Sum() }, $"removed {counts.Sum()} messages");
+            var left = await Subscriptions.CountLeftAsync(found.Partitions, stop).ConfigureAwait(false);
+            var text = $"removed {counts.Sum()} messages";
+            if (left.Count == 0)
+            {
+                result.Print(parsed, new { queue = found.Name, removed = counts.Sum() }, text);
+                return;
+            }
+
+            var summary = new
+            {
+                queue = found.Name,
+                removed = counts.Sum(),
+                subscribers = left,
+            };
+            result.Print(parsed, summary, $"{text}; {Printable.Of(Subscriptions.DescribeLeft(left))}");
         });
     }
 

@@ -13,9 +13,9 @@ internal static class DurationText
     private const long TicksPerWeek = 7 * TimeSpan.TicksPerDay;
 
     /// <summary>
-    /// The longest duration, about 31 years. It is effectively no limit, and can be added to a present-day date without overflow.
+    /// Durations are shorter than this. It admits the longest delay of a message, 36,500 days, and can be added to a present-day date without overflow.
     /// </summary>
-    private const long TicksMax = 1_000_000_000 * TimeSpan.TicksPerSecond;
+    private const long TicksMax = 36_501 * TimeSpan.TicksPerDay;
 
     private static readonly SearchValues<char> s_isoDateCharacters = SearchValues.Create("0123456789.WD");
     private static readonly SearchValues<char> s_isoTimeCharacters = SearchValues.Create("0123456789.HMS");

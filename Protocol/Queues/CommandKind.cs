@@ -61,4 +61,7 @@ public enum CommandKind
 
     /// <summary>Moves the messages that a queue has stored to its subscribers. Needs cluster level 10.</summary>
     PassOn = 19,
+
+    /// <summary>Records a use of a queue. Needs cluster level 11.</summary>
+    Declare = 20,
 }

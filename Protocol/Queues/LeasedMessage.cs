@@ -38,4 +38,7 @@ public readonly record struct LeasedMessage(
 
     /// <summary>Whether its queue limits the concurrency or the rate, so that a consumer should lease only what it can start at once.</summary>
     internal bool IsLimited { get; init; }
+
+    /// <summary>Whether nothing more can be leased, while other messages or publishers wait for leases like this one to end.</summary>
+    internal bool IsAwaited { get; init; }
 }

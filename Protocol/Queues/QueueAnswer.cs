@@ -51,6 +51,15 @@ public sealed record QueueAnswer
     /// <summary>For Scan, how often the queue was restored or recovered, and from which offset on it may have reused offsets.</summary>
     internal QueueRecovery Recovery { get; init; }
 
+    /// <summary>
+    /// For Scan, the earliest time of the replicated clock at which the message at its first offset can have been published; 0 if a release
+    /// up to 0.9.0 has answered.
+    /// </summary>
+    internal ulong IssuedFrom { get; init; }
+
+    /// <summary>For Stats and Scan, whether the queue is a <see cref="QueueTraits.Source"/>.</summary>
+    internal bool IsSource { get; init; }
+
     /// <summary>For the scan of an index, its length; null if the index lacks messages, or the replica's release has none.</summary>
     internal ulong? Total { get; init; }
 

@@ -194,9 +194,13 @@ public static class QueueCodec
                 (pause.Queue, pause.IsPaused) = (command.Queue.Value, command.IsPaused);
                 break;
             case CommandKind.Subscribe:
-                var subscription = wire.InitSubscribe();
-                (subscription.Queue, subscription.Ends) = (command.Queue.Value, command.Ends);
-                command.Subscriber!.Write(subscription.InitSubscriber());
+                Encode(wire.InitSubscribe(), command);
+                break;
+            case CommandKind.Declare:
+                var declaration = wire.InitDeclare();
+                declaration.Queue = command.Queue.Value;
+                declaration.Use = (byte)command.Use;
+                declaration.SetApplication(command.Application);
                 break;
             case CommandKind.PassOn:
                 wire.PassOn = command.Queue.Value;
@@ -323,12 +327,19 @@ public static class QueueCodec
         return wire.Which switch
         {
             Generated.Answer.Which.Queue => answer with { Queue = Decode(wire.Queue) },
-            Generated.Answer.Which.Stats => answer with { Stats = Decode(wire.Stats), IsHeldBack = wire.IsHeldBack },
+            Generated.Answer.Which.Stats => answer with
+            {
+                Stats = Decode(wire.Stats),
+                IsHeldBack = wire.IsHeldBack,
+                IsSource = wire.IsSource,
+            },
             Generated.Answer.Which.Entries => answer with
             {
                 Entries = Decode(wire.Entries.List),
                 Next = wire.Entries.Next,
                 Recovery = new(wire.Recoveries, wire.ReusedFrom),
+                IssuedFrom = wire.IssuedFrom,
+                IsSource = wire.IsSource,
                 Total = wire.IsIndexed ? wire.Total : null,
                 Holders = FailureCodec.Read(wire.Holders),
             },
@@ -356,9 +367,24 @@ public static class QueueCodec
         wire.AttemptsMax = command.Options.AttemptsMax;
         wire.AcceptedMax = command.Options.AcceptedMax;
         wire.MessagesMax = command.Options.MessagesMax;
+        wire.IsProvisional = command.IsProvisional;
         if (RetentionCodec.IsNeeded(command.Options))
         {
             RetentionCodec.WriteGuarded(wire.InitRetention(), command.Options);
+        }
+    }
+
+    private static void Encode(Generated.Subscription.Builder wire, QueueCommand command)
+    {
+        wire.Queue = command.Queue.Value;
+        wire.Ends = command.Ends;
+        wire.IsTrial = command.IsTrial;
+        wire.SetApplication(command.Application);
+        command.Subscribers[0].Write(wire.InitSubscriber());
+        var more = wire.InitMore(command.Subscribers.Length - 1);
+        for (var i = 1; i < command.Subscribers.Length; i++)
+        {
+            command.Subscribers[i].Write(more[i - 1]);
         }
     }
 
@@ -411,6 +437,7 @@ public static class QueueCodec
         wire.IdleOnly = command.IsIdleOnly;
         wire.Sharing = (byte)command.Sharing;
         wire.ReportsBacklog = command.ReportsBacklog;
+        wire.Application = command.Tag;
         wire.Bytes = (uint)command.BytesMax;
     }
 
@@ -430,6 +457,7 @@ public static class QueueCodec
             case OperationKind.Enqueue:
                 Encode(wire.InitEnqueue(), operation);
                 wire.IsRequired = operation.IsRequired;
+                wire.IsDelivery = operation.IsDelivery;
                 wire.Checksum = Crc32C.Of(operation.Payload.Span);
                 break;
             case OperationKind.Ack:
@@ -530,6 +558,7 @@ public static class QueueCodec
             IsAlone = wire.Alone,
             AckCanWait = wire.AckCanWait,
             IsLimited = wire.IsLimited,
+            IsAwaited = wire.IsAwaited,
         };
 
     private static ScannedMessage[] Decode(StructListReader<Generated.Answer.Entry.Reader> list)
@@ -596,6 +625,8 @@ public static class QueueCodec
             Received = wire.Received,
             Level = wire.Level,
             Subscribers = Subscriber.Read(wire.Subscribers),
+            Traits = (QueueTraits)wire.Traits,
+            Consumers = wire.HasConsumers ? TextList.Read(wire.Consumers) : [],
         };
     }
 

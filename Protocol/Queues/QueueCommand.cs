@@ -73,8 +73,31 @@ public sealed record QueueCommand
     /// <summary>Whether Pause pauses the queue, or else resumes it.</summary>
     internal bool IsPaused { get; private init; }
 
-    /// <summary>The subscriber that Subscribe adds or removes.</summary>
-    internal Subscriber? Subscriber { get; private init; }
+    /// <summary>The subscribers that Subscribe adds, or the one that it removes.</summary>
+    internal Subscriber[] Subscribers { get; private init; } = [];
+
+    /// <summary>The application on whose behalf Lease, Subscribe or Declare acts; empty for none.</summary>
+    internal string Application
+    {
+        get;
+        init
+        {
+            field = value;
+            Tag = ApplicationTag.Of(System.Text.Encoding.UTF8.GetBytes(value));
+        }
+    } = "";
+
+    /// <summary>The <see cref="ApplicationTag"/> of <see cref="Application"/>.</summary>
+    internal uint Tag { get; private init; }
+
+    /// <summary>Whether Subscribe only reports if it would succeed.</summary>
+    internal bool IsTrial { get; init; }
+
+    /// <summary>Whether CreateQueue creates a queue that is <see cref="QueueTraits.Provisional"/>.</summary>
+    internal bool IsProvisional { get; init; }
+
+    /// <summary>What Declare records.</summary>
+    internal DeclaredUse Use { get; private init; }
 
     /// <summary>Whether Subscribe removes its subscriber.</summary>
     internal bool Ends { get; private init; }
@@ -224,16 +247,19 @@ public sealed record QueueCommand
     internal static QueueCommand Pause(QueueId queue, bool isPaused) => new(CommandKind.Pause) { Queue = queue, IsPaused = isPaused };
 
     /// <summary>
-    /// Adds a subscriber, or replaces the one with its name. At the limit on subscribers, the status is <see cref="QueueStatus.Full"/>.
+    /// Adds subscribers, or replaces those with their names. At the limit on subscribers, the status is <see cref="QueueStatus.Full"/>.
     /// </summary>
-    internal static QueueCommand Subscribe(QueueId queue, Subscriber subscriber) =>
-        new(CommandKind.Subscribe) { Queue = queue, Subscriber = subscriber };
+    internal static QueueCommand Subscribe(QueueId queue, params Subscriber[] subscribers) =>
+        new(CommandKind.Subscribe) { Queue = queue, Subscribers = subscribers };
 
     internal static QueueCommand Unsubscribe(QueueId queue, string subscriber) =>
-        Subscribe(queue, new(subscriber, default)) with
+        Subscribe(queue, new Subscriber(subscriber, default)) with
         {
             Ends = true,
         };
+
+    /// <summary>Records a use of a queue. Below cluster level 11, the status is <see cref="QueueStatus.Malformed"/>.</summary>
+    internal static QueueCommand Declare(QueueId queue, DeclaredUse use) => new(CommandKind.Declare) { Queue = queue, Use = use };
 
     /// <summary>Moves some of the messages that a queue has stored to its subscribers. The reply counts them as purged.</summary>
     internal static QueueCommand PassOn(QueueId queue) => new(CommandKind.PassOn) { Queue = queue };

@@ -13,7 +13,8 @@ namespace Wetware.Protocol.Queues;
 public sealed record QueueInfo(QueueId Id, string Name, QueueOptions Options, QueueStats Stats)
 {
     private readonly Uncompared _level;
-    private readonly SubscriberList _subscribers;
+    private readonly Sequence<Subscriber> _subscribers;
+    private readonly Sequence<string> _consumers;
 
     /// <summary>
     /// False in a listing if the queue's placement group (shard) has not answered. Then only the queue's id and name are known.
@@ -68,6 +69,15 @@ public sealed record QueueInfo(QueueId Id, string Name, QueueOptions Options, Qu
         init => _subscribers = new(value);
     }
 
+    /// <summary>The names of the applications that have consumed it. A name is empty if its consumer has declared no handler.</summary>
+    internal string[] Consumers
+    {
+        get => _consumers.Items ?? [];
+        init => _consumers = new(value);
+    }
+
+    internal QueueTraits Traits { get; init; }
+
     /// <summary>The number of dedupe keys that it remembers.</summary>
     internal uint DedupeKeys { get; init; }
 
@@ -93,10 +103,10 @@ public sealed record QueueInfo(QueueId Id, string Name, QueueOptions Options, Qu
         return true;
     }
 
-    /// <summary>Makes the equality of the record compare the subscribers, and not the identity of their array.</summary>
-    private readonly record struct SubscriberList(Subscriber[]? Items)
+    /// <summary>Makes the equality of the record compare the items, and not the identity of their array.</summary>
+    private readonly record struct Sequence<T>(T[]? Items)
     {
-        public bool Equals(SubscriberList other) => Items.AsSpan().SequenceEqual(other.Items);
+        public bool Equals(Sequence<T> other) => Items.AsSpan().SequenceEqual(other.Items);
 
         public override int GetHashCode() => Items?.Length ?? 0;
     }

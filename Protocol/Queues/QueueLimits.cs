@@ -191,6 +191,9 @@ public static class QueueLimits
     /// </summary>
     internal const int SubscribersMax = 16;
 
+    /// <summary>The applications that a queue records as its consumers. The last place stands for all further ones.</summary>
+    internal const int ConsumersMax = 16;
+
     /// <summary>
     /// The maximum number of messages that a scan returns, so that it takes little time. The answer says where the next scan continues.
     /// </summary>

@@ -88,6 +88,9 @@ public readonly record struct QueueOperation
     /// </summary>
     internal bool IsRequired { get; init; }
 
+    /// <summary>Makes an enqueue a dead letter wherever it can never be stored. Only for outboxes, from cluster level 11 on.</summary>
+    internal bool IsDelivery { get; init; }
+
     /// <summary>
     /// Whether the transaction acks or nacks messages of several queues. Later splits of their shard do not choose these queues to move.
     /// An operator can still move one of them by naming it, which separates it from the others.

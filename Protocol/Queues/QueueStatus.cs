@@ -87,4 +87,13 @@ public enum QueueStatus
     /// An earlier command has used the same idempotency key, so this one was not executed. The reply carries the stored result.
     /// </summary>
     Repeated = 25,
+
+    /// <summary>The command would take messages from another use of the queue, such as a consumer or a reader.</summary>
+    QueueInUse = 26,
+
+    /// <summary>The queue is a log, and an ack would delete its entry.</summary>
+    QueueIsLog = 27,
+
+    /// <summary>The subscribers of the queue get all its messages, so it can have no consumer, reader, retention or dead letters of others.</summary>
+    QueueHasSubscribers = 28,
 }

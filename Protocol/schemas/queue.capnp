@@ -33,6 +33,9 @@ struct Command {
 
       retention @19 :Retention;
       # Null if the queue removes nothing by itself.
+
+      isProvisional @41 :Bool;
+      # From cluster level 11 on: the creator leaves the options to an owner, who can still switch deduplication on.
     }
 
     transact @10 :List(Operation);
@@ -58,6 +61,9 @@ struct Command {
 
       reportsBacklog @33 :Bool;
       # From cluster level 9 on, `failed` of the reply tells whether ready messages are left.
+
+      application @40 :UInt32;
+      # The CRC-32C of the name of the consumer's application, but at least 2; 0 for none. From cluster level 11 on, the queue records it.
     }
 
     purge :group {
@@ -123,6 +129,9 @@ struct Command {
     passOn @39 :UInt32;
     # Moves the oldest messages of a queue to its subscribers, except for leased and dead ones. The reply counts them as purged. From
     # cluster level 10 on.
+
+    declare @42 :Declaration;
+    # From cluster level 11 on.
   }
 
   account @18 :UInt32;
@@ -217,7 +226,7 @@ struct Options {
 }
 
 struct Update {
-  # Changes the options of a queue. Whether it has keys cannot change.
+  # Changes the options of a queue. Whether it has keys cannot change, except that a provisional queue can get them.
 
   queue @0 :UInt32;
   expected @1 :Options;
@@ -242,7 +251,9 @@ struct Redrive {
 }
 
 struct Subscription {
-  # A queue with subscribers stores no new message. Each subscriber gets a copy instead, in the same command.
+  # A queue with subscribers stores no new message. Each subscriber gets a copy instead, in the same command. From cluster level 11 on,
+  # the first subscribers are refused with `queueInUse` if they would take messages from another use of the queue. New messages then wait
+  # behind those that the queue still has, and its leader passes them all on.
 
   queue @0 :UInt32;
 
@@ -251,6 +262,24 @@ struct Subscription {
 
   ends @2 :Bool;
   # Removes the subscriber with that name instead.
+
+  more @3 :List(Subscriber);
+  # From cluster level 11 on, like the next two: further subscribers, which begin with the first one.
+
+  application @4 :Text;
+  # The subscribers replace the consumers of the application with this name.
+
+  isTrial @5 :Bool;
+  # The command only reports whether it would succeed.
+}
+
+struct Declaration {
+  queue @0 :UInt32;
+
+  use @1 :UInt8;
+  # 1: the application consumes the queue; 2: the queue is a log; 3: its options have an owner; 4: it has no consumers any more.
+
+  application @2 :Text;
 }
 
 struct Subscriber {
@@ -540,6 +569,10 @@ struct Operation {
   isUnrecorded @51 :Bool;
   # Of a `nack` or a `markDead`, from cluster level 10 on: the failure gets no record, and a message that dies stays in its queue. The
   # client's node sets it when a disk is full.
+
+  isDelivery @52 :Bool;
+  # Of an enqueue, from cluster level 11 on: an outbox has accepted the message. Where it can never be stored, it becomes a dead letter.
+  # Only the cluster itself can set it.
 }
 
 enum Status {
@@ -569,6 +602,13 @@ enum Status {
   offsetDiffers @23;
   queueAcceptedFull @24;
   repeated @25;
+
+  queueInUse @26;
+  # `failed` names the use. 1: a consumer; 2: a reader; 3: a retention; 4: a log; 5: dead letters that it holds; 6: a queue whose dead
+  # letters it takes; 7: a pause or a limit on leases.
+
+  queueIsLog @27;
+  queueHasSubscribers @28;
 }
 
 struct Reply {
@@ -647,6 +687,9 @@ struct Reply {
 
     isLimited @10 :Bool;
     # The queue limits its concurrency or its rate. So the consumer should lease only the messages that it can start at once.
+
+    isAwaited @11 :Bool;
+    # With `reportsBacklog`, from cluster level 11 on: nothing more can be leased, and other messages or publishers wait for leases to end.
   }
 }
 
@@ -810,6 +853,13 @@ struct Answer {
   isHeldBack @19 :Bool;
   # For `stats`: a pause or a limit keeps all ready messages from being leased.
 
+  issuedFrom @20 :UInt64;
+  # For `entries`: the message at the offset `from` was published at this time of the replicated clock or later, and at least at 1. A
+  # publish that has got this offset earlier was lost in a restore. 0 from releases up to 0.9.0.
+
+  isSource @21 :Bool;
+  # For `stats` and `entries`: the queue has subscribers, and refuses consumers and readers.
+
   struct Holder {
     name @0 :Text;
     count @1 :UInt64;
@@ -875,6 +925,12 @@ struct Answer {
     # The cluster level of its group; 0 from releases up to 0.7.0.
 
     subscribers @15 :List(Subscriber);
+
+    traits @16 :UInt8;
+    # 1: it is a log; 2: it has subscribers, and refuses other uses; 4: it is provisional.
+
+    consumers @17 :List(Text);
+    # The applications that have consumed it. The name is empty if one has not declared itself.
   }
 }
 

@@ -146,7 +146,8 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
                 reply.Status(closed ? QueueStatus.Ok : QueueStatus.SessionUnknown, 0, state.Clock);
                 break;
             case CommandKind.CreateQueue:
-                CreateQueue(command.Name, RetentionCodec.AtLevel(command.Options, state.Level), command.Account);
+                var options = RetentionCodec.AtLevel(command.Options, state.Level);
+                CreateQueue(command.Name, options, command.Account, command.Raw.CreateQueue.IsProvisional);
                 break;
             case CommandKind.Transact:
                 _transact.Transact(command.Operations, command.Account);
@@ -168,6 +169,9 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
                 break;
             case CommandKind.PassOn when state.Level >= FeatureLevel.Subscribers:
                 new SubscriptionHandler(state, reply).PassOn(new(command.Raw.PassOn));
+                break;
+            case CommandKind.Declare when state.Level >= FeatureLevel.QueueUses:
+                reply.Status(UseRules.Declare(state, command.Raw, out var rival), (int)rival, state.Clock);
                 break;
             case CommandKind.UpdateQueue when state.Level >= FeatureLevel.QueueUpdates:
                 reply.Status(UpdateQueue(command.Raw), 0, state.Clock);
@@ -215,7 +219,7 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
         reply.Session(sessions.Open(state.Clock, secret, account).Id, state.Clock);
     }
 
-    private void CreateQueue(ReadOnlySpan<byte> name, in QueueOptions options, uint account)
+    private void CreateQueue(ReadOnlySpan<byte> name, in QueueOptions options, uint account, bool isProvisional)
     {
         if (name.Length is 0 or > QueueLimits.QueueNameBytesMax || !System.Text.Unicode.Utf8.IsValid(name) || !AreValid(options, account))
         {
@@ -244,9 +248,19 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
         {
             Refuse(QueueStatus.AccountFull);
         }
+        else if (UseRules.AreDefeated(state, queue: null, options))
+        {
+            Refuse(QueueStatus.QueueHasSubscribers);
+        }
         else
         {
-            reply.Queue((uint)state.AddQueue(state.Queues.NextNumber(), name, options, account).Number, state.Clock);
+            var added = state.AddQueue(state.Queues.NextNumber(), name, options, account);
+            if (state.Level >= FeatureLevel.QueueUses && added.IsOfClients)
+            {
+                added.Uses = new() { Since = state.Clock, Traits = isProvisional ? QueueTraits.Provisional : QueueTraits.None };
+            }
+
+            reply.Queue((uint)added.Number, state.Clock);
         }
     }
 
@@ -309,18 +323,24 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
         }
 
         var isPlain = queue is { Lanes: null, Backlog: null } && options is { Lanes: null, IsPacked: false };
-        if (!isPlain || options.Dedupe != expected.Dedupe || !AreValid(options, queue.Account))
+        var canGetKeys = options.Dedupe && queue.Uses.Has(QueueTraits.Provisional);
+        if (!isPlain || (options.Dedupe != expected.Dedupe && !canGetKeys) || !AreValid(options, queue.Account))
         {
             return QueueStatus.Malformed;
         }
 
+        if (UseRules.AreDefeated(state, queue, options))
+        {
+            return QueueStatus.QueueHasSubscribers;
+        }
+
+        state.SetOptions(queue, options);
         if (options.DedupeMilliseconds != expected.DedupeMilliseconds)
         {
             // The existing dedupe keys get the new window, counted from now.
             queue.Keys!.RestoreSince(options.DedupeMilliseconds == 0 ? 0 : state.Clock);
         }
 
-        state.SetOptions(queue, options);
         return QueueStatus.Ok;
     }
 
@@ -346,6 +366,11 @@ internal sealed class CommandHandler(QueueState state, SessionTable sessions, Re
         if (!queue.IsOfClients)
         {
             return QueueStatus.Malformed;
+        }
+
+        if (isPaused && queue.IsSource)
+        {
+            return QueueStatus.QueueHasSubscribers;
         }
 
         queue.IsPaused = isPaused;

@@ -35,7 +35,7 @@ internal static class DeadLetterMarks
         }
 
         var holder = state.Queues.Find(mark.Queue)!;
-        if (holder.HasSubscribers || mark.IsUnrecordedAt(state.Level))
+        if (holder.HasSubscribers || holder.Index.Find(enqueued.Offset) == 0 || mark.IsUnrecordedAt(state.Level))
         {
             return OperationOutcome.Absent;
         }

@@ -28,6 +28,9 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
     /// <summary>Whether the last command's queue limits its concurrency or its rate.</summary>
     private bool _isLimited;
 
+    /// <inheritdoc cref="LeasedMessage.IsAwaited"/>
+    private bool _isAwaited;
+
     /// <summary>
     /// Leases ready messages, up to the command's limits on their number and bytes, and within the queue's limits and the fixed ones
     /// for one lease command.
@@ -43,6 +46,12 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
         if (state.Queues.Find(command.LeaseQueue) is not { } queue)
         {
             reply.Status(state.Queues.WhyAbsent(command.LeaseQueue), 0, state.Clock);
+            return;
+        }
+
+        if (UseRules.Consume(state, queue, command.Raw.Lease.Application) is not QueueStatus.Ok and var refusal)
+        {
+            reply.Status(refusal, 0, state.Clock);
             return;
         }
 
@@ -73,6 +82,7 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
             && command.LeaseReportsBacklog
             && queue is { Lanes: null, IsHalfFull: false, Options.ConcurrencyMax: 0 };
         _isLimited = queue.Options.HasLeaseLimits;
+        _isAwaited = state.Level >= FeatureLevel.AwaitedLeases && command.LeaseReportsBacklog && queue.AwaitsAcks;
         if (count == 1 && (sharing == LeaseSharing.Batch || (hasWindows && sharing == LeaseSharing.Window && queue.Ready == 0)))
         {
             state.Lifecycle.MarkOnly(_leased[0]);
@@ -123,7 +133,7 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
             var isInline = length <= Math.Min(room, QueueLimits.InlineBytesMax) && TryRead(slot, out content);
             room -= isInline ? length : 0;
             reply.Message(i, message.Token.Offset, delivery, content, message.Priority, isLarge: !isInline);
-            reply.Advise(i, message.AckCanWait, message.IsLimited);
+            reply.Advise(i, message.AckCanWait, message.IsLimited, message.IsAwaited);
         }
 
         reply.Finish();
@@ -209,7 +219,7 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
 
             var ackCanWait = _acksCanWait && delivery is { Group: 0, Tries.Mark: not LeaseMark.Suspect };
             reply.Message(i, state.Messages.OffsetOf(slot), delivery, content, priority, isLarge: !isInline);
-            reply.Advise(i, ackCanWait, _isLimited);
+            reply.Advise(i, ackCanWait, _isLimited, _isAwaited);
         }
 
         reply.Finish();

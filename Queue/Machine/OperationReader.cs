@@ -53,8 +53,8 @@ internal readonly struct OperationReader(Wire.Operation.Reader raw)
     /// <summary>The new duration of an extended lease in milliseconds.</summary>
     public ulong Visibility => raw.Extend.Visibility;
 
-    /// <summary>The message of an enqueue. <c>date</c> is the current date, which turns a scheduled time into a delay.</summary>
-    public NewMessage MessageAt(ulong date)
+    /// <summary>The message of an enqueue. The state's date turns a scheduled time into a delay.</summary>
+    public NewMessage MessageIn(QueueState state)
     {
         var wire = raw.Enqueue;
         var delay = wire.Delay | ((ulong)wire.DelayHigh << 32);
@@ -64,10 +64,11 @@ internal readonly struct OperationReader(Wire.Operation.Reader raw)
             Headers = wire.Headers.Span,
             Priority = wire.Priority,
             Group = wire.Group,
-            Delay = wire.IsScheduled ? delay - Math.Min(delay, date) : delay,
+            Delay = wire.IsScheduled ? delay - Math.Min(delay, state.Date) : delay,
             IsDated = wire.IsScheduled,
             TimeToLive = wire.TimeToLive,
             IsHeld = wire.IsHeld,
+            IsDelivery = raw.IsDelivery && state.Level >= Protocol.FeatureLevel.UndeliverableLetters,
         };
     }
 

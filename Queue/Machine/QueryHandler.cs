@@ -1,5 +1,7 @@
 using System.Buffers;
+using System.Text;
 using Wetware.Capnp;
+using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 using Wetware.Queue.Frontier;
 using Wetware.Queue.Keys;
@@ -92,6 +94,12 @@ internal sealed class QueryHandler : IDisposable
         wire.IsUsedWithKeys = queue.IsUsedWithKeys;
         wire.IsPaused = queue.IsPaused;
         wire.Level = (ushort)state.Level;
+        wire.Traits = (byte)queue.Uses.Traits;
+        if (queue.Uses.Consumers is [_, ..] consumers)
+        {
+            TextList.Write(wire.InitConsumers(consumers.Length), [.. consumers.Select(static one => Encoding.UTF8.GetString(one.Name))]);
+        }
+
         FailureQueries.FillCounts(wire, state, queue);
         wire.DedupeKeys = (uint)(queue.Keys?.Count ?? 0);
         wire.Dedupe = queue.Options.Dedupe;
@@ -184,6 +192,7 @@ internal sealed class QueryHandler : IDisposable
         }
 
         var answer = Begin(state);
+        answer.IsSource = queue.IsSource;
         answer.IsHeldBack = queue.Allowance(state.Clock) == 0;
         Fill(answer.InitStats(), state, queue.Stats);
     }
@@ -229,7 +238,7 @@ internal sealed class QueryHandler : IDisposable
 
         if (queue is { Backlog: { } backlog, Lanes: null })
         {
-            ScanPacked(BeginScan(state, queue), backlog, queue.NextOffset, scan);
+            ScanPacked(BeginScan(state, queue, scan.From), backlog, queue.NextOffset, scan);
             return;
         }
 
@@ -242,27 +251,29 @@ internal sealed class QueryHandler : IDisposable
         var count = Collect(state, queue, scan, out var next);
         try
         {
-            WriteFound(BeginScan(state, queue), state, queue, count, next);
+            WriteFound(BeginScan(state, queue, scan.From), state, queue, count, next);
         }
         catch (DamagedRecordException damage) when (damage.Record.Queue > 0 && damage.Record.Offset > state.Messages.OffsetOf(Found[0]))
         {
             // The messages before a damaged one are returned. The next scan starts at it, and fails.
             next = damage.Record.Offset;
-            WriteFound(BeginScan(state, queue), state, queue, Array.IndexOf(Found, queue.Index.Find(next), 0, count), next);
+            WriteFound(BeginScan(state, queue, scan.From), state, queue, Array.IndexOf(Found, queue.Index.Find(next), 0, count), next);
         }
     }
 
-    private Wire.Answer.Builder BeginScan(QueueState state, LiveQueue queue)
+    private Wire.Answer.Builder BeginScan(QueueState state, LiveQueue queue, ulong from)
     {
         var answer = Begin(state);
         (answer.Recoveries, answer.ReusedFrom) = queue.Recovery;
+        answer.IssuedFrom = queue.IssuedFrom(from);
+        answer.IsSource = queue.IsSource;
         return answer;
     }
 
     private void ScanByIndex(QueueState state, LiveQueue queue, Wire.Query.Scan.Reader scan)
     {
         var (countMax, bytesMax) = LimitsOf(scan);
-        var answer = BeginScan(state, queue);
+        var answer = BeginScan(state, queue, scan.From);
         var count = FailureQueries.Collect(state, queue, scan, answer, Found.AsSpan(0, countMax), bytesMax);
         WriteFound(answer, state, queue, count, scan.From + (uint)count);
     }

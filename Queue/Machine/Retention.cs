@@ -134,7 +134,7 @@ internal static class Retention
         + queue.Options.RetentionMilliseconds
         + (queue.Timeline.FirstEnd < state.Dates.GapEnd ? state.Dates.Gap : 0);
 
-    private static bool IsOver(LiveQueue queue) => queue.Live > queue.MessagesMax || queue.Bytes > queue.BytesMax;
+    private static bool IsOver(LiveQueue queue) => queue.Live > queue.MessagesMax || queue.LimitedBytes > queue.BytesMax;
 
     private static ulong FirstKept(QueueState state, LiveQueue queue)
     {

@@ -1,4 +1,5 @@
 using Wetware.Capnp;
+using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 using Wetware.Queue.Messages;
 using Wetware.Queue.Sessions;
@@ -11,6 +12,12 @@ namespace Wetware.Queue.Machine;
 /// <param name="reply">Receives the reply.</param>
 internal sealed class SubscriptionHandler(QueueState state, ReplyWriter reply)
 {
+    /// <summary>The most messages that one command passes on, from level 11 on. It is more than publishers add in the time of a commit.</summary>
+    private const int PassedCountMax = 4 * QueueLimits.RedriveCountMax;
+
+    /// <summary>The most bytes of their copies, unless there is only one message. The reserve of a full disk has room for so many.</summary>
+    private const int PassedBytesMax = 4 << 20;
+
     /// <summary>
     /// Returns the inlet of a subscriber, and creates its outbox if it needs one. Null if there is no room for another queue.
     /// </summary>
@@ -37,26 +44,45 @@ internal sealed class SubscriptionHandler(QueueState state, ReplyWriter reply)
     {
         foreach (var source in state.Queues.All.Where(static queue => queue.HasSubscribers))
         {
-            source.Subscribers = Array.FindAll(source.Subscribers, subscription => subscription.InletIn(state.Queues) != deleted);
+            source.SetSubscribers(Array.FindAll(source.Subscribers, subscription => subscription.InletIn(state.Queues) != deleted));
             state.Dirty.Add(source);
         }
+    }
+
+    /// <summary>An upper bound for the bytes of the copies that <see cref="PassOn"/> would make.</summary>
+    /// <exception cref="IOException">The index of the messages cannot be read.</exception>
+    public static long BytesToPass(QueueState state, LiveQueue source)
+    {
+        var copies = source.Subscribers.Length;
+        var all = copies * (long)source.Bytes;
+        if (state.Level < FeatureLevel.QueueUses)
+        {
+            return Math.Min(all, QueueLimits.CommandBytesMax + (copies * Math.Min((long)source.Bytes, QueueLimits.PayloadBytesMax)));
+        }
+
+        var slot = source.Index.FindFrom(0);
+        for (var seen = 0; seen < QueueLimits.PurgeCountMax && slot != 0 && !CanPass(state, slot); seen++)
+        {
+            slot = source.Index.After(slot);
+        }
+
+        return slot == 0 ? 0 : Math.Clamp(copies * (long)state.Messages.Read(slot).Payload.Length, Math.Min(all, PassedBytesMax), all);
     }
 
     public void Subscribe(Wire.Command.Reader command)
     {
         QueueStatus status;
+        var rival = RivalUse.None;
         try
         {
-            var wire = command.Subscribe;
-            var subscription = new Subscription(wire.Subscriber.Name.Utf8.ToArray(), Subscriber.IdOf(wire.Subscriber));
-            status = Subscribe(new(wire.Queue), subscription, wire.Ends);
+            status = Subscribe(command.Subscribe, out rival);
         }
         catch (DecodeException)
         {
             status = QueueStatus.Malformed;
         }
 
-        reply.Status(status, 0, state.Clock);
+        reply.Status(status, (int)rival, state.Clock);
     }
 
     /// <summary>Moves the oldest messages of a queue to its subscribers, as long as all of them have room.</summary>
@@ -80,6 +106,7 @@ internal sealed class SubscriptionHandler(QueueState state, ReplyWriter reply)
             inlets.Add(inlet);
         }
 
+        var hasUses = state.Level >= FeatureLevel.QueueUses;
         var moved = 0U;
         var bytes = 0L;
         var next = Retention.FirstVisible(state, source);
@@ -90,9 +117,15 @@ internal sealed class SubscriptionHandler(QueueState state, ReplyWriter reply)
         )
         {
             next = state.Messages.OffsetOf(slot) + 1;
-            if (!CanPass(slot))
+            if (!CanPass(state, slot))
             {
                 continue;
+            }
+
+            bytes += (long)state.Messages.Read(slot).Payload.Length * inlets.Count;
+            if (hasUses && moved > 0 && bytes > PassedBytesMax)
+            {
+                break;
             }
 
             if (inlets.Find(inlet => !HasRoom(inlet, slot)) is { } full)
@@ -106,9 +139,8 @@ internal sealed class SubscriptionHandler(QueueState state, ReplyWriter reply)
                 return;
             }
 
-            bytes += (long)state.Messages.Read(slot).Payload.Length * inlets.Count;
             Pass(source, slot, inlets);
-            if (++moved == QueueLimits.RedriveCountMax || bytes >= QueueLimits.CommandBytesMax)
+            if (++moved == (hasUses ? PassedCountMax : QueueLimits.RedriveCountMax) || bytes >= QueueLimits.CommandBytesMax)
             {
                 break;
             }
@@ -117,31 +149,60 @@ internal sealed class SubscriptionHandler(QueueState state, ReplyWriter reply)
         reply.Purged(moved, state.Clock);
     }
 
-    private QueueStatus Subscribe(QueueId id, Subscription subscription, bool ends)
+    /// <exception cref="DecodeException">The command is malformed. Nothing has changed.</exception>
+    private QueueStatus Subscribe(Wire.Subscription.Reader wire, out RivalUse rival)
     {
+        rival = RivalUse.None;
+        var hasUses = state.Level >= FeatureLevel.QueueUses;
+        List<Subscription> named = [new(wire.Subscriber.Name.Utf8.ToArray(), Subscriber.IdOf(wire.Subscriber))];
+        for (var i = 0; hasUses && i < Math.Min(wire.More.Count, QueueLimits.SubscribersMax); i++)
+        {
+            named.Add(new(wire.More[i].Name.Utf8.ToArray(), Subscriber.IdOf(wire.More[i])));
+        }
+
+        var id = new QueueId(wire.Queue);
         if (state.Queues.Find(id) is not { } source)
         {
             return state.Queues.WhyAbsent(id);
         }
 
-        var others = Array.FindAll(source.Subscribers, other => !other.Name.AsSpan().SequenceEqual(subscription.Name));
-        if (!ends)
+        var subscribers = source.Subscribers.ToList();
+        foreach (var subscription in named)
         {
-            // Two subscribers with one id would share an outbox, and the queue with that id would get each message twice.
-            if (!CanSubscribe(source, subscription) || Array.Exists(others, other => other.Id == subscription.Id))
+            subscribers.RemoveAll(other => other.Name.AsSpan().SequenceEqual(subscription.Name));
+            if (!wire.Ends && Add(source, subscribers, subscription) is not QueueStatus.Ok and var status)
             {
-                return QueueStatus.Malformed;
-            }
-
-            if (others.Length >= QueueLimits.SubscribersMax)
-            {
-                return QueueStatus.Full;
+                return status;
             }
         }
 
-        source.Subscribers = ends ? others : [.. others, subscription];
+        var begins = hasUses && !wire.Ends && !source.HasSubscribers;
+        rival = begins ? UseRules.RivalOfSubscribers(state, source, ApplicationTag.Of(wire.Application.Utf8)) : RivalUse.None;
+        if (rival != RivalUse.None || (hasUses && wire.IsTrial))
+        {
+            return rival == RivalUse.None ? QueueStatus.Ok : QueueStatus.QueueInUse;
+        }
+
+        if (begins)
+        {
+            source.Uses = source.Uses with { Traits = source.Uses.Traits | QueueTraits.Source, Consumers = [] };
+        }
+
+        source.SetSubscribers([.. subscribers]);
         state.Dirty.Add(source);
         return QueueStatus.Ok;
+    }
+
+    private static QueueStatus Add(LiveQueue source, List<Subscription> subscribers, Subscription added)
+    {
+        // Two subscribers with one id would share an outbox, and the queue with that id would get each message twice.
+        if (!CanSubscribe(source, added) || subscribers.Exists(other => other.Id == added.Id))
+        {
+            return QueueStatus.Malformed;
+        }
+
+        subscribers.Add(added);
+        return subscribers.Count > QueueLimits.SubscribersMax ? QueueStatus.Full : QueueStatus.Ok;
     }
 
     private static bool CanSubscribe(LiveQueue source, Subscription subscription)
@@ -157,14 +218,17 @@ internal sealed class SubscriptionHandler(QueueState state, ReplyWriter reply)
     /// <summary>
     /// A waiting message stays, or it would overtake the leased one of its group. It becomes ready once that one has left.
     /// </summary>
-    private bool CanPass(int slot) =>
+    private static bool CanPass(QueueState state, int slot) =>
         state.Messages.Read(slot).State is MessageState.Ready or MessageState.Delayed
         && !Times.HasPassed(state.Messages.DeliveryOf(slot).Expires, state.Clock);
 
     private bool HasRoom(LiveQueue inlet, int slot) =>
         state.Messages.Count + QueueLimits.SubscribersMax <= QueueLimits.MessagesMax
-        && state.Lifecycle.HasRoom(inlet, slot)
-        && (inlet.Options.AcceptedMax == 0 || inlet.Accepted < inlet.Options.AcceptedMax);
+        && (
+            inlet.WhyNever(state.Messages.Read(slot).Payload.Length) is null
+                ? state.Lifecycle.HasRoom(inlet, slot)
+                : state.Level >= FeatureLevel.UndeliverableLetters
+        );
 
     private void Pass(LiveQueue source, int slot, List<LiveQueue> inlets)
     {
@@ -179,6 +243,7 @@ internal sealed class SubscriptionHandler(QueueState state, ReplyWriter reply)
             Delay = isDelayed ? message.Deadline - state.Clock : 0,
             IsDated = delivery.Tries == DeliveryCount.Dated,
             TimeToLive = delivery.Expires == 0 ? 0 : delivery.Expires - state.Clock,
+            IsDelivery = state.Level >= FeatureLevel.UndeliverableLetters,
         };
         foreach (var inlet in inlets)
         {

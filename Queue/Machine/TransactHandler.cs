@@ -212,7 +212,7 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
                 operation.Queue,
                 operation.HasKey,
                 operation.Key,
-                operation.MessageAt(state.Date)
+                operation.MessageIn(state)
             ),
             OperationKind.Ack => _transaction.CheckAck(operation.Queue, operation.Token),
             OperationKind.Nack => CheckNack(operation),
@@ -260,10 +260,14 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
             _ when operation.Queue != QueueId.None && state.Queues.Find(operation.Queue) is null => state.Queues.WhyAbsent(operation.Queue),
             OperationKind.Expect when operation.Revision == 0 && IsNameTaken(key) => QueueStatus.KeyChanged,
             OperationKind.Expect => _keys.CheckExpect(key, operation.Revision),
+            OperationKind.Put when IsNewReaderOfSource(operation) => QueueStatus.QueueHasSubscribers,
             OperationKind.Put => _keys.CheckPut(key, operation.Value.Length, operation.TimeToLive),
             _ => _keys.CheckDelete(key),
         };
     }
+
+    private bool IsNewReaderOfSource(in OperationReader put) =>
+        put.Queue != QueueId.None && state.Queues.Find(put.Queue) is { IsSource: true } && put.Key.StartsWith("readers/"u8);
 
     /// <summary>
     /// Whether a key would register a queue of another Raft group under the name of a queue in this one. If so, a condition that expects
@@ -297,7 +301,7 @@ internal sealed class TransactHandler(QueueState state, ReplyWriter reply, Messa
         switch (operation.Kind)
         {
             case OperationKind.Enqueue:
-                return _transaction.Enqueue(operation.Queue, operation.HasKey, operation.Key, operation.MessageAt(state.Date), out offset);
+                return _transaction.Enqueue(operation.Queue, operation.HasKey, operation.Key, operation.MessageIn(state), out offset);
             case OperationKind.Put:
                 return _keys.Put(operation.Key, operation.Value, operation.TimeToLive, out offset);
             case OperationKind.Delete:

@@ -29,6 +29,9 @@ internal sealed class Transaction(QueueState state)
     /// </summary>
     private readonly HashSet<int> _claimedOpen = [];
     private readonly HashSet<(int Queue, UInt128 Key)> _counted = [];
+
+    /// <summary>For each delivery of an outbox, in their order: why its queue can never take it; null if it can.</summary>
+    private readonly Queue<string?> _undeliverable = new();
     private UInt128[] _keys = new UInt128[64];
     private int _keyCount;
     private int _keyNext;
@@ -79,6 +82,7 @@ internal sealed class Transaction(QueueState state)
         _bytesRemoved = 0;
         _bytesChecked = 0;
         _inlets.Clear();
+        _undeliverable.Clear();
         FullInlet = 0;
     }
 
@@ -121,6 +125,11 @@ internal sealed class Transaction(QueueState state)
             return state.Queues.WhyAbsent(id);
         }
 
+        if (message.IsDelivery && TryCheckUndeliverable(queue, hasKey, key, message.Length))
+        {
+            return QueueStatus.Ok;
+        }
+
         if (hasKey != queue.Options.Dedupe && queue.Lanes is null)
         {
             return QueueStatus.KeyMismatch;
@@ -146,13 +155,17 @@ internal sealed class Transaction(QueueState state)
         }
 
         _bytesChecked += message.Length;
-        if (queue.HasSubscribers)
+        if (queue.PendingStores)
         {
-            return CheckCopies(queue, message.Length);
+            Count(queue, message.Length);
+        }
+        else
+        {
+            queue.PendingAdded++;
         }
 
-        Count(queue, message.Length);
-        return QueueStatus.Ok;
+        // A message that waits behind a backlog must fit the subscribers too. So a full subscriber still stops the publishers.
+        return queue.HasSubscribers ? CheckCopies(queue, message) : QueueStatus.Ok;
     }
 
     /// <summary>
@@ -197,7 +210,14 @@ internal sealed class Transaction(QueueState state)
         }
 
         var slot = queue.Index.Find(offset);
-        return slot == 0 || state.Messages.Read(slot).State != MessageState.Dead ? QueueStatus.NotDead : Claim(queue, slot, leaves);
+        if (slot == 0 || state.Messages.Read(slot).State != MessageState.Dead)
+        {
+            return QueueStatus.NotDead;
+        }
+
+        // An undeliverable message stays dead until the limit is raised. It would fill the queue, or make it drop all other messages.
+        var isTooLarge = state.Messages.TriesOf(slot).Lease == 0 && (ulong)state.Messages.Read(slot).Payload.Length > queue.BytesMax;
+        return isTooLarge && !leaves ? QueueStatus.QueueBytesFull : Claim(queue, slot, leaves);
     }
 
     /// <summary>Checks the removal of a message that no consumer has had.</summary>
@@ -254,8 +274,8 @@ internal sealed class Transaction(QueueState state)
                 return QueueStatus.QueueMessagesFull;
             }
 
-            // A queue with subscribers stores no new message, so only its dedupe keys and its offsets are limited.
-            if (queue.PendingAdded > 0 && CheckRoomOf(queue, stores: !queue.HasSubscribers) is not QueueStatus.Ok and var status)
+            // If a queue gives its new messages to subscribers, only its dedupe keys and its offsets are limited.
+            if (queue.PendingAdded > 0 && CheckRoomOf(queue, queue.PendingStores) is not QueueStatus.Ok and var status)
             {
                 return status;
             }
@@ -268,6 +288,12 @@ internal sealed class Transaction(QueueState state)
     {
         var queue = state.Queues.Find(id)!;
         offset = 0;
+        if (message.IsDelivery && _undeliverable.Dequeue() is { } reason)
+        {
+            offset = state.Lifecycle.EnqueueDead(queue, message, reason);
+            return OperationOutcome.Done;
+        }
+
         var key = hasKey ? _keys[_keyNext++] : UInt128.Zero;
         if (hasKey && queue.Knows(key))
         {
@@ -289,7 +315,7 @@ internal sealed class Transaction(QueueState state)
             queue.Backlog?.AddKey(key);
         }
 
-        if (queue.HasSubscribers)
+        if (!queue.PendingStores)
         {
             offset = state.Lifecycle.FanOut(queue, message);
             return OperationOutcome.Done;
@@ -316,7 +342,7 @@ internal sealed class Transaction(QueueState state)
         // A queue that drops its oldest messages does so at the end of the command.
         var isLimited = stores && !queue.Options.DropsOldest;
         var live = queue.Live - queue.PendingRemoved + queue.PendingAdded;
-        var bytes = queue.Bytes - queue.PendingBytesRemoved + queue.PendingBytesAdded;
+        var bytes = queue.LimitedBytes - Math.Min(queue.LimitedBytes, queue.PendingBytesRemoved) + queue.PendingBytesAdded;
         var keys = (ulong)(queue.Keys?.Count ?? 0) + queue.PendingAdded;
         var span = queue.NextOffset + queue.PendingAdded - queue.Index.Oldest(queue.NextOffset);
         return isLimited && live > queue.MessagesMax ? QueueStatus.QueueMessagesFull
@@ -327,14 +353,42 @@ internal sealed class Transaction(QueueState state)
             : QueueStatus.Ok;
     }
 
-    private QueueStatus CheckCopies(LiveQueue source, int length)
+    /// <summary>Returns true if the delivery of an outbox becomes a dead letter. That needs no room within the queue's own limits.</summary>
+    private bool TryCheckUndeliverable(LiveQueue queue, bool hasKey, ReadOnlySpan<byte> key, int length)
     {
-        source.PendingAdded++;
+        var reason = queue switch
+        {
+            { IsOfClients: false } or { Backlog: not null } => null,
+            _ when hasKey != queue.Options.Dedupe => "the message and the queue differ in whether they have a deduplication key",
+            _ when hasKey && queue.Knows(KeySet.Fingerprint(key)) => null,
+            { Keys.Count: >= QueueLimits.KeysMax, Options.DedupeMilliseconds: 0 } => "the queue remembers as many keys as it can",
+            _ => queue.WhyNever(length),
+        };
+        _undeliverable.Enqueue(reason);
+        if (reason is not null)
+        {
+            IsBeyondAccepted = false;
+            _bytesChecked += length;
+            CountInTotals(length);
+        }
+
+        return reason is not null;
+    }
+
+    private QueueStatus CheckCopies(LiveQueue source, in NewMessage message)
+    {
+        var length = message.Length;
         foreach (var subscription in source.Subscribers)
         {
             if (SubscriptionHandler.OpenInlet(state, source, subscription) is not { } inlet)
             {
                 return QueueStatus.QueuesFull;
+            }
+
+            if (message.IsDelivery && inlet.WhyNever(length) is not null)
+            {
+                CountInTotals(length);
+                continue;
             }
 
             TimerProcessor.CatchUp(state, inlet, 1);
@@ -350,6 +404,11 @@ internal sealed class Transaction(QueueState state)
     {
         queue.PendingAdded++;
         queue.PendingBytesAdded += (uint)length;
+        CountInTotals(length);
+    }
+
+    private void CountInTotals(int length)
+    {
         _added++;
         _bytesAdded += length;
     }
@@ -436,6 +495,7 @@ internal sealed class Transaction(QueueState state)
         {
             queue.PendingStamp = _stamp;
             queue.PendingAccepted = 0;
+            queue.PendingStores = queue.Stores;
             (queue.PendingAdded, queue.PendingRemoved) = (0, 0);
             (queue.PendingBytesAdded, queue.PendingBytesRemoved) = (0, 0);
             _touched.Add(queue);

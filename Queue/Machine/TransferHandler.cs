@@ -140,6 +140,9 @@ internal sealed class TransferHandler(QueueState state, ReplyWriter reply)
         state.Dirty.Add(queue);
         switch (step)
         {
+            case TransferStep.Head when state.Level >= Protocol.FeatureLevel.QueueUses:
+                QueueHeader.ReloadDedupe(reader, state, queue);
+                break;
             case TransferStep.Draft or TransferStep.Messages:
                 return AddMessages(queue, reader, wire, isFinal: step == TransferStep.Messages)
                     ? QueueStatus.Ok

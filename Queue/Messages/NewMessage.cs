@@ -25,6 +25,9 @@ internal readonly ref struct NewMessage
     /// <summary>Whether the message is held back until the next round of a crawl. Only for a packed queue with lanes.</summary>
     public bool IsHeld { get; init; }
 
+    /// <summary>Whether an outbox or a backlog has accepted it, so that it becomes a dead letter wherever it can never be stored.</summary>
+    public bool IsDelivery { get; init; }
+
     /// <summary>The number of bytes that the queue stores for the payload and the headers.</summary>
     public int Length => Content.Measure(Headers.Length, Payload.Length);
 }

@@ -109,6 +109,9 @@ internal sealed class Timeline
     /// <summary>Whether the timeline knows when the message at <c>offset</c> was published.</summary>
     public bool Covers(ulong offset) => _spans.Count > 0 && _spans[0].Offset <= offset;
 
+    /// <summary>When the span of the message at <c>offset</c> begins; 0 if there is none.</summary>
+    public ulong StartOf(ulong offset) => _spans.FindLast(span => span.Offset <= offset).First;
+
     /// <summary>Returns the lowest offset whose message may have been published at or after <c>time</c>.</summary>
     /// <param name="time">The time, in milliseconds on the replicated clock.</param>
     /// <param name="next">The offset after the newest message. It is returned if all messages are older.</param>

@@ -20,6 +20,11 @@ internal static class RecoveryMarks
             if (state.Level >= Protocol.FeatureLevel.GroupRecovery && queue.Phase != QueuePhase.Arriving)
             {
                 queue.Recovery = new(queue.Recovery.Count + 1, queue.Accepted);
+                if (state.Level >= Protocol.FeatureLevel.QueueUses && queue.IsOfClients)
+                {
+                    queue.Uses = queue.Uses.AfterRecovery();
+                }
+
                 state.Dirty.Add(queue);
             }
         }

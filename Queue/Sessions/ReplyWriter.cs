@@ -137,11 +137,12 @@ internal sealed class ReplyWriter : IDisposable
     }
 
     /// <summary>Tells the consumer of a leased message how to schedule its acks and leases.</summary>
-    public void Advise(int index, bool ackCanWait, bool isLimited)
+    public void Advise(int index, bool ackCanWait, bool isLimited, bool isAwaited)
     {
         var entry = _messages[index];
         entry.AckCanWait = ackCanWait;
         entry.IsLimited = isLimited;
+        entry.IsAwaited = isAwaited;
     }
 
     /// <summary>Encodes the reply.</summary>

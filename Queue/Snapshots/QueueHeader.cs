@@ -13,6 +13,7 @@ internal sealed class QueueHeader(LiveQueue queue)
     private const int DropsOldest = 1;
     private const int IsUsedWithKeys = 2;
     private const int PhaseShift = 2;
+    private const int HasUses = 16;
     private const int HasSubscribers = 32;
     private const int IsRecovered = 64;
     private const int IsPaused = 128;
@@ -22,11 +23,14 @@ internal sealed class QueueHeader(LiveQueue queue)
     private readonly byte[] _deadLetters = queue.DeadLetters;
     private readonly QueueRecovery _recovery = queue.Recovery;
     private readonly Subscription[] _subscribers = queue.Subscribers;
+    private readonly QueueUses _uses = queue.Uses;
+    private readonly ulong _undeliverableBytes = queue.UndeliverableBytes;
     private readonly RateLimiter? _rate = queue.Rate?.Copy();
     private readonly int _flags =
         (queue.Options.DropsOldest ? DropsOldest : 0)
         | (queue.IsUsedWithKeys ? IsUsedWithKeys : 0)
         | ((int)queue.Phase << PhaseShift)
+        | (queue is { Uses.IsEmpty: true, UndeliverableBytes: 0 } ? 0 : HasUses)
         | (queue.HasSubscribers ? HasSubscribers : 0)
         | (queue.Recovery.Count > 0 ? IsRecovered : 0)
         | (queue.IsPaused || queue.Lanes is { IsPaused: true } ? IsPaused : 0);
@@ -54,7 +58,7 @@ internal sealed class QueueHeader(LiveQueue queue)
             name.Length > 0 && state.Queues.Find(name) is null,
             "the snapshot contains a queue without a name or with a duplicate one"
         );
-        var phase = (QueuePhase)((flags & ~(IsPaused | HasSubscribers | IsRecovered)) >> PhaseShift);
+        var phase = (QueuePhase)((flags & ~(IsPaused | HasUses | HasSubscribers | IsRecovered)) >> PhaseShift);
         SnapshotReader.Require(Enum.IsDefined(phase), "the snapshot's queue options are unknown");
         var added = state.AddQueue(number, name, options, account);
         (added.Phase, added.IsUsedWithKeys) = (phase, (flags & IsUsedWithKeys) != 0);
@@ -62,6 +66,7 @@ internal sealed class QueueHeader(LiveQueue queue)
         added.Lanes?.IsPaused = (flags & IsPaused) != 0;
         added.IsPaused = added.Lanes is null && (flags & IsPaused) != 0;
         added.Subscribers = LoadSubscribers(reader, flags);
+        LoadUses(reader, flags, added);
         added.Recovery = (flags & IsRecovered) == 0 ? default : new(reader.UInt32(), reader.UInt64());
         return added;
     }
@@ -77,8 +82,19 @@ internal sealed class QueueHeader(LiveQueue queue)
         );
         queue.IsPaused = (flags & IsPaused) != 0;
         queue.Subscribers = LoadSubscribers(reader, flags);
+        LoadUses(reader, flags, queue);
         queue.Rate = rate;
         state.SetOptions(queue, options);
+    }
+
+    /// <summary>Gives a copied queue the deduplication that its source has got during the copy, so that it can take the source's keys.</summary>
+    public static void ReloadDedupe(SnapshotReader reader, QueueState state, LiveQueue queue)
+    {
+        _ = reader.UInt32();
+        if (ReadOptions(reader, QueueSnapshot.Format).Options.Dedupe && !queue.Options.Dedupe)
+        {
+            state.SetOptions(queue, queue.Options with { Dedupe = true });
+        }
     }
 
     public static void LoadCounters(SnapshotReader reader, int format, QueueState state, LiveQueue into)
@@ -126,6 +142,11 @@ internal sealed class QueueHeader(LiveQueue queue)
         if (_subscribers.Length > 0)
         {
             SubscriberSnapshot.Save(ref writer, _subscribers);
+        }
+
+        if ((_flags & HasUses) != 0)
+        {
+            UseSnapshot.Save(ref writer, _uses, _undeliverableBytes);
         }
 
         if (_recovery.Count > 0)
@@ -185,6 +206,16 @@ internal sealed class QueueHeader(LiveQueue queue)
 
     private static Subscription[] LoadSubscribers(SnapshotReader reader, int flags) =>
         (flags & HasSubscribers) == 0 ? [] : SubscriberSnapshot.Load(reader);
+
+    private static void LoadUses(SnapshotReader reader, int flags, LiveQueue into)
+    {
+        into.Uses = QueueUses.None;
+        into.UndeliverableBytes = 0;
+        if ((flags & HasUses) != 0)
+        {
+            UseSnapshot.Load(reader, into);
+        }
+    }
 
     private static Timeline LoadTimeline(SnapshotReader reader, ulong clock, ulong next)
     {

@@ -74,7 +74,8 @@ internal readonly record struct SavedMessage(
                 && IsTimed(clock, QueueLimits.DelayMillisecondsMax, canBeOverdue)
                 && Tries is { Lease: > 0, Attempts: > 0 },
             MessageState.Waiting => At == Expires && Order > 0 && Order < queue.NextOrder && Group > 0,
-            MessageState.Dead => this is { Order: 0, At: 0, Lease: > 0 },
+            // Only an undeliverable message dies without a lease.
+            MessageState.Dead => this is { Order: 0, At: 0 },
             _ => false,
         };
 

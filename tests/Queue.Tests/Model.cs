@@ -275,7 +275,19 @@ internal class Model
         var hasRoom = (ulong)queue.Messages.Count * 2 < queue.MessagesMax && queue.Bytes * 2 < queue.BytesMax;
         var acksCanWait = _level >= 10 && command.ReportsBacklog && hasRoom && queue.Options.ConcurrencyMax == 0;
         var isLimited = queue.Options.ConcurrencyMax > 0 || queue.Options.RateMax > 0;
-        return new QueueReply { Clock = Clock, Messages = [.. taken.Select(m => Leased(m, acksCanWait) with { IsLimited = isLimited })] };
+        var isFull = !queue.Options.DropsOldest && (ulong)queue.Messages.Count >= queue.MessagesMax;
+        var isAwaited =
+            _level >= 11
+            && command.ReportsBacklog
+            && (
+                (queue.Options.ConcurrencyMax > 0 && queue.Count(MessageState.Leased) >= queue.Options.ConcurrencyMax)
+                || (queue.Count(MessageState.Ready) == 0 && (queue.Count(MessageState.Waiting) > 0 || isFull))
+            );
+        return new QueueReply
+        {
+            Clock = Clock,
+            Messages = [.. taken.Select(m => Leased(m, acksCanWait) with { IsLimited = isLimited, IsAwaited = isAwaited })],
+        };
     }
 
     private static LeasedMessage Leased(ModelMessage message, bool acksCanWait) =>
@@ -316,7 +328,7 @@ internal class Model
             return QueueStatus.QueueUnknown;
         }
 
-        var subscriber = _queues.Find(t => t.Name == command.Subscriber!.Name);
+        var subscriber = _queues.Find(t => t.Name == command.Subscribers[0].Name);
         if (subscriber == source && !command.Ends)
         {
             return QueueStatus.Malformed;

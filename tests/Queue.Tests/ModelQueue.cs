@@ -178,5 +178,5 @@ internal sealed class ModelQueue
             Nacked = Nacked,
         };
 
-    private ulong Count(MessageState state) => (ulong)Messages.Count(m => m.State == state);
+    public ulong Count(MessageState state) => (ulong)Messages.Count(m => m.State == state);
 }

@@ -22,9 +22,10 @@ public class ModelTests
     public void The_machine_answers_crashing_consumers_as_the_model_does(int level) =>
         Property.Check(new CrashPrograms(() => new Model(), level), cases: 150, steps: 200);
 
+    /// <summary>From level 11 on, a queue refuses most of these programs. The drill <c>QueueLife</c> has the model of those rules.</summary>
     [Theory]
     [InlineData(9)]
-    [InlineData(Protocol.ClusterLevel.Implemented)]
+    [InlineData(10)]
     public void Subscribers_get_the_copies_that_the_model_gives_them(int level) =>
         Property.Check(new QueuePrograms(() => new Model(), level, subscribes: true), cases: 300, steps: 200);
 

@@ -97,5 +97,5 @@ public class SubscriberTests
         Assert.Equal(OperationOutcome.Absent, reply.Outcomes[1].Outcome);
     }
 
-    private QueueStatus Subscribe(string name, QueueId id) => _replica.Do(QueueCommand.Subscribe(_source, new(name, id))).Status;
+    private QueueStatus Subscribe(string name, QueueId id) => _replica.Do(QueueCommand.Subscribe(_source, new Subscriber(name, id))).Status;
 }

@@ -3,11 +3,14 @@ using Wetware.Core.Threading;
 namespace Wetware.Client.Hosting;
 
 /// <summary>
-/// Puts the messages that a consumer starts together into batches. A batch runs when it is full or its first message has waited long
-/// enough, and fewer batches than the concurrency run. Safe for concurrent use.
+/// Puts the messages that a consumer starts together into batches. A batch runs when it is full, nothing more can join it, or its
+/// first message has waited long enough, and fewer batches than the concurrency run. Safe for concurrent use.
 /// </summary>
 internal sealed class BatchGatherer<T> : IDisposable
 {
+    /// <summary>The time in which the other messages of one lease reach the gatherer. Their handlers start on the thread pool.</summary>
+    private static readonly TimeSpan s_straggleMax = TimeSpan.FromMilliseconds(5);
+
     private readonly Lock _gate = new();
     private readonly Queue<(BatchMember<T> Member, long Since)> _gathered = new();
     private readonly BatchOptions _options;
@@ -18,6 +21,11 @@ internal sealed class BatchGatherer<T> : IDisposable
 
     /// <summary>The number of further batches that can run.</summary>
     private int _places;
+
+    /// <summary>The number of gathered messages that are <see cref="Lease.IsAwaited"/>.</summary>
+    private int _awaited;
+
+    private long _lastArrival;
 
     public BatchGatherer(BatchOptions options, int concurrency, BatchRunner<T> runner, CancellationToken stop)
     {
@@ -42,8 +50,10 @@ internal sealed class BatchGatherer<T> : IDisposable
         bool hasChanged;
         lock (_gate)
         {
-            _gathered.Enqueue((member, TimeProvider.System.GetTimestamp()));
-            hasChanged = _gathered.Count == 1 || _gathered.Count >= _options.Size;
+            _lastArrival = TimeProvider.System.GetTimestamp();
+            _gathered.Enqueue((member, _lastArrival));
+            _awaited += member.IsAwaited ? 1 : 0;
+            hasChanged = _gathered.Count == 1 || _gathered.Count >= _options.Size || (member.IsAwaited && _awaited == 1);
         }
 
         if (hasChanged)
@@ -72,6 +82,11 @@ internal sealed class BatchGatherer<T> : IDisposable
             }
 
             var left = _options.Wait - TimeProvider.System.GetElapsedTime(first.Since);
+            if (_awaited > 0 && s_straggleMax - TimeProvider.System.GetElapsedTime(_lastArrival) is var straggle && straggle < left)
+            {
+                left = straggle;
+            }
+
             if (left > TimeSpan.Zero && _gathered.Count < _options.Size && !_stop.IsCancellationRequested)
             {
                 _timer.Change(TimeSpan.FromMilliseconds(Math.Ceiling(left.TotalMilliseconds)), Timeout.InfiniteTimeSpan);
@@ -83,6 +98,7 @@ internal sealed class BatchGatherer<T> : IDisposable
             for (var i = 0; i < batch.Length; i++)
             {
                 batch[i] = _gathered.Dequeue().Member;
+                _awaited -= batch[i].IsAwaited ? 1 : 0;
             }
 
             return batch;

@@ -12,6 +12,9 @@ internal sealed class BatchMember<T>(QueueMessage<T> message, CancellationToken 
 
     public Lease Lease { get; } = message.Message.Current;
 
+    /// <inheritdoc cref="Lease.IsAwaited"/>
+    public bool IsAwaited { get; } = message.Message.Current.IsAwaited;
+
     /// <summary>Whether the consumer lets this message's handler write under an alarm.</summary>
     public bool HasAllowance { get; } = HandlerAllowance.Current is not null;
 

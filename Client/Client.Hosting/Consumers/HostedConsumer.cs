@@ -30,6 +30,7 @@ internal sealed partial class HostedConsumer : BackgroundService
         _services = services;
         _scopes = services.GetRequiredService<IServiceScopeFactory>();
         var session = ServiceGraph.SessionOf(services, $"the consumer of queue '{plan.Queue}'");
+        session.Queues.Commands.Application = QueueReconciler.ApplicationOf(services);
         _logger = services.GetRequiredService<ILoggerFactory>().CreateLogger("Wetware.Consumer");
         services.GetRequiredService<ServiceGraph>().RequireResolvable(plan.Handler, key: null, $"the handler of queue '{plan.Queue}'");
         var application = services.GetRequiredService<ApplicationConditions>();

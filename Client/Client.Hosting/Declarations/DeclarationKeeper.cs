@@ -39,8 +39,9 @@ internal sealed partial class DeclarationKeeper(
     /// </summary>
     public bool HasCreated { get; set; }
 
-    /// <param name="queue">
-    /// The identity of the queue. If it differs from the one in the record, all declared settings are applied again.
+    /// <param name="identify">
+    /// Gets the identity of the queue in the record, and returns that of the present queue. If they differ, all declared settings are
+    /// applied again.
     /// </param>
     /// <param name="check">
     /// Throws if the settings with the given names cannot work, so that they do not replace those of the running build.
@@ -51,7 +52,12 @@ internal sealed partial class DeclarationKeeper(
     /// <exception cref="WetwareException">
     /// Another copy has changed the record meanwhile (a conflict), or the cluster has refused.
     /// </exception>
-    public async Task<bool> ReconcileAsync(string queue, Func<string[], Task> check, Func<string[], Task> apply, CancellationToken stop)
+    public async Task<bool> ReconcileAsync(
+        Func<string, Task<string>> identify,
+        Func<string[], Task> check,
+        Func<string[], Task> apply,
+        CancellationToken stop
+    )
     {
         // Clear the claim until this round succeeds, so that a failure restarts its timer. While this copy could not reach the
         // cluster, the other copies may have been unable to answer the claim too.
@@ -61,7 +67,8 @@ internal sealed partial class DeclarationKeeper(
         var revision = entry?.Revision ?? 0;
         var hasWon = claim?.Revision == revision && TimeProvider.System.GetElapsedTime(claim.Value.SeenAt) >= s_claimWinsAfter;
         var stored = DeclarationRecord.Read(entry);
-        var record = stored.Declare(declared, queue, insists: hasWon || HasCreated);
+        var identity = await identify(stored.Queue).ConfigureAwait(false);
+        var record = stored.Declare(declared, identity, insists: hasWon || HasCreated);
         record = _written.Length > 0 ? record.WithPending(_written) : record;
         var holds = record.IsCurrent(declared);
         var changes = holds && record.Pending.Length > 0;

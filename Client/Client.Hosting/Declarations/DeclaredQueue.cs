@@ -56,15 +56,7 @@ internal sealed class DeclaredQueue<T>(QueueReconciler reconciler, IPayloadSeria
     )
     {
         var queue = await reconciler.OpenAsync(cancellationToken).ConfigureAwait(false);
-        if (queue.Partitions.Count > 1 && options is { Group: null, Key: null, IdempotencyKey: null })
-        {
-            throw new ArgumentException(
-                $"queue '{queue.Name}' has partitions; publish the message with an IdempotencyKey, and pass the same options here",
-                nameof(options)
-            );
-        }
-
-        return await Choose(options).CancelAsync(published, options, cancellationToken).ConfigureAwait(false);
+        return await Verdicts.CancelAsync(queue.Partitions, published, cancellationToken).ConfigureAwait(false);
     }
 
     public async Task ProcessAsync(

@@ -72,12 +72,16 @@ public sealed class QueueBuilder<T>
     /// <summary>
     /// Runs one of several handlers that each get every message. A subscriber has its own queue, named <c>QUEUE.NAME</c>, and so its own
     /// retries and dead letters. A publish by any application reaches all subscribers, or fails if one of them is full. The subscription
-    /// stays in the cluster until it is removed there, and is a health condition once no build declares it. Needs cluster level 10.
+    /// stays in the cluster until it is removed there, and is a health condition once no build declares it. The cluster refuses it if the queue has
+    /// another use, such as a handler of another application. Needs cluster level 11.
     /// </summary>
     /// <typeparam name="THandler">Implements <see cref="IMessageHandler{T}"/>.</typeparam>
     /// <param name="name">Its name among the queue's subscribers, of which there can be 16.</param>
     /// <param name="options">Its concurrency, timeout, retries and drain; the defaults if null.</param>
-    /// <param name="queueOptions">The options of its own queue, as for <see cref="WetwareBuilder.AddQueue"/>. It inherits none.</param>
+    /// <param name="queueOptions">
+    /// The options of its own queue, as for <see cref="WetwareBuilder.AddQueue"/>. It inherits the source's <c>AttemptsMax</c>,
+    /// <c>DeadLetters</c>, <c>MessagesMax</c> and <c>BytesMax</c>, each unless it is set here.
+    /// </param>
     /// <exception cref="WetwareOptionsException">An option is invalid, the name is taken, or the queue has a handler of its own.</exception>
     public QueueBuilder<T> AddSubscriber<[DynamicallyAccessedMembers(HandlerMembers)] THandler>(
         string name,
@@ -89,7 +93,10 @@ public sealed class QueueBuilder<T>
     /// <inheritdoc cref="AddSubscriber{THandler}" path="/summary|/exception"/>
     /// <param name="name">Its name among the queue's subscribers, of which there can be 16.</param>
     /// <param name="configure">Adds the handler to its own queue, such as <c>queue =&gt; queue.AddBatchHandler&lt;Audit&gt;(100)</c>.</param>
-    /// <param name="queueOptions">The options of its own queue, as for <see cref="WetwareBuilder.AddQueue"/>. It inherits none.</param>
+    /// <param name="queueOptions">
+    /// The options of its own queue, as for <see cref="WetwareBuilder.AddQueue"/>. It inherits the source's <c>AttemptsMax</c>,
+    /// <c>DeadLetters</c>, <c>MessagesMax</c> and <c>BytesMax</c>, each unless it is set here.
+    /// </param>
     public QueueBuilder<T> AddSubscriber(string name, Action<QueueBuilder<T>> configure, QueueOptions? queueOptions = null)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
@@ -99,7 +106,7 @@ public sealed class QueueBuilder<T>
         _subscribers++;
         _services.AddKeyedSingleton(_name, new SubscriberDeclaration.Declared(queue));
         _services.AddSingleton(new QueueChoice.Declared(queue, typeof(SubscriberDeclaration), queueOptions?.DeadLetters));
-        QueueReconciler.AddTo(_services, queue, queueOptions);
+        QueueReconciler.AddTo(_services, queue, queueOptions, isSubscriber: true);
         _services.AddSingleton<IHostedService>(provider => provider.GetRequiredKeyedService<QueueReconciler>(queue));
         configure(new(_services, queue, _serializer) { IsSubscriber = true });
         return this;

@@ -35,15 +35,17 @@ internal sealed class QueueDeclaration(string name, QueueOptions options, QueueC
         }
     }
 
-    /// <summary>Creates the queue.</summary>
+    /// <summary>Creates the queue. A subscriber gives the way to create it with what it inherits.</summary>
     /// <exception cref="WetwareException">
     /// Another instance of the application has just created it with other options (a conflict), or the cluster has refused.
     /// </exception>
-    public async Task CreateAsync(CancellationToken stop)
+    public async Task CreateAsync(Inheritance? inheritance, CancellationToken stop)
     {
         await MarkOwnedAsync(name, keys, stop).ConfigureAwait(false);
         await CreateDeadLettersAsync(queues, stop).ConfigureAwait(false);
-        await queues.OpenPartitionedAsync(name, partitions: 1, options, stop).ConfigureAwait(false);
+        await (inheritance?.CreateAsync(options, stop) ?? queues.OpenPartitionedAsync(name, partitions: 1, options, stop)).ConfigureAwait(
+            false
+        );
         _keeper.HasCreated = true;
     }
 
@@ -53,19 +55,34 @@ internal sealed class QueueDeclaration(string name, QueueOptions options, QueueC
     public async Task<bool> ReconcileAsync(PartitionedQueue queue, CancellationToken stop)
     {
         var first = queue.Partitions[0];
-        if (first.Options.Dedupe != options.Dedupe)
+        var getsKeys = first.Options.Dedupe != options.Dedupe;
+        if (getsKeys)
         {
-            throw new WetwareException(FailureReason.Invalid, "deduplication cannot be switched on or off; use a queue with another name");
+            if (
+                !options.Dedupe
+                || !(await queues.DescribeAsync(first.Name, stop).ConfigureAwait(false)).Traits.HasFlag(QueueTraits.Provisional)
+            )
+            {
+                throw new WetwareException(
+                    FailureReason.Invalid,
+                    "deduplication cannot be switched on or off; use a queue with another name"
+                );
+            }
+
+            // A declaration without options has created the queue.
+            await queues.UpdateAsync(name, static actual => actual with { Dedupe = true }, stop).ConfigureAwait(false);
         }
 
         try
         {
-            return await _keeper.ReconcileAsync($"{first.Group}/{first.Id}", CheckAsync, ApplyAsync, stop).ConfigureAwait(false);
+            return await _keeper
+                    .ReconcileAsync(recorded => QueueIdentity.OfAsync(first, recorded, stop), CheckAsync, ApplyAsync, stop)
+                    .ConfigureAwait(false) || getsKeys;
         }
         catch (WetwareException failure) when (failure.Reason == FailureReason.Denied && Has(first, DeclaredOptions.Of(options).Keys))
         {
             // A missing right is no error if the queue already has the declared options.
-            return false;
+            return getsKeys;
         }
 
         async Task CheckAsync(string[] names)

@@ -38,16 +38,15 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
     private volatile HealthCondition? _condition;
     private volatile WetwareException? _failure;
 
-    /// <summary>The queue's first partition at the last comparison; null during the first one.</summary>
-    private QueueInfo? _seen;
-
     /// <exception cref="InvalidOperationException">The host has no session.</exception>
-    public QueueReconciler(string name, QueueOptions? options, IServiceProvider services)
+    public QueueReconciler(string name, QueueOptions? options, bool isSubscriber, IServiceProvider services)
     {
         var session = ServiceGraph.SessionOf(services, $"queue '{name}'");
         _name = name;
         _queues = services.GetService<QueueClient>() ?? session.Queues;
         _logger = services.GetRequiredService<ILoggerFactory>().CreateLogger("Wetware.Queues");
+        _queues.Commands.Application = ApplicationOf(services);
+        Inheritance = isSubscriber ? new(name, _queues, session.Keys) : null;
         _declaration = options is { } declared ? new(name, declared, _queues, session.Keys, _logger) : null;
         if (options is { } owned)
         {
@@ -78,6 +77,9 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
         services.GetRequiredService<ApplicationConditions>().Add(() => _condition);
     }
 
+    /// <summary>What the queue takes from its source; null unless it is that of a subscriber.</summary>
+    public Inheritance? Inheritance { get; }
+
     /// <summary>The queue; null until it is open.</summary>
     public PartitionedQueue? Queue => _queue;
 
@@ -95,11 +97,14 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
     }
 
     /// <summary>Adds the reconciler of a queue, also with the queue's name as its key. The caller adds it as a hosted service.</summary>
-    public static void AddTo(IServiceCollection services, string name, QueueOptions? options)
+    public static void AddTo(IServiceCollection services, string name, QueueOptions? options, bool isSubscriber = false)
     {
-        services.AddKeyedSingleton(name, (provider, _) => new QueueReconciler(name, options, provider));
+        services.AddKeyedSingleton(name, (provider, _) => new QueueReconciler(name, options, isSubscriber, provider));
         services.AddSingleton(provider => provider.GetRequiredKeyedService<QueueReconciler>(name));
     }
+
+    /// <summary>The name by which the cluster tells this application from others, in all its builds; empty without a host.</summary>
+    public static string ApplicationOf(IServiceProvider services) => services.GetService<IHostEnvironment>()?.ApplicationName ?? "";
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
@@ -153,6 +158,11 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
                         found = await _queues.FindPartitionedAsync(_name, stop).ConfigureAwait(false);
                     }
 
+                    if (Inheritance is not null && await Inheritance.ReconcileAsync(found, stop).ConfigureAwait(false))
+                    {
+                        found = await _queues.FindPartitionedAsync(_name, stop).ConfigureAwait(false);
+                    }
+
                     await (_declaration?.RequireDeadLettersAsync(found.Partitions[0], stop) ?? Task.CompletedTask).ConfigureAwait(false);
 
                     // Subscribe before the queue is open, so that this host's first publish reaches all its subscribers.
@@ -163,7 +173,7 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
                         await recurring.ReconcileAsync(stop).ConfigureAwait(false);
                     }
 
-                    _condition = await CheckSubscribersAsync(stop).ConfigureAwait(false);
+                    _condition = await CheckUsesAsync(found, stop).ConfigureAwait(false);
                     races = 0;
                     retry.Reset();
                     await Task.Delay(s_interval, stop).ConfigureAwait(false);
@@ -203,7 +213,7 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
         {
             if (_queue is { Partitions: [var first, ..] } known)
             {
-                var now = _seen = await _queues.DescribeAsync(first.Name, stop).ConfigureAwait(false);
+                var now = await _queues.DescribeAsync(first.Name, stop).ConfigureAwait(false);
                 if (now.Id == first.Id && now.Options == first.Options && !first.Binding.Commands.Session.HasEnded)
                 {
                     return known;
@@ -221,14 +231,60 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
         }
         catch (WetwareException absent) when (absent.Reason == FailureReason.NotFound && _queue is null)
         {
-            await (_declaration?.CreateAsync(stop) ?? _queues.OpenPartitionedAsync(_name, 1, default, stop)).ConfigureAwait(false);
+            var creating = _declaration?.CreateAsync(Inheritance, stop)
+                ?? Inheritance?.CreateAsync(default, stop)
+                ?? _queues.Provisional.OpenPartitionedAsync(_name, 1, default, stop);
+            await creating.ConfigureAwait(false);
             return await _queues.FindPartitionedAsync(_name, stop).ConfigureAwait(false);
         }
     }
 
-    /// <returns>A warning if subscribers keep messages from a handler, or cannot take the queue's earlier ones; otherwise null.</returns>
-    private async Task<HealthCondition?> CheckSubscribersAsync(CancellationToken stop)
+    /// <summary>Tells the cluster that the queue has an owner and a handler. Its first partition stands for all.</summary>
+    /// <returns>The first partition; null if there is nothing to tell, or its placement group does not answer.</returns>
+    /// <exception cref="WetwareException">The queue refuses a handler.</exception>
+    private async Task<QueueInfo?> DeclareUsesAsync(PartitionedQueue queue, CancellationToken stop)
     {
+        if (_declaration is null && !_hasHandler)
+        {
+            return null;
+        }
+
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        if (queue.Partitions.Count > 1)
+        {
+            patience.CancelAfter(Scheduling.ConsumerLimits.PartitionPatience);
+        }
+
+        var commands = _queues.Commands.Current;
+        try
+        {
+            var first = await commands.DescribeAsync(queue.Partitions[0].Name, patience.Token).ConfigureAwait(false);
+            if (_hasHandler)
+            {
+                await QueueUsers.DeclareHandlerAsync(commands, first, _queues.Commands.Application, patience.Token).ConfigureAwait(false);
+            }
+
+            if (_declaration is not null && first.Traits.HasFlag(QueueTraits.Provisional))
+            {
+                await QueueUsers.DeclareAsync(commands, first, DeclaredUse.Owner, patience.Token).ConfigureAwait(false);
+            }
+
+            return first;
+        }
+        catch (Exception failure)
+            when (failure is WetwareException { Reason: FailureReason.Denied }
+                || (queue.Partitions.Count > 1 && (patience.IsCancellationRequested || failure is WetwareException { IsTransient: true }))
+            )
+        {
+            // The consumer reports a missing right itself, and goes on with the partitions that answer. Each of its leases records it too.
+            return null;
+        }
+    }
+
+    /// <returns>A warning if subscribers keep messages from a handler, or cannot take the queue's earlier ones; otherwise null.</returns>
+    private async Task<HealthCondition?> CheckUsesAsync(PartitionedQueue queue, CancellationToken stop)
+    {
+        var first = await DeclareUsesAsync(queue, stop).ConfigureAwait(false);
         HealthCondition? warning = null;
         if (_subscribers is not null)
         {
@@ -236,7 +292,7 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
         }
         else if (_hasHandler)
         {
-            warning = SubscriberDeclaration.OfIdleHandler(_name, _seen);
+            warning = SubscriberDeclaration.OfIdleHandler(_name, first);
         }
 
         if (warning is not null && warning.Message != _condition?.Message)
@@ -250,6 +306,7 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
     private void Open(PartitionedQueue queue)
     {
         _queue = queue;
+        _subscribers?.Announce(queue);
         _opened.TrySetResult();
     }
 

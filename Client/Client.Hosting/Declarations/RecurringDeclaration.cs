@@ -42,7 +42,9 @@ internal sealed class RecurringDeclaration(RecurringPublish definition, WetwareS
         try
         {
             // Setting the definition is also its check: only a node can validate it.
-            await _keeper.ReconcileAsync(definition.Queue, check: SetAsync, apply: SetAsync, stop).ConfigureAwait(false);
+            await _keeper
+                .ReconcileAsync(_ => Task.FromResult(definition.Queue), check: SetAsync, apply: SetAsync, stop)
+                .ConfigureAwait(false);
         }
         catch (WetwareException failure) when (failure.Reason == FailureReason.Denied)
         {

@@ -12,7 +12,7 @@ internal sealed class SubscriberDeclaration(QueueClient queues, QueueReconciler[
     /// <summary>The partitions in which the last <see cref="SubscribeAsync"/> has found messages from a time without subscribers.</summary>
     private readonly List<QueueInfo> _filled = [];
 
-    /// <summary>The warning for a host with a handler of a queue that has subscribers; null if it has none.</summary>
+    /// <summary>The warning for a handler of a queue that has had subscribers since before cluster level 11; null if it has none.</summary>
     public static HealthCondition? OfIdleHandler(string name, QueueInfo? first)
     {
         if (first is not { Subscribers: [var subscriber, ..] })
@@ -25,6 +25,9 @@ internal sealed class SubscriberDeclaration(QueueClient queues, QueueReconciler[
         return Warning(name, message, "declare the handler with AddSubscriber");
     }
 
+    /// <summary>Lets the subscribers open their queues, which inherit from the source.</summary>
+    public void Announce(PartitionedQueue source) => Array.ForEach(subscribers, subscriber => subscriber.Inheritance!.Follow(source));
+
     /// <summary>
     /// Subscribes to each partition of the source. If a subscriber has partitions too, each of the source's goes to one of them, so that
     /// message groups keep their order.
@@ -32,13 +35,15 @@ internal sealed class SubscriberDeclaration(QueueClient queues, QueueReconciler[
     /// <exception cref="WetwareException">A subscriber is not open or cannot subscribe, or the cluster has not answered.</exception>
     public async Task SubscribeAsync(PartitionedQueue source, CancellationToken stop)
     {
+        Announce(source);
         var opened = await Task.WhenAll(subscribers.Select(subscriber => subscriber.OpenAsync(stop))).ConfigureAwait(false);
         var commands = queues.Commands.Current;
         var targets = new Dictionary<string, QueueInfo>(StringComparer.Ordinal);
-        _filled.Clear();
+        List<(QueueInfo Source, QueueInfo[] Subscribers)> all = [];
         for (var i = 0; i < source.Partitions.Count; i++)
         {
             var partition = await commands.DescribeAsync(source.Partitions[i].Name, stop).ConfigureAwait(false);
+            List<QueueInfo> fed = [];
             foreach (var subscriber in opened)
             {
                 // The handle may be that of a queue which has been deleted since, so its id is not used.
@@ -48,17 +53,28 @@ internal sealed class SubscriberDeclaration(QueueClient queues, QueueReconciler[
                     target = targets[name] = await commands.DescribeAsync(name, stop).ConfigureAwait(false);
                 }
 
-                await Subscriptions.AddAsync(commands, partition, target, stop).ConfigureAwait(false);
+                if (subscriber.Partitions.Count > source.Partitions.Count && !Subscriptions.NamesOf(partition).Contains(name))
+                {
+                    throw new WetwareException(
+                        FailureReason.Invalid,
+                        $"subscriber '{subscriber.Name}' has {subscriber.Partitions.Count} partitions, and its source only "
+                            + $"{source.Partitions.Count}, so some would get nothing; delete it with 'ww queue rm {subscriber.Name}' and "
+                            + "start again, or give the source as many"
+                    );
+                }
+
+                fed.Add(target);
             }
 
-            if (partition.Stats.Open > 0)
-            {
-                _filled.Add(partition);
-            }
+            all.Add((partition, [.. fed]));
         }
+
+        await Subscriptions.AddAsync(queues.Commands, all, stop).ConfigureAwait(false);
+        _filled.Clear();
+        _filled.AddRange(all.Select(static one => one.Source).Where(static partition => partition.Stats.Open > 0));
     }
 
-    /// <summary>Gives the subscribers the messages that <see cref="SubscribeAsync"/> has found in the source.</summary>
+    /// <summary>Gives the subscribers the messages that <see cref="SubscribeAsync"/> has found in the source. From cluster level 11 on, its leader does that too, but cannot tell this host what is full.</summary>
     /// <returns>A warning if some must wait for room; otherwise null.</returns>
     public async Task<HealthCondition?> PassOnAsync(string name, CancellationToken stop)
     {

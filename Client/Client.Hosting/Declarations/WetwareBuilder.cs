@@ -168,7 +168,6 @@ public sealed class WetwareBuilder(IServiceCollection services)
         )
             ? "it is declared already; keep the result of AddQueue to add to it"
         : options.DeadLetters == name ? "the dead-letter queue must be another one"
-        : options is { DeadLetters.Length: > 0, AttemptsMax: 0 } ? "without AttemptsMax, no message becomes a dead letter"
         : QueueUpdate.Problem(options, options);
 
     private WetwareBuilder Register(JsonRegistrations registration)

@@ -34,13 +34,14 @@ public interface IMessageQueue<T>
     }
 
     /// <summary>Removes a published message, such as a delayed one, unless a consumer has had it.</summary>
-    /// <param name="published">The result of its publish.</param>
-    /// <param name="options">The options of its publish, by whose group or key a queue with several partitions finds it.</param>
+    /// <param name="published">The whole result of its publish.</param>
+    /// <param name="options">Not used: the result names the partition.</param>
     /// <param name="cancellationToken">Stops waiting. The message may have been removed.</param>
     /// <returns>True if no consumer has had it, and none will. False if it was too late, or the message is gone.</returns>
-    /// <exception cref="ArgumentException">The publish has added no message, such as a duplicate, or the partition is not known.</exception>
+    /// <exception cref="ArgumentException">The publish has added no message, such as a duplicate, or the result is incomplete.</exception>
     /// <exception cref="Core.WetwareException">
-    /// The queue has subscribers, the cluster is below level 10, the session lacks the right to manage the queue, or no quorum answered.
+    /// The message was lost in a restore, or its queue was deleted (a conflict). Or the queue has subscribers, the cluster is below level
+    /// 10, the session lacks the right to manage the queue, or no quorum answered.
     /// </exception>
     /// <remarks>The default implementation throws. A wrapper of a real queue must pass the call on.</remarks>
     Task<bool> CancelAsync(PublishResult published, PublishOptions options = default, CancellationToken cancellationToken = default) =>

@@ -234,6 +234,9 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
             new MessageException(this, FailureReason.Failed, "it is still leased long after its loop has ended; ack or dispose each lease")
         );
 
+    /// <summary>Whether the consumer gets no further messages from the queue until it ends this lease or a similar one.</summary>
+    internal bool IsAwaited { get; private set; }
+
     /// <summary>Reuses this object for a new lease. Nothing may use the former lease any more.</summary>
     internal void Begin(QueueBinding binding, LeaseRenewer renewer, in LeasedMessage message)
     {
@@ -241,6 +244,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
         (Payload, _encodedHeaders, _headers) = (message.Payload, message.Headers, null);
         (Attempts, Priority) = (message.Attempts, message.Priority);
         IsLimited = message.IsLimited;
+        IsAwaited = message.IsAwaited || message.IsAlone;
         State = LeaseState.Held;
         _isLost = false;
         _wasRefused = false;

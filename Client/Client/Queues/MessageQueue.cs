@@ -166,11 +166,22 @@ public sealed class MessageQueue : IMessageQueue
 
     /// <summary>
     /// Removes all messages that were published before this call, whatever their state. Consumers lose their leases on them. Their
-    /// deduplication keys stay known, so messages with these keys remain duplicates.
+    /// deduplication keys stay known, so messages with these keys remain duplicates. The copies of subscribers stay, and are reported to the
+    /// logger of the node or client.
     /// </summary>
     /// <returns>The number of removed messages.</returns>
     /// <exception cref="WetwareException">The queue was deleted, or no quorum answered. Some messages may have been removed.</exception>
-    public Task<long> PurgeAsync(CancellationToken cancellationToken = default) => PurgeAsync(progress: null, cancellationToken);
+    public async Task<long> PurgeAsync(CancellationToken cancellationToken = default)
+    {
+        var purged = await PurgeAsync(progress: null, cancellationToken).ConfigureAwait(false);
+        if (await Subscriptions.DescribeLeftAsync([this], cancellationToken).ConfigureAwait(false) is { } left)
+        {
+            var warning = new WetwareException(FailureReason.Invalid, $"queue '{Name}' is purged, but {left}");
+            ConsumerErrors.Report(callback: null, _binding.Commands.Session.Owner, warning);
+        }
+
+        return purged;
+    }
 
     /// <summary>Purges the queue, and reports the number of messages that each command has removed.</summary>
     internal async Task<long> PurgeAsync(Action<long>? progress, CancellationToken cancellationToken)
@@ -365,6 +376,11 @@ public sealed class MessageQueue : IMessageQueue
                 yield return message;
             }
 
+            if (answer.IsSource)
+            {
+                throw QueueFailures.Explain(QueueStatus.QueueHasSubscribers, Name);
+            }
+
             SkipTo(answer.Next);
             if (isAtEnd)
             {
@@ -556,23 +572,23 @@ public sealed class MessageQueue : IMessageQueue
         Confirm();
         for (var i = 0; !results.IsEmpty && i < command.Outcomes.Length; i++)
         {
-            results.Span[i] = ResultOf(command.Outcomes[i]);
+            results.Span[i] = ResultOf(command.Outcomes[i], command.Operations[i].Queue, command.Clock);
         }
 
-        var last = ResultOf(command.Outcomes[^1]);
+        var last = ResultOf(command.Outcomes[^1], command.Operations[^1].Queue, command.Clock);
         command.Return();
         owner?.Return();
         return last;
     }
 
-    internal PublishResult ResultOf(OperationResult outcome)
+    internal PublishResult ResultOf(OperationResult outcome, QueueId queue, ulong clock)
     {
         if (outcome.Outcome != OperationOutcome.Done)
         {
             _hasResultWithoutOffset = true;
         }
 
-        return PublishResult.Of(outcome);
+        return PublishResult.Of(outcome, queue, clock);
     }
 
     /// <summary>Returns the queue in the current incarnation of the cluster.</summary>
@@ -690,7 +706,11 @@ public sealed class MessageQueue : IMessageQueue
             {
                 // After each timeout, read the counts, which needs a quorum. A node without a quorum receives no messages, so the wait
                 // would otherwise never end.
-                if (await QueryStatsAsync(binding, cancellationToken).ConfigureAwait(false) is { Stats.Ready: > 0, IsHeldBack: false })
+                if (
+                    await QueryStatsAsync(binding, cancellationToken).ConfigureAwait(false)
+                    is { Stats.Ready: > 0, IsHeldBack: false }
+                        or { IsSource: true }
+                )
                 {
                     return;
                 }

@@ -62,7 +62,7 @@ public sealed class MessageQueue<T> : IMessageQueue<T>
         PublishResult published,
         PublishOptions options = default,
         CancellationToken cancellationToken = default
-    ) => Verdicts.CancelAsync(Messages, published, cancellationToken);
+    ) => Verdicts.CancelAsync([Messages], published, cancellationToken);
 
     /// <summary>Calls a handler for each value. A payload that is not a valid value fails as if the handler had thrown.</summary>
     /// <inheritdoc cref="MessageQueue.ProcessAsync"/>

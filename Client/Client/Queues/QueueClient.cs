@@ -22,6 +22,11 @@ public sealed class QueueClient : IQueueClient
 
     internal QueuePlacement Placement => _placement;
 
+    /// <summary>Returns a client whose new queues leave their options to an owner: see <see cref="QueueTraits.Provisional"/>.</summary>
+    internal QueueClient Provisional => new(Commands, _placement) { CreatesProvisional = true };
+
+    private bool CreatesProvisional { get; init; }
+
     /// <summary>
     /// Returns a client that creates its new queues and partitions in the chosen placement groups (shards), instead of in group 1.
     /// </summary>
@@ -74,7 +79,7 @@ public sealed class QueueClient : IQueueClient
         return new MessageQueue<T>(await OpenAsync(name, options, cancellationToken).ConfigureAwait(false), serializer);
     }
 
-    /// <summary>Creates an append-only log, or finds an existing one. The log is stored as a queue with the same name.</summary>
+    /// <summary>Creates an append-only log, or finds an existing one. The log is stored as a queue with the same name, which then refuses consumers and subscribers.</summary>
     /// <param name="name">Its name: 1 to 255 bytes of UTF-8.</param>
     /// <param name="options">The options of the log's queue, such as limits and retention. Deduplication must be off.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -85,7 +90,7 @@ public sealed class QueueClient : IQueueClient
         CancellationToken cancellationToken = default
     ) =>
         !options.Dedupe && await OpenAsync(name, options, cancellationToken).ConfigureAwait(false) is { Options.Dedupe: false } queue
-            ? new ReplicatedLog(queue)
+            ? await ReplicatedLog.OpenAsync(queue, cancellationToken).ConfigureAwait(false)
             : throw new WetwareException(FailureReason.Invalid, $"log '{name}' cannot have deduplication; append at an expected offset");
 
     /// <summary>Finds an existing queue.</summary>
@@ -440,7 +445,7 @@ public sealed class QueueClient : IQueueClient
             throw new WetwareException(FailureReason.Invalid, $"cannot create queue '{name}': {problem}");
         }
 
-        var (command, placement) = (QueueCommand.CreateQueue(name, options), _placement);
+        var (command, placement) = (QueueCommand.CreateQueue(name, options) with { IsProvisional = CreatesProvisional }, _placement);
         // A queue with a dead-letter queue is created in the placement group of that queue, which the node finds.
         var reply =
             placement == default && options.DeadLetters.Length == 0
@@ -458,9 +463,26 @@ public sealed class QueueClient : IQueueClient
         {
             // An application that declares the queue may have created it with its own options since the lookup.
             var found = await commands.DescribeAsync(name, cancellationToken).ConfigureAwait(false);
-            return await acceptsOtherOptions().ConfigureAwait(false)
-                ? await CheckAsync(commands, name, found.Id, found.Options, cancellationToken).ConfigureAwait(false)
-                : throw QueueUpdate.Differs(name, found.Options, options);
+            if (await acceptsOtherOptions().ConfigureAwait(false))
+            {
+                return await CheckAsync(commands, name, found.Id, found.Options, cancellationToken).ConfigureAwait(false);
+            }
+
+            // If only a declaration without options has come first, and nothing was published, this call still counts as the creation.
+            if (!found.Traits.HasFlag(QueueTraits.Provisional) || found.Options != default || found.Stats.Accepted > 0)
+            {
+                throw QueueUpdate.Differs(name, found.Options, options);
+            }
+
+            await QueueUpdate.RunAsync(commands, name, _ => options, cancellationToken).ConfigureAwait(false);
+            await QueueUsers.DeclareAsync(commands, found, DeclaredUse.Owner, cancellationToken).ConfigureAwait(false);
+            return await CheckAsync(commands, name, found.Id, options, cancellationToken).ConfigureAwait(false);
+        }
+
+        if (reply.Status == QueueStatus.QueueHasSubscribers)
+        {
+            var why = DeadLetterCheck.HasSubscribers(options.DeadLetters);
+            throw new WetwareException(FailureReason.Invalid, $"cannot create queue '{name}': {why}");
         }
 
         QueueUpdate.ThrowIfLimitsAreRefused(reply.Status, name, options);

@@ -26,9 +26,18 @@ public sealed class QueueReader
     public ulong Position { get; private set; }
 
     /// <summary>Reads messages from the position on, and waits for new ones, until the token is cancelled.</summary>
-    /// <inheritdoc cref="MessageQueue.FollowAsync(QueuePosition, CancellationToken)"/>
+    /// <param name="cancellationToken">Ends the sequence with <see cref="OperationCanceledException"/>.</param>
+    /// <exception cref="WetwareException">
+    /// The next messages were removed before the group reached them (not found), the queue was deleted, or the cluster was restored (a
+    /// conflict).
+    /// </exception>
     public IAsyncEnumerable<ScannedMessage> ReadAsync(CancellationToken cancellationToken = default) =>
-        Queue.FollowInAsync(_binding, QueuePosition.At(Position), onSkipped: null, cancellationToken);
+        Queue.FollowInAsync(
+            _binding,
+            QueuePosition.At(Position),
+            gap => throw Missed(gap, "to go on, pass a callback for such gaps to ReadAsync"),
+            cancellationToken
+        );
 
     /// <summary>Reads messages, and tells which ones were removed before the group reached them.</summary>
     /// <inheritdoc cref="MessageQueue.FollowAsync(QueuePosition, Action{SkippedMessages}, CancellationToken)"/>
@@ -53,6 +62,14 @@ public sealed class QueueReader
         _revision = await transaction.CommitKeyAsync(cancellationToken).ConfigureAwait(false);
         Position = offset + 1;
     }
+
+    /// <summary>The error for messages that the group will never get.</summary>
+    internal WetwareException Missed(SkippedMessages gap, string remedy) =>
+        new(
+            FailureReason.NotFound,
+            $"the messages {gap.First} to {gap.First + gap.Count - 1} of queue '{Queue.Name}' were removed before reader "
+                + $"'{_key[ReaderKeys.Prefix(Queue.Name).Length..]}' got them; {remedy}"
+        );
 
     internal static async Task<QueueReader> OpenAsync(
         QueueCommands commands,

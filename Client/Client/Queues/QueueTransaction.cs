@@ -281,7 +281,7 @@ public sealed class QueueTransaction : IQueueTransaction
             {
                 results.Add(
                     reply.Across?.Operations[i].Queue.Group == home
-                        ? _queues[i]!.Queue.ResultOf(outcomes[i])
+                        ? _queues[i]!.Queue.ResultOf(outcomes[i], _operations[i].Queue, reply.Clock)
                         : new(PublishOutcome.Forwarded, 0)
                 );
             }

@@ -87,7 +87,15 @@ internal static class QueueUpdate
     {
         var queue = await commands.DescribeAsync(name, cancellationToken).ConfigureAwait(false);
         var options = change(queue.Options);
-        var problem = Problem(queue.Options, options);
+        var canGetKeys = options.Dedupe && queue.Traits.HasFlag(QueueTraits.Provisional);
+        var problem = Problem(canGetKeys ? queue.Options with { Dedupe = true } : queue.Options, options);
+        if (queue.Traits.HasFlag(QueueTraits.Source) && options is { RetentionMilliseconds: > 0 } or { DropsOldest: true })
+        {
+            problem ??=
+                $"it has subscribers, and keeps no messages for a retention or DropsOldest to act on; use their queues, such as "
+                + $"'{queue.Subscribers[0].Name}', or end the subscriptions with 'ww queue unsubscribe'";
+        }
+
         if (queue.Subscribers.Length > 0 && options.HasLeaseLimits && !queue.Options.HasLeaseLimits)
         {
             problem ??= Subscriptions.DeliversNothing(queue);

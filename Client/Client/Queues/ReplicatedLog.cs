@@ -8,10 +8,13 @@ namespace Wetware.Client;
 
 /// <summary>
 /// An append-only sequence of entries with consecutive offsets from 0 on. It is a queue that nobody consumes, so it has the limits, rights
-/// and tools of queues. Unlike a queue's readers, its readers never skip a removed entry: they fail instead. Safe for concurrent use.
+/// and tools of queues. Its readers never skip a removed entry: they fail instead. Safe for concurrent use.
 /// </summary>
 public sealed class ReplicatedLog
 {
+    /// <summary>Whether the cluster was too old to record that the queue is a log. The first append after its upgrade does that.</summary>
+    private volatile bool _isUnmarked;
+
     internal ReplicatedLog(MessageQueue queue) => Queue = queue;
 
     /// <summary>The queue with the entries, for transactions and for readers whose position the cluster remembers.</summary>
@@ -100,6 +103,33 @@ public sealed class ReplicatedLog
         return purged;
     }
 
+    /// <exception cref="WetwareException">The queue has a consumer or subscribers, or no quorum answered.</exception>
+    internal static async Task<ReplicatedLog> OpenAsync(MessageQueue queue, CancellationToken cancellationToken)
+    {
+        var log = new ReplicatedLog(queue);
+        await log.MarkAsync(cancellationToken).ConfigureAwait(false);
+        return log;
+    }
+
+    private async Task MarkAsync(CancellationToken stop)
+    {
+        var commands = (await Queue.BindAsync(stop).ConfigureAwait(false)).Commands;
+        var queue = await commands.DescribeAsync(Queue.Name, stop).ConfigureAwait(false);
+        try
+        {
+            if (!queue.Traits.HasFlag(QueueTraits.Log))
+            {
+                await QueueUsers.DeclareAsync(commands, queue, DeclaredUse.Log, stop).ConfigureAwait(false);
+            }
+        }
+        catch (WetwareException failure) when (failure.Reason == FailureReason.Denied)
+        {
+            // Only a client that may manage the queue decides what it is for.
+        }
+
+        _isUnmarked = queue.Level < FeatureLevel.QueueUses;
+    }
+
     /// <summary>Appends the batch, or the single entry if the batch is null.</summary>
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
     private async ValueTask<ulong> SendAsync(
@@ -113,6 +143,11 @@ public sealed class ReplicatedLog
         var count = batch?.Count ?? 1;
         PeerText.Require("a transaction's number of operations", first + count, ExceededLimit.Of(QueueLimits.OperationsMax));
         var binding = await Queue.BindAsync(cancellationToken).ConfigureAwait(false);
+        if (_isUnmarked && binding.Sender.Level >= FeatureLevel.QueueUses)
+        {
+            await MarkAsync(cancellationToken).ConfigureAwait(false);
+        }
+
         var id = binding.Id;
         var command = PooledCommand.Transact(first + count);
         if (expectedOffset is { } expected)

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Wetware.Core;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
@@ -13,52 +14,95 @@ internal static class Subscriptions
 
     public static string[] NamesOf(QueueInfo source) => Array.ConvertAll(source.Subscribers, static subscriber => subscriber.Name);
 
-    /// <summary>Subscribes a queue to a source. It writes nothing if the queue is a subscriber already.</summary>
-    /// <exception cref="WetwareException">The queue cannot subscribe, the cluster's level is too low, or no quorum answered.</exception>
-    public static async Task AddAsync(PinnedCommands commands, QueueInfo source, QueueInfo subscriber, CancellationToken stop)
+    /// <summary>
+    /// Subscribes queues to the partitions of a source. Those of one partition begin in one command, and none begins unless all partitions
+    /// agree. It writes nothing for queues that are subscribers already.
+    /// </summary>
+    /// <exception cref="WetwareException">A queue cannot subscribe, the cluster's level is too low, or no quorum answered.</exception>
+    public static async Task AddAsync(
+        QueueCommands client,
+        IEnumerable<(QueueInfo Source, QueueInfo[] Subscribers)> partitions,
+        CancellationToken stop
+    )
     {
-        if (source.Level < FeatureLevel.Subscribers)
+        var commands = client.Current;
+        List<(QueueInfo Source, QueueCommand Command)> planned = [];
+        foreach (var (source, subscribers) in partitions)
         {
-            throw new WetwareException(
-                FailureReason.Unsupported,
-                $"subscriber '{subscriber.Name}' needs cluster level {FeatureLevel.Subscribers}; see 'ww upgrade finalize'"
-            );
+            List<Subscriber> added = [];
+            foreach (var subscriber in subscribers)
+            {
+                if (!await HasAsync(commands, source, subscriber, stop).ConfigureAwait(false))
+                {
+                    RequireFit(source, subscriber);
+                    added.Add(new(subscriber.Name, subscriber.Id));
+                }
+            }
+
+            if (added.Count > 0)
+            {
+                planned.Add((source, QueueCommand.Subscribe(source.Id, [.. added]) with { Application = client.Application }));
+            }
         }
 
-        // After a split, the subscription keeps the former id. A new one would start a second outbox, which could overtake the first.
-        if (
-            Array.Find(source.Subscribers, known => known.Name == subscriber.Name)?.Id is { } id
-            && id.Value == subscriber.Id.Value
-            && await commands.Moves.WasInAsync(id.Group, subscriber.Id, stop).ConfigureAwait(false)
-        )
+        var trials = planned.Skip(1).Select(static one => (one.Source, Command: one.Command with { IsTrial = true }));
+        foreach (var (source, command) in trials.Concat(planned))
         {
-            return;
+            var reply = await commands.ExecuteAsync(command, stop).ConfigureAwait(false);
+            var name = command.Subscribers[0].Name;
+            if (reply.Status == QueueStatus.Full)
+            {
+                var why = $"a queue can have {QueueLimits.SubscribersMax} subscribers; see 'ww queue unsubscribe'";
+                throw Refused(FailureReason.Exhausted, source, name, why);
+            }
+
+            if (reply.Status == QueueStatus.QueueInUse)
+            {
+                throw Refused(FailureReason.Invalid, source, name, QueueUsers.Explain(source, (RivalUse)reply.Failed, client.Application));
+            }
+
+            QueueFailures.ThrowUnlessOk(reply.Status, source.Name);
+        }
+    }
+
+    /// <summary>Says what the subscribers of a purged queue still have; null if it has no subscribers.</summary>
+    public static async Task<string?> DescribeLeftAsync(IEnumerable<MessageQueue> partitions, CancellationToken stop)
+    {
+        var left = await CountLeftAsync(partitions, stop).ConfigureAwait(false);
+        return left.Count == 0 ? null : DescribeLeft(left);
+    }
+
+    /// <inheritdoc cref="DescribeLeftAsync"/>
+    public static string DescribeLeft(IReadOnlyDictionary<string, long?> left) =>
+        $"its subscribers keep their copies: {string.Join(", ", left.Select(static one => $"'{one.Key}' has {one.Value?.ToString(CultureInfo.InvariantCulture) ?? "an unknown number"}"))}; purge their queues to remove those";
+
+    /// <summary>The number of messages in each subscriber of a queue; null for one that this client cannot see. Does not fail.</summary>
+    public static async Task<SortedDictionary<string, long?>> CountLeftAsync(IEnumerable<MessageQueue> partitions, CancellationToken stop)
+    {
+        var left = new SortedDictionary<string, long?>(StringComparer.Ordinal);
+        foreach (var partition in partitions)
+        {
+            foreach (var subscriber in (await TryDescribeAsync(partition.Name).ConfigureAwait(false))?.Subscribers ?? [])
+            {
+                var stats = (await TryDescribeAsync(subscriber.Name).ConfigureAwait(false))?.Stats;
+                left[subscriber.Name] = (long?)(stats?.Open + stats?.Dead);
+            }
+
+            async Task<QueueInfo?> TryDescribeAsync(string name)
+            {
+                try
+                {
+                    return await partition.Binding.Commands.TryDescribeAsync(name, stop).ConfigureAwait(false);
+                }
+                catch (WetwareException)
+                {
+                    // The purge has succeeded, so its report must not fail the call.
+                    return null;
+                }
+            }
         }
 
-        if (subscriber.Options.Dedupe)
-        {
-            throw Refused(FailureReason.Invalid, $"it has deduplication, and copies have no key; deduplicate in '{source.Name}' instead");
-        }
-
-        if (subscriber.Subscribers.Length > 0)
-        {
-            throw Refused(FailureReason.Invalid, "it has subscribers itself");
-        }
-
-        var command = QueueCommand.Subscribe(source.Id, new(subscriber.Name, subscriber.Id));
-        var status = (await commands.ExecuteAsync(command, stop).ConfigureAwait(false)).Status;
-        if (status == QueueStatus.Full)
-        {
-            throw Refused(
-                FailureReason.Exhausted,
-                $"a queue can have {QueueLimits.SubscribersMax} subscribers; see 'ww queue unsubscribe'"
-            );
-        }
-
-        QueueFailures.ThrowUnlessOk(status, source.Name);
-
-        WetwareException Refused(FailureReason reason, string why) =>
-            new(reason, $"queue '{subscriber.Name}' cannot subscribe to '{source.Name}': {why}");
+        return left;
     }
 
     /// <summary>Ends a subscription in all partitions of its source. The subscriber keeps the messages that it has.</summary>
@@ -154,4 +198,35 @@ internal static class Subscriptions
             $"subscriber '{full.Name}' of queue '{source.Name}' is full, so no subscriber got the message; see 'ww queue info {full.Name}'"
         );
     }
+
+    /// <summary>After a split, a subscription keeps the former id. A new one would start a second outbox, which could overtake the first.</summary>
+    private static async Task<bool> HasAsync(PinnedCommands commands, QueueInfo source, QueueInfo subscriber, CancellationToken stop) =>
+        Array.Find(source.Subscribers, known => known.Name == subscriber.Name)?.Id is { } id
+        && await commands.Moves.AreSameAsync(id, subscriber.Id, stop).ConfigureAwait(false);
+
+    private static void RequireFit(QueueInfo source, QueueInfo subscriber)
+    {
+        // A lower level could not tell whom the subscriber takes messages from.
+        if (source.Level < FeatureLevel.QueueUses)
+        {
+            throw new WetwareException(
+                FailureReason.Unsupported,
+                $"subscriber '{subscriber.Name}' needs cluster level {FeatureLevel.QueueUses}; see 'ww upgrade finalize'"
+            );
+        }
+
+        if (subscriber.Options.Dedupe)
+        {
+            var why = $"it has deduplication, and copies have no key; deduplicate in '{source.Name}' instead";
+            throw Refused(FailureReason.Invalid, source, subscriber.Name, why);
+        }
+
+        if (subscriber.Subscribers.Length > 0)
+        {
+            throw Refused(FailureReason.Invalid, source, subscriber.Name, "it has subscribers itself");
+        }
+    }
+
+    private static WetwareException Refused(FailureReason reason, QueueInfo source, string subscriber, string why) =>
+        new(reason, $"queue '{subscriber}' cannot subscribe to '{source.Name}': {why}");
 }

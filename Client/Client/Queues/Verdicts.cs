@@ -43,13 +43,12 @@ internal static class Verdicts
 
     /// <summary>Sends an operation on a message that nobody has leased. Returns false if the message is not in the state that it needs.</summary>
     public static async Task<bool> TryAsync(
-        MessageQueue queue,
+        QueueBinding binding,
         Func<QueueId, QueueOperation> operation,
         string what,
         CancellationToken stop
     )
     {
-        var binding = await queue.BindAsync(stop).ConfigureAwait(false);
         await RequireAsync(binding, what, stop).ConfigureAwait(false);
         var reply = await binding.Commands.ExecuteAsync(QueueCommand.Transact(operation(binding.Id)), stop).ConfigureAwait(false);
         if (reply.Status == QueueStatus.NotDead)
@@ -57,12 +56,12 @@ internal static class Verdicts
             return false;
         }
 
-        QueueFailures.ThrowUnlessOk(reply.Status, queue.Name);
+        QueueFailures.ThrowUnlessOk(reply.Status, binding.Queue.Name);
         return true;
     }
 
     /// <inheritdoc cref="IMessageQueue{T}.CancelAsync"/>
-    public static async Task<bool> CancelAsync(MessageQueue queue, PublishResult published, CancellationToken stop)
+    public static async Task<bool> CancelAsync(IReadOnlyList<MessageQueue> partitions, PublishResult published, CancellationToken stop)
     {
         if (published.Outcome != PublishOutcome.Accepted)
         {
@@ -72,7 +71,17 @@ internal static class Verdicts
             );
         }
 
-        if (await TryAsync(queue, Cancel, "cancelling a message", stop).ConfigureAwait(false))
+        if (published.QueueIdentity == 0)
+        {
+            throw new ArgumentException(
+                "the result names no queue, so it is not the whole result of a publish; to remove a message by its offset, call RemoveAsync",
+                nameof(published)
+            );
+        }
+
+        var binding = await FindAsync(partitions, published, stop).ConfigureAwait(false);
+        var queue = binding.Queue;
+        if (await TryAsync(binding, Cancel, "cancelling a message", stop).ConfigureAwait(false))
         {
             return true;
         }
@@ -110,4 +119,37 @@ internal static class Verdicts
 
     public static WetwareException Unsupported(string what) =>
         new(FailureReason.Unsupported, $"{what} needs cluster level {FeatureLevel.Verdicts}; see 'ww upgrade finalize'");
+
+    /// <summary>Finds the partition in which the offset of a result still means the message of that publish.</summary>
+    /// <exception cref="WetwareException">There is none.</exception>
+    private static async Task<QueueBinding> FindAsync(
+        IReadOnlyList<MessageQueue> partitions,
+        PublishResult published,
+        CancellationToken stop
+    )
+    {
+        foreach (var partition in partitions)
+        {
+            var binding = await partition.BindAsync(stop).ConfigureAwait(false);
+            if (!await binding.Commands.Moves.AreSameAsync(published.Queue, binding.Id, stop).ConfigureAwait(false))
+            {
+                continue;
+            }
+
+            var scan = QueueQuery.Scan(binding.Id, published.Offset, count: 0);
+            var answer = await binding.Commands.QueryAsync(scan, stop).ConfigureAwait(false);
+            QueueFailures.ThrowUnlessOk(answer.Status, partition.Name);
+
+            // A node of release 0.9.0 does not tell the time. Then only a message that has survived the only recovery is certain.
+            var isValid =
+                answer.IssuedFrom > 0 ? published.Clock >= answer.IssuedFrom : answer.Recovery.CanResume(published.Offset + 1, count: 0);
+            return isValid ? binding : throw Stale($"queue '{partition.Name}' was restored or created again since that publish");
+        }
+
+        var name = PartitionNames.QueueOf(partitions[0].Name) ?? partitions[0].Name;
+        throw Stale($"that publish went to another queue than the present '{name}'");
+
+        static WetwareException Stale(string why) =>
+            new(FailureReason.Conflict, $"nothing was cancelled: {why}, so its offset may be that of another message");
+    }
 }

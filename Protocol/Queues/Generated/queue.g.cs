@@ -80,6 +80,9 @@ internal static class Command
         /// cluster level 10 on.
         /// </summary>
         PassOn = 19,
+
+        /// <summary>From cluster level 11 on.</summary>
+        Declare = 20,
     }
 
     /// <summary>Reads Command. Valid while its message is open.</summary>
@@ -186,6 +189,12 @@ internal static class Command
         /// </summary>
         public uint PassOn => _raw.GetUInt32(5);
 
+        /// <summary>Whether declare is set.</summary>
+        public bool HasDeclare => _raw.GetUInt16(8) == 20 && _raw.HasPointer(0);
+
+        /// <summary>From cluster level 11 on.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Declaration.Reader Declare => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Declaration.Reader>();
+
         /// <summary>
         /// The number of the account that gave the command; 0 for the cluster itself. The node of a client sets it. What an account creates counts
         /// for it.
@@ -222,6 +231,7 @@ internal static class Command
             if (_raw.GetUInt16(8) == 17) print("pause", this.Pause);
             if (_raw.GetUInt16(8) == 18) print("subscribe", this.Subscribe);
             if (_raw.GetUInt16(8) == 19) print("passOn", this.PassOn);
+            if (_raw.GetUInt16(8) == 20) print("declare", this.Declare);
             print("account", this.Account);
             print("isConsuming", this.IsConsuming);
         }
@@ -278,6 +288,7 @@ internal static class Command
             _raw.ClearPointer(0);
             _raw.ClearPointer(1);
             _raw.SetBool(144, false);
+            _raw.SetBool(352, false);
             _raw.SetUInt32(5, 0);
             _raw.SetUInt64(3, 0);
             _raw.SetUInt64(4, 0);
@@ -323,6 +334,7 @@ internal static class Command
             _raw.SetUInt16(8, 5);
             _raw.SetBool(144, false);
             _raw.SetBool(296, false);
+            _raw.SetUInt32(11, 0);
             _raw.SetUInt32(5, 0);
             _raw.SetUInt32(6, 0);
             _raw.SetUInt32(7, 0);
@@ -635,6 +647,36 @@ internal static class Command
             }
         }
 
+        /// <summary>Whether declare is set.</summary>
+        public bool HasDeclare => _raw.GetUInt16(8) == 20 && _raw.HasPointer(0);
+
+        /// <summary>From cluster level 11 on.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Declaration.Builder Declare => _raw.GetPointer(0).Get<global::Wetware.Protocol.Queues.Generated.Declaration.Builder>();
+
+        /// <summary>Copies a struct in.</summary>
+        public void SetDeclare(global::Wetware.Protocol.Queues.Generated.Declaration.Reader value)
+        {
+            _raw.SetUInt16(8, 20);
+            _raw.GetPointer(0).Set(value.Raw);
+        }
+
+        /// <summary>Creates a new struct of zeros.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Declaration.Builder InitDeclare()
+        {
+            _raw.SetUInt16(8, 20);
+            return _raw.GetPointer(0).Init<global::Wetware.Protocol.Queues.Generated.Declaration.Builder>();
+        }
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptDeclare(global::Wetware.Capnp.Orphan value)
+        {
+            _raw.SetUInt16(8, 20);
+            _raw.GetPointer(0).Adopt(value);
+        }
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownDeclare() => _raw.GetPointer(0).Disown();
+
         /// <summary>
         /// The number of the account that gave the command; 0 for the cluster itself. The node of a client sets it. What an account creates counts
         /// for it.
@@ -706,6 +748,9 @@ internal static class Command
             /// <summary>Null if the queue removes nothing by itself.</summary>
             public global::Wetware.Protocol.Queues.Generated.Retention.Reader Retention => _raw.GetPointer(1).Get<global::Wetware.Protocol.Queues.Generated.Retention.Reader>();
 
+            /// <summary>From cluster level 11 on: the creator leaves the options to an owner, who can still switch deduplication on.</summary>
+            public bool IsProvisional => _raw.GetBool(352);
+
             /// <summary>The content, for logs and debuggers.</summary>
             public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
 
@@ -717,6 +762,7 @@ internal static class Command
                 print("acceptedMax", this.AcceptedMax);
                 print("messagesMax", this.MessagesMax);
                 if (HasRetention) print("retention", this.Retention);
+                print("isProvisional", this.IsProvisional);
             }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
@@ -799,6 +845,13 @@ internal static class Command
             /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
             public global::Wetware.Capnp.Orphan DisownRetention() => _raw.GetPointer(1).Disown();
 
+            /// <summary>From cluster level 11 on: the creator leaves the options to an owner, who can still switch deduplication on.</summary>
+            public bool IsProvisional
+            {
+                get => _raw.GetBool(352);
+                set => _raw.SetBool(352, value);
+            }
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Command.CreateQueue.Reader AsReader() => new(_raw.AsReader());
 
@@ -856,6 +909,9 @@ internal static class Command
             /// <summary>From cluster level 9 on, `failed` of the reply tells whether ready messages are left.</summary>
             public bool ReportsBacklog => _raw.GetBool(296);
 
+            /// <summary>The CRC-32C of the name of the consumer's application, but at least 2; 0 for none. From cluster level 11 on, the queue records it.</summary>
+            public uint Application => _raw.GetUInt32(11);
+
             /// <summary>The content, for logs and debuggers.</summary>
             public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
 
@@ -868,6 +924,7 @@ internal static class Command
                 print("idleOnly", this.IdleOnly);
                 print("sharing", this.Sharing);
                 print("reportsBacklog", this.ReportsBacklog);
+                print("application", this.Application);
             }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
@@ -938,6 +995,13 @@ internal static class Command
             {
                 get => _raw.GetBool(296);
                 set => _raw.SetBool(296, value);
+            }
+
+            /// <summary>The CRC-32C of the name of the consumer's application, but at least 2; 0 for none. From cluster level 11 on, the queue records it.</summary>
+            public uint Application
+            {
+                get => _raw.GetUInt32(11);
+                set => _raw.SetUInt32(11, value);
             }
 
             /// <summary>A reader of the current content.</summary>
@@ -2048,7 +2112,7 @@ internal static class Options
     }
 }
 
-/// <summary>Changes the options of a queue. Whether it has keys cannot change.</summary>
+/// <summary>Changes the options of a queue. Whether it has keys cannot change, except that a provisional queue can get them.</summary>
 internal static class Update
 {
     /// <summary>The id of the type.</summary>
@@ -2278,7 +2342,11 @@ internal static class Redrive
     }
 }
 
-/// <summary>A queue with subscribers stores no new message. Each subscriber gets a copy instead, in the same command.</summary>
+/// <summary>
+/// A queue with subscribers stores no new message. Each subscriber gets a copy instead, in the same command. From cluster level 11 on,
+/// the first subscribers are refused with `queueInUse` if they would take messages from another use of the queue. New messages then wait
+/// behind those that the queue still has, and its leader passes them all on.
+/// </summary>
 internal static class Subscription
 {
     /// <summary>The id of the type.</summary>
@@ -2307,6 +2375,21 @@ internal static class Subscription
         /// <summary>Removes the subscriber with that name instead.</summary>
         public bool Ends => _raw.GetBool(32);
 
+        /// <summary>Whether more is set.</summary>
+        public bool HasMore => _raw.HasPointer(1);
+
+        /// <summary>From cluster level 11 on, like the next two: further subscribers, which begin with the first one.</summary>
+        public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Subscriber.Reader> More => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Subscriber.Reader>>();
+
+        /// <summary>Whether application is set.</summary>
+        public bool HasApplication => _raw.HasPointer(2);
+
+        /// <summary>The subscribers replace the consumers of the application with this name.</summary>
+        public global::Wetware.Capnp.TextReader Application => _raw.GetPointer(2).GetText();
+
+        /// <summary>The command only reports whether it would succeed.</summary>
+        public bool IsTrial => _raw.GetBool(33);
+
         /// <summary>The content, for logs and debuggers.</summary>
         public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
 
@@ -2315,6 +2398,9 @@ internal static class Subscription
             print("queue", this.Queue);
             if (HasSubscriber) print("subscriber", this.Subscriber);
             print("ends", this.Ends);
+            if (HasMore) print("more", this.More);
+            if (HasApplication) print("application", this.Application);
+            print("isTrial", this.IsTrial);
         }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
@@ -2365,8 +2451,152 @@ internal static class Subscription
             set => _raw.SetBool(32, value);
         }
 
+        /// <summary>Whether more is set.</summary>
+        public bool HasMore => _raw.HasPointer(1);
+
+        /// <summary>From cluster level 11 on, like the next two: further subscribers, which begin with the first one.</summary>
+        public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Subscriber.Builder> More => _raw.GetPointer(1).Get<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Subscriber.Builder>>();
+
+        /// <summary>Copies a list in.</summary>
+        public void SetMore(global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Subscriber.Reader> value) => _raw.GetPointer(1).Set(value);
+
+        /// <summary>Creates a new list of zeros.</summary>
+        public global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Subscriber.Builder> InitMore(int count) => _raw.GetPointer(1).Init<global::Wetware.Capnp.StructListBuilder<global::Wetware.Protocol.Queues.Generated.Subscriber.Builder>>(count);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptMore(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownMore() => _raw.GetPointer(1).Disown();
+
+        /// <summary>Whether application is set.</summary>
+        public bool HasApplication => _raw.HasPointer(2);
+
+        /// <summary>The subscribers replace the consumers of the application with this name.</summary>
+        public global::Wetware.Capnp.TextBuilder Application => _raw.GetPointer(2).Get<global::Wetware.Capnp.TextBuilder>();
+
+        /// <summary>Copies text into the field.</summary>
+        public void SetApplication(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(2).SetText(value);
+
+        /// <summary>Copies UTF-8 text into the field.</summary>
+        public void SetApplication(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(2).SetText(value);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptApplication(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(2).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownApplication() => _raw.GetPointer(2).Disown();
+
+        /// <summary>The command only reports whether it would succeed.</summary>
+        public bool IsTrial
+        {
+            get => _raw.GetBool(33);
+            set => _raw.SetBool(33, value);
+        }
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Subscription.Reader AsReader() => new(_raw.AsReader());
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => AsReader().ToString();
+
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 3);
+
+        static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 3)));
+    }
+}
+
+/// <summary>The struct Declaration.</summary>
+internal static class Declaration
+{
+    /// <summary>The id of the type.</summary>
+    public const ulong TypeId = 0xede44a7879c5ebe3UL;
+
+    /// <summary>Reads Declaration. Valid while its message is open.</summary>
+    public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
+    {
+        private readonly global::Wetware.Capnp.StructReader _raw;
+
+        /// <summary>Views a struct as this type.</summary>
+        public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructReader Raw => _raw;
+
+        /// <summary>The field queue.</summary>
+        public uint Queue => _raw.GetUInt32(0);
+
+        /// <summary>1: the application consumes the queue; 2: the queue is a log; 3: its options have an owner; 4: it has no consumers any more.</summary>
+        public byte Use => _raw.GetUInt8(4);
+
+        /// <summary>Whether application is set.</summary>
+        public bool HasApplication => _raw.HasPointer(0);
+
+        /// <summary>The field application.</summary>
+        public global::Wetware.Capnp.TextReader Application => _raw.GetPointer(0).GetText();
+
+        /// <summary>The content, for logs and debuggers.</summary>
+        public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+        void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+        {
+            print("queue", this.Queue);
+            print("use", this.Use);
+            if (HasApplication) print("application", this.Application);
+        }
+
+        static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+        static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+    }
+
+    /// <summary>Writes Declaration. Valid until its message is reset or disposed.</summary>
+    public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+    {
+        private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+        /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+        public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+        /// <summary>The struct without its type.</summary>
+        public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+        /// <summary>The field queue.</summary>
+        public uint Queue
+        {
+            get => _raw.GetUInt32(0);
+            set => _raw.SetUInt32(0, value);
+        }
+
+        /// <summary>1: the application consumes the queue; 2: the queue is a log; 3: its options have an owner; 4: it has no consumers any more.</summary>
+        public byte Use
+        {
+            get => _raw.GetUInt8(4);
+            set => _raw.SetUInt8(4, value);
+        }
+
+        /// <summary>Whether application is set.</summary>
+        public bool HasApplication => _raw.HasPointer(0);
+
+        /// <summary>The field application.</summary>
+        public global::Wetware.Capnp.TextBuilder Application => _raw.GetPointer(0).Get<global::Wetware.Capnp.TextBuilder>();
+
+        /// <summary>Copies text into the field.</summary>
+        public void SetApplication(global::System.ReadOnlySpan<char> value) => _raw.GetPointer(0).SetText(value);
+
+        /// <summary>Copies UTF-8 text into the field.</summary>
+        public void SetApplication(global::System.ReadOnlySpan<byte> value) => _raw.GetPointer(0).SetText(value);
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptApplication(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(0).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownApplication() => _raw.GetPointer(0).Disown();
+
+        /// <summary>A reader of the current content.</summary>
+        public global::Wetware.Protocol.Queues.Generated.Declaration.Reader AsReader() => new(_raw.AsReader());
 
         /// <summary>The content, for logs and debuggers.</summary>
         public override string ToString() => AsReader().ToString();
@@ -3750,6 +3980,12 @@ internal static class Operation
         /// </summary>
         public bool IsUnrecorded => _raw.GetBool(259);
 
+        /// <summary>
+        /// Of an enqueue, from cluster level 11 on: an outbox has accepted the message. Where it can never be stored, it becomes a dead letter.
+        /// Only the cluster itself can set it.
+        /// </summary>
+        public bool IsDelivery => _raw.GetBool(260);
+
         /// <summary>The content, for logs and debuggers.</summary>
         public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
 
@@ -3776,6 +4012,7 @@ internal static class Operation
             print("pendingRetry", this.PendingRetry);
             print("cancels", this.Cancels);
             print("isUnrecorded", this.IsUnrecorded);
+            print("isDelivery", this.IsDelivery);
         }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
@@ -4101,6 +4338,16 @@ internal static class Operation
         {
             get => _raw.GetBool(259);
             set => _raw.SetBool(259, value);
+        }
+
+        /// <summary>
+        /// Of an enqueue, from cluster level 11 on: an outbox has accepted the message. Where it can never be stored, it becomes a dead letter.
+        /// Only the cluster itself can set it.
+        /// </summary>
+        public bool IsDelivery
+        {
+            get => _raw.GetBool(260);
+            set => _raw.SetBool(260, value);
         }
 
         /// <summary>A reader of the current content.</summary>
@@ -5224,6 +5471,18 @@ internal enum Status : ushort
 
     /// <summary>The value repeated.</summary>
     Repeated = 25,
+
+    /// <summary>
+    /// `failed` names the use. 1: a consumer; 2: a reader; 3: a retention; 4: a log; 5: dead letters that it holds; 6: a queue whose dead
+    /// letters it takes; 7: a pause or a limit on leases.
+    /// </summary>
+    QueueInUse = 26,
+
+    /// <summary>The value queueIsLog.</summary>
+    QueueIsLog = 27,
+
+    /// <summary>The value queueHasSubscribers.</summary>
+    QueueHasSubscribers = 28,
 }
 
 /// <summary>The struct Reply.</summary>
@@ -5840,6 +6099,9 @@ internal static class Reply
             /// <summary>The queue limits its concurrency or its rate. So the consumer should lease only the messages that it can start at once.</summary>
             public bool IsLimited => _raw.GetBool(203);
 
+            /// <summary>With `reportsBacklog`, from cluster level 11 on: nothing more can be leased, and other messages or publishers wait for leases to end.</summary>
+            public bool IsAwaited => _raw.GetBool(204);
+
             /// <summary>The content, for logs and debuggers.</summary>
             public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
 
@@ -5856,6 +6118,7 @@ internal static class Reply
                 print("alone", this.Alone);
                 print("ackCanWait", this.AckCanWait);
                 print("isLimited", this.IsLimited);
+                print("isAwaited", this.IsAwaited);
             }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
@@ -5977,6 +6240,13 @@ internal static class Reply
             {
                 get => _raw.GetBool(203);
                 set => _raw.SetBool(203, value);
+            }
+
+            /// <summary>With `reportsBacklog`, from cluster level 11 on: nothing more can be leased, and other messages or publishers wait for leases to end.</summary>
+            public bool IsAwaited
+            {
+                get => _raw.GetBool(204);
+                set => _raw.SetBool(204, value);
             }
 
             /// <summary>A reader of the current content.</summary>
@@ -7335,6 +7605,15 @@ internal static class Answer
         /// <summary>For `stats`: a pause or a limit keeps all ready messages from being leased.</summary>
         public bool IsHeldBack => _raw.GetBool(34);
 
+        /// <summary>
+        /// For `entries`: the message at the offset `from` was published at this time of the replicated clock or later, and at least at 1. A
+        /// publish that has got this offset earlier was lost in a restore. 0 from releases up to 0.9.0.
+        /// </summary>
+        public ulong IssuedFrom => _raw.GetUInt64(7);
+
+        /// <summary>For `stats` and `entries`: the queue has subscribers, and refuses consumers and readers.</summary>
+        public bool IsSource => _raw.GetBool(35);
+
         /// <summary>The content, for logs and debuggers.</summary>
         public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
 
@@ -7357,6 +7636,8 @@ internal static class Answer
             print("total", this.Total);
             if (HasHolders) print("holders", this.Holders);
             print("isHeldBack", this.IsHeldBack);
+            print("issuedFrom", this.IssuedFrom);
+            print("isSource", this.IsSource);
         }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
@@ -7618,17 +7899,34 @@ internal static class Answer
             set => _raw.SetBool(34, value);
         }
 
+        /// <summary>
+        /// For `entries`: the message at the offset `from` was published at this time of the replicated clock or later, and at least at 1. A
+        /// publish that has got this offset earlier was lost in a restore. 0 from releases up to 0.9.0.
+        /// </summary>
+        public ulong IssuedFrom
+        {
+            get => _raw.GetUInt64(7);
+            set => _raw.SetUInt64(7, value);
+        }
+
+        /// <summary>For `stats` and `entries`: the queue has subscribers, and refuses consumers and readers.</summary>
+        public bool IsSource
+        {
+            get => _raw.GetBool(35);
+            set => _raw.SetBool(35, value);
+        }
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Queues.Generated.Answer.Reader AsReader() => new(_raw.AsReader());
 
         /// <summary>The content, for logs and debuggers.</summary>
         public override string ToString() => AsReader().ToString();
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(7, 3);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(8, 3);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(7, 3)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(8, 3)));
     }
 
     /// <summary>The struct Holder.</summary>
@@ -8234,6 +8532,15 @@ internal static class Answer
             /// <summary>The field subscribers.</summary>
             public global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Subscriber.Reader> Subscribers => _raw.GetPointer(3).Get<global::Wetware.Capnp.StructListReader<global::Wetware.Protocol.Queues.Generated.Subscriber.Reader>>();
 
+            /// <summary>1: it is a log; 2: it has subscribers, and refuses other uses; 4: it is provisional.</summary>
+            public byte Traits => _raw.GetUInt8(5);
+
+            /// <summary>Whether consumers is set.</summary>
+            public bool HasConsumers => _raw.HasPointer(4);
+
+            /// <summary>The applications that have consumed it. The name is empty if one has not declared itself.</summary>
+            public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> Consumers => _raw.GetPointer(4).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
+
             /// <summary>The content, for logs and debuggers.</summary>
             public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
 
@@ -8255,6 +8562,8 @@ internal static class Answer
                 print("received", this.Received);
                 print("level", this.Level);
                 if (HasSubscribers) print("subscribers", this.Subscribers);
+                print("traits", this.Traits);
+                if (HasConsumers) print("consumers", this.Consumers);
             }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
@@ -8429,17 +8738,42 @@ internal static class Answer
             /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
             public global::Wetware.Capnp.Orphan DisownSubscribers() => _raw.GetPointer(3).Disown();
 
+            /// <summary>1: it is a log; 2: it has subscribers, and refuses other uses; 4: it is provisional.</summary>
+            public byte Traits
+            {
+                get => _raw.GetUInt8(5);
+                set => _raw.SetUInt8(5, value);
+            }
+
+            /// <summary>Whether consumers is set.</summary>
+            public bool HasConsumers => _raw.HasPointer(4);
+
+            /// <summary>The applications that have consumed it. The name is empty if one has not declared itself.</summary>
+            public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> Consumers => _raw.GetPointer(4).Get<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>();
+
+            /// <summary>Copies a list in.</summary>
+            public void SetConsumers(global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> value) => _raw.GetPointer(4).Set(value);
+
+            /// <summary>Creates a new list of zeros.</summary>
+            public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder> InitConsumers(int count) => _raw.GetPointer(4).Init<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.TextBuilder>>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptConsumers(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(4).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownConsumers() => _raw.GetPointer(4).Disown();
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Queues.Generated.Answer.QueueInfo.Reader AsReader() => new(_raw.AsReader());
 
             /// <summary>The content, for logs and debuggers.</summary>
             public override string ToString() => AsReader().ToString();
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(7, 4);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(7, 5);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(7, 4)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(7, 5)));
         }
     }
 
@@ -8525,11 +8859,11 @@ internal static class Answer
             /// <summary>The content, for logs and debuggers.</summary>
             public override string ToString() => AsReader().ToString();
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(7, 3);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(8, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(7, 3)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(8, 3)));
         }
     }
 
@@ -8626,11 +8960,11 @@ internal static class Answer
             /// <summary>The content, for logs and debuggers.</summary>
             public override string ToString() => AsReader().ToString();
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(7, 3);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(8, 3);
 
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(7, 3)));
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(8, 3)));
         }
     }
 }

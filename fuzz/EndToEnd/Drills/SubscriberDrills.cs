@@ -28,7 +28,6 @@ internal static class SubscriberDrills
         await PublishAsync(source, published++);
         await PublishAsync(source, published++);
         await SubscribeAsync(queues, Near, Far, Moved);
-        await Subscriptions.PassOnAsync(queues.Commands.Current, await queues.DescribeAsync(Source), default);
 
         var faults = FaultAsync(drill);
         while (!faults.IsCompleted)
@@ -66,12 +65,12 @@ internal static class SubscriberDrills
     public static async Task SubscriberBeforeItsLevelAsync(Drill drill)
     {
         var current = drill.Options.Release;
-        drill.Options = drill.Options with { Release = current with { LevelMax = FeatureLevel.Subscribers - 1 } };
+        drill.Options = drill.Options with { Release = current with { LevelMax = FeatureLevel.QueueUses - 1 } };
         await drill.StartAsync(1);
         var node = drill.Nodes[0];
         node.Application = static wetware => wetware.AddQueue<int>(Source).AddSubscriber("near", static _ => { });
         await node.RestartAsync(node.Options with { Release = current });
-        await Expect.UntilAsync(20, () => node.SaysAsync(ConditionKind.QueueNotAsDeclared, $"subscriber '{Near}' needs cluster level 10"));
+        await Expect.UntilAsync(20, () => node.SaysAsync(ConditionKind.QueueNotAsDeclared, $"subscriber '{Near}' needs cluster level 11"));
         Expect.That(await node.IsReadyAsync());
         await PublishAsync(await drill.Session.Queues.FindAsync(Source), 0);
 
@@ -120,15 +119,8 @@ internal static class SubscriberDrills
 
     private static async Task SubscribeAsync(QueueClient queues, params string[] names)
     {
-        foreach (var name in names)
-        {
-            await Subscriptions.AddAsync(
-                queues.Commands.Current,
-                await queues.DescribeAsync(Source),
-                await queues.DescribeAsync(name),
-                default
-            );
-        }
+        var subscribers = await Task.WhenAll(names.Select(name => queues.DescribeAsync(name)));
+        await Subscriptions.AddAsync(queues.Commands, [(await queues.DescribeAsync(Source), subscribers)], default);
     }
 
     /// <summary>Publishes an event whose options follow from its number, so that <see cref="ReadAsync"/> can check them.</summary>

@@ -12,7 +12,7 @@ public sealed class QueueOperationTests(LiveNode live) : IClassFixture<LiveNode>
     {
         var limit = TestContext.Current.CancellationToken;
         var created = await RunAsync("queue", "create", "jobs", "--dead-letters", "failed", "--retention", "2h", "--messages", "9");
-        Assert.EndsWith("no message dies", Assert.Single(created.Succeeded().ErrorLines), StringComparison.Ordinal);
+        Assert.EndsWith("they stay where they are", Assert.Single(created.Succeeded().ErrorLines), StringComparison.Ordinal);
         await using var client = await WetwareClient.ConnectAsync(
             [live.Nodes[0].Address],
             WetwareClientOptions.Default,
@@ -45,14 +45,19 @@ public sealed class QueueOperationTests(LiveNode live) : IClassFixture<LiveNode>
         var placed = await queues.OpenAsync("placed", default, limit);
         var mail = await queues.OpenAsync("placed.mail", default, limit);
         await Subscriptions.AddAsync(
-            queues.Commands.Current,
-            await queues.DescribeAsync(placed.Name, limit),
-            await queues.DescribeAsync(mail.Name, limit),
+            queues.Commands,
+            [(await queues.DescribeAsync(placed.Name, limit), [await queues.DescribeAsync(mail.Name, limit)])],
             limit
         );
 
         Assert.Contains("subscribers   placed.mail", (await RunAsync("queue", "info", "placed")).Succeeded().OutputLines);
         (await RunAsync("queue", "pub", "placed", "tea")).Succeeded();
+        Assert.Contains(
+            "'placed.mail' has 1",
+            (await RunAsync("queue", "purge", "placed", "--yes")).Succeeded().Output,
+            StringComparison.Ordinal
+        );
+        (await RunAsync("queue", "sub", "placed", "--count", "1")).Refused(1, "subscribers");
         Assert.Equal(
             ["queue 'placed.mail' no longer subscribes to 'placed'"],
             (await RunAsync("queue", "unsubscribe", "placed", "placed.mail")).Succeeded().OutputLines
@@ -64,6 +69,44 @@ public sealed class QueueOperationTests(LiveNode live) : IClassFixture<LiveNode>
             Assert.Single((await RunAsync("queue", "unsubscribe", "placed", "placed.mail")).ErrorLines),
             StringComparison.Ordinal
         );
+    }
+
+    [Fact]
+    public async Task A_consumer_keeps_a_queue_from_becoming_a_log_until_it_is_released()
+    {
+        var limit = TestContext.Current.CancellationToken;
+        await using var client = await WetwareClient.ConnectAsync([live.Nodes[0].Address], WetwareClientOptions.Default, limit);
+        (await RunAsync("queue", "create", "worked")).Succeeded();
+        (await RunAsync("queue", "pub", "worked", "tea")).Succeeded();
+        (await RunAsync("queue", "sub", "worked", "--count", "1")).Succeeded();
+        Assert.Contains("consumers     (unnamed)", (await RunAsync("queue", "info", "worked")).Succeeded().OutputLines);
+        var refusal = await Assert.ThrowsAsync<Wetware.Core.WetwareException>(OpenLogAsync);
+        Assert.Contains("ww queue release worked", refusal.Message, StringComparison.Ordinal);
+
+        (await RunAsync("queue", "release", "worked")).Succeeded();
+        await OpenLogAsync();
+        (await RunAsync("queue", "sub", "worked", "--count", "1")).Refused(1, "is a log");
+
+        Task OpenLogAsync() => client.Session.Queues.OpenLogAsync("worked", default, limit);
+    }
+
+    [Fact]
+    public async Task A_reader_whose_messages_were_removed_fails_until_it_skips_them()
+    {
+        (await RunAsync("queue", "create", "stream")).Succeeded();
+        (await RunAsync("queue", "pub", "stream", "read")).Succeeded();
+        Assert.Equal(["read"], (await RunAsync("queue", "peek", "stream", "--reader", "billing")).Succeeded().OutputLines);
+        (await RunAsync("queue", "pub", "stream", "missed")).Succeeded();
+        (await RunAsync("queue", "purge", "stream", "--yes")).Succeeded();
+        (await RunAsync("queue", "peek", "stream", "--reader", "billing")).Refused(4, "--skip-removed");
+
+        (await RunAsync("queue", "pub", "stream", "next")).Succeeded();
+        (await RunAsync("queue", "peek", "stream", "--reader", "billing")).Refused(4, "were removed before reader 'billing' got them");
+        Assert.Equal(
+            ["next"],
+            (await RunAsync("queue", "peek", "stream", "--reader", "billing", "--skip-removed")).Succeeded().OutputLines
+        );
+        Assert.Empty((await RunAsync("queue", "peek", "stream", "--reader", "billing")).Succeeded().OutputLines);
     }
 
     [Fact]

@@ -61,7 +61,7 @@ internal static class CommandFloods
         await flood.DoAsync(Timed(source, 0, count, bytes));
         for (var i = 0; i < QueueLimits.SubscribersMax; i++)
         {
-            await flood.DoAsync(QueueCommand.Subscribe(source, new(flood.Name($"{i}"), await flood.CreateAsync($"{i}"))));
+            await flood.DoAsync(QueueCommand.Subscribe(source, new Subscriber(flood.Name($"{i}"), await flood.CreateAsync($"{i}"))));
         }
 
         await flood.UntilRefusedAsync(() => flood.DoAsync(QueueCommand.PassOn(source)));

@@ -171,6 +171,14 @@ public abstract class ApiTests(ApiCluster cluster)
     }
 
     [Fact]
+    public async Task The_longest_delay_is_accepted_and_a_longer_one_is_refused()
+    {
+        await A.ExpectAsync(200, "PUT /queues/century");
+        await A.ExpectAsync(201, "POST /queues/century/messages?delay=36500d late");
+        await A.ExpectAsync(400, "POST /queues/century/messages?delay=36502d later");
+    }
+
+    [Fact]
     public async Task Copies_of_a_waiting_receive_all_get_its_message()
     {
         await A.ExpectAsync(200, "PUT /queues/awaited");

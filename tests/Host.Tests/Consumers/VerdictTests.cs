@@ -162,7 +162,7 @@ public sealed class VerdictTests
         );
         var queue = await cluster.Session.Queues.OpenAsync("work", default, Stop);
         var letters = cluster.Session.Queues.DeadLettersOf(queue);
-        await queue.PublishAsync(new byte[1], default, Stop);
+        var published = await queue.PublishAsync(new byte[1], default, Stop);
         var options = new HandlerOptions { PermanentExceptions = [typeof(IOException)] };
         await RefusesAsync("PermanentExceptions", () => queue.ProcessAsync(static (_, _) => default, options, Stop));
 
@@ -171,7 +171,7 @@ public sealed class VerdictTests
         await RefusesAsync("PostponeAsync", () => lease.PostponeAsync(TimeSpan.FromMinutes(1), Stop).AsTask());
         await RefusesAsync("running a retry now", () => letters.RunRetryNowAsync(0, Stop));
         await RefusesAsync("giving up a retry", () => letters.GiveUpRetryAsync(0, Stop));
-        await RefusesAsync("cancelling a message", () => Verdicts.CancelAsync(queue, default, Stop));
+        await RefusesAsync("cancelling a message", () => Verdicts.CancelAsync([queue], published, Stop));
         Assert.Equal((LeaseState.Held, 1U), (lease.State, lease.Attempts));
 
         static async Task RefusesAsync(string name, Func<Task> call) =>

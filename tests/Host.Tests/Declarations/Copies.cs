@@ -36,9 +36,9 @@ internal sealed class Copies : IAsyncDisposable
         );
     }
 
-    public async Task<IHost> StartAsync(Action<WetwareBuilder>? declare = null)
+    public async Task<IHost> StartAsync(Action<WetwareBuilder>? declare = null, string? application = null)
     {
-        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
+        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(new() { ApplicationName = application });
         var isFirst = _hosts.Count == 0;
         builder.Configuration.AddInMemoryCollection([
             isFirst ? new("Wetware:DataFolder", _folder) : new("Wetware:Join", Node.Addresses[0].ToString()),

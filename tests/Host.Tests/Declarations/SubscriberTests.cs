@@ -168,15 +168,6 @@ public sealed class SubscriberTests : IAsyncDisposable
         Assert.Equal(1UL, (await _copies.Queues.DescribeAsync("order-placed.small", Stop)).Stats.Ready);
     }
 
-    [Fact]
-    [NeedsVirtualTime]
-    public async Task A_handler_whose_queue_another_application_subscribes_to_is_a_warning()
-    {
-        var host = await StartAsync(static wetware => wetware.AddQueue<OrderPlaced>(Placed).AddHandler<SendMail>());
-        await StartAsync(static wetware => wetware.AddQueue<OrderPlaced>(Placed).AddSubscriber<Bill>("billing"));
-        await UntilAsync(host, HealthStatus.Degraded, "they go to its subscribers, such as 'order-placed.billing'");
-    }
-
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
@@ -218,7 +209,6 @@ public sealed class SubscriberTests : IAsyncDisposable
         Refuses("to all subscribers again", static queue =>
             queue.AddSubscriber<Bill>("a", null, new(AttemptsMax: 1) { DeadLetters = Placed })
         );
-        Refuses("without AttemptsMax", static queue => queue.AddSubscriber<Bill>("a", null, new() { DeadLetters = "failed" }));
         Refuses("name of a queue", static queue => queue.AddSubscriber<Bill>(new string('a', 250)));
         Refuses("cannot have subscribers", static queue => queue.AddSubscriber("a", static own => own.AddSubscriber<Bill>("b")));
         Refuses("16 subscribers", static queue => Enumerable.Range(0, 17).ToList().ForEach(i => queue.AddSubscriber<Bill>($"{i}")));

@@ -100,7 +100,7 @@ public sealed partial class WiringTests : IDisposable
         var queue = wetware.AddQueue<int>("q").AddHandler<Worker>();
         Assert.Throws<WetwareOptionsException>(() => wetware.AddQueue<int>("q"));
         Assert.Throws<WetwareOptionsException>(() => queue.AddHandler<Forwarder>());
-        Assert.Throws<WetwareOptionsException>(() => wetware.AddQueue<int>("r", new() { DeadLetters = "q" }));
+        Assert.Throws<WetwareOptionsException>(() => wetware.AddQueue<int>("r", new() { DropsOldest = true }));
         Assert.Throws<WetwareOptionsException>(() => wetware.AddQueue<int>("s").AddHandler<Worker>(new() { Timeout = TimeSpan.Zero }));
     }
 

@@ -50,7 +50,7 @@ public sealed class DeadLetterTests(QueueNode shared) : IClassFixture<QueueNode>
         Assert.Equal(50, results.Sum(static result => result.Retried));
         Assert.Equal(Enumerable.Range(0, 50), (await NumbersAsync(queue.ScanAsync(0, false, Limit))).Order());
         Assert.Equal((50UL, 5UL), ((await queue.StatsAsync(Limit)).Ready, (await letters.StatsAsync(Limit)).Ready));
-        Assert.Equal(new RetryResult(0, 0, 1), await Queues.DeadLettersOf(queue).RetryAllAsync(Limit));
+        Assert.Equal(new RetryResult(0, 0, 0), await Queues.DeadLettersOf(queue).RetryAllAsync(Limit));
     }
 
     [Fact]
@@ -123,8 +123,6 @@ public sealed class DeadLetterTests(QueueNode shared) : IClassFixture<QueueNode>
     {
         var odd = await Queues.OpenAsync("odd", new() { DeadLetters = "odd-keyed" }, Limit);
         Assert.Equal(await Queues.CheckDeadLettersAsync("odd", Limit), odd.Warnings);
-        Assert.EndsWith("no message dies", Assert.Single(await Queues.CheckDeadLettersAsync("odd", Limit)), StringComparison.Ordinal);
-        await Queues.UpdateAsync("odd", static options => options with { AttemptsMax = 1 }, Limit);
         Assert.Contains("does not exist", Assert.Single(await Queues.CheckDeadLettersAsync("odd", Limit)), StringComparison.Ordinal);
         await Queues.OpenAsync("odd-keyed", new(Dedupe: true), Limit);
         Assert.Contains("deduplication", Assert.Single(await Queues.CheckDeadLettersAsync("odd-keyed", Limit)), StringComparison.Ordinal);

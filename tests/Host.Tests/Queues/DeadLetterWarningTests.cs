@@ -37,7 +37,6 @@ public sealed class DeadLetterWarningTests : IDisposable
 
         Assert.Equal(
             [
-                "dead letters of queue 'a' cannot move to 'plain': without a limit on attempts, no message dies",
                 "dead letters of queue 'b' cannot move to 'keyed': that queue has deduplication, so they stay where they are",
                 "dead letters of queue 'c' cannot move to 'absent': that queue does not exist; until it does, they stay where they are",
             ],

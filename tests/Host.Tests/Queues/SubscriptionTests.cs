@@ -87,9 +87,8 @@ public sealed class SubscriptionTests : IDisposable
 
     private static async Task SubscribeAsync(WetwareSession session, string subscriber, string source = "events") =>
         await Subscriptions.AddAsync(
-            session.Queues.Commands.Current,
-            await session.Queues.DescribeAsync(source, Limit),
-            await session.Queues.DescribeAsync(subscriber, Limit),
+            session.Queues.Commands,
+            [(await session.Queues.DescribeAsync(source, Limit), [await session.Queues.DescribeAsync(subscriber, Limit)])],
             Limit
         );
 

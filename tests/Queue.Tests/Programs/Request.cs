@@ -109,7 +109,9 @@ internal sealed record Subscribe(uint Queue, uint Subscriber, bool Ends) : Reque
     public override QueueCommand Command(QueueWorld world)
     {
         var name = world.Model.Queues.Single(queue => queue.Number == Subscriber).Name;
-        return Ends ? QueueCommand.Unsubscribe(new(Queue), name) : QueueCommand.Subscribe(new(Queue), new(name, new(Subscriber)));
+        return Ends
+            ? QueueCommand.Unsubscribe(new(Queue), name)
+            : QueueCommand.Subscribe(new(Queue), new Subscriber(name, new(Subscriber)));
     }
 }
 

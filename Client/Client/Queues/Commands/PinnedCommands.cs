@@ -23,6 +23,7 @@ internal sealed class PinnedCommands : IQueueCommands
     // Each placement group (shard) has its own command sessions.
     private readonly ConcurrentDictionary<GroupId, QueueSender> _senders = new();
     private readonly StrongBox<int> _inProgress = new();
+    private readonly FairSemaphore<object> _large = TransactionBatcher.NewLargeLimit();
 
     public PinnedCommands(PinnedSession source)
     {
@@ -282,7 +283,8 @@ internal sealed class PinnedCommands : IQueueCommands
 
     public QueueSender SenderOf(GroupId group) => _senders.GetOrAdd(group, static (group, self) => self.NewSender(group), this);
 
-    private QueueSender NewSender(GroupId group) => new(new QueueRoute(_source), group, _inProgress) { OutageMax = _source.OutageMax };
+    private QueueSender NewSender(GroupId group) =>
+        new(new QueueRoute(_source), group, _inProgress, _large) { OutageMax = _source.OutageMax };
 
     private static bool MayHaveMoved(QueueStatus status) => status is QueueStatus.QueueMoving or QueueStatus.QueueUnknown;
 

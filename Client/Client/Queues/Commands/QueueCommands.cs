@@ -27,6 +27,9 @@ public sealed class QueueCommands : IQueueCommands
 
     internal QueueOwners Owners { get; }
 
+    /// <summary>The name of the .NET host's application, under which queues record its consumers; empty without a host.</summary>
+    internal string Application { get; set; } = "";
+
     /// <summary>The commands for the current incarnation of the cluster. A restore or recovery starts a new incarnation.</summary>
     internal PinnedCommands Current
     {

@@ -203,6 +203,15 @@ internal static class QueueFailures
                 FailureReason.Invalid,
                 $"queue '{queue}' requires a key and the message has none, or the other way round"
             ),
+            QueueStatus.QueueIsLog => new(
+                FailureReason.Invalid,
+                $"queue '{queue}' is a log, and a consumer would delete its entries; read it with FollowAsync or 'ww queue peek'"
+            ),
+            QueueStatus.QueueHasSubscribers => new(
+                FailureReason.Invalid,
+                $"queue '{queue}' has subscribers, which get all its messages, so it cannot be consumed, read, limited, retained or used as a "
+                    + $"log; use the queue of a subscriber, or end the subscriptions with 'ww queue unsubscribe {queue} SUBSCRIBER'"
+            ),
             QueueStatus.QueueNotEmpty => new(FailureReason.Conflict, $"queue '{queue}' still has messages; purge it first"),
             QueueStatus.OffsetDiffers => new(FailureReason.Conflict, $"the next offset of queue '{queue}' is not the expected one"),
             QueueStatus.NotDead => new(FailureReason.NotFound, "the message is not dead, or does not exist"),

@@ -98,6 +98,16 @@ internal sealed class QueueMoves(ISessionSource source)
         return followed;
     }
 
+    /// <summary>
+    /// Whether two ids are those of one queue. This is the identity of a queue: a split and a restore keep its number, and record its
+    /// moves, and no group gives out a number twice.
+    /// </summary>
+    public async Task<bool> AreSameAsync(QueueId one, QueueId other, CancellationToken cancellationToken)
+    {
+        var (earlier, later) = one.Group <= other.Group ? (one, other) : (other, one);
+        return one.Value == other.Value && await WasInAsync(earlier.Group, later, cancellationToken).ConfigureAwait(false);
+    }
+
     /// <summary>Whether a queue is in the given group, or was there before splits moved it.</summary>
     public async Task<bool> WasInAsync(GroupId group, QueueId queue, CancellationToken cancellationToken)
     {

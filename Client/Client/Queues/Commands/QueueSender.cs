@@ -21,10 +21,11 @@ internal sealed class QueueSender : IQueueCommands
     /// <param name="target">Delivers the commands to the leader.</param>
     /// <param name="group">The placement group.</param>
     /// <param name="allInFlight">Counts the batches in flight of all the client's senders; null if this is the only sender.</param>
-    public QueueSender(ICommandTarget target, GroupId group, StrongBox<int>? allInFlight = null)
+    /// <param name="large">Limits the large commands of all the client's senders; null if this is the only sender.</param>
+    public QueueSender(ICommandTarget target, GroupId group, StrongBox<int>? allInFlight = null, FairSemaphore<object>? large = null)
     {
         Proposer = new(target, group);
-        _writes = new(Proposer, allInFlight ?? new());
+        _writes = new(Proposer, allInFlight ?? new(), large ?? TransactionBatcher.NewLargeLimit());
         _renewals = new(Proposer, new());
         Acks = new(Proposer, new());
     }

@@ -8,7 +8,8 @@ namespace Wetware.Client;
 /// <summary>Sends small commands of any kind as one log entry, in which each succeeds or fails alone. Safe for concurrent use.</summary>
 /// <param name="proposer">Sends the commands.</param>
 /// <param name="allInFlight">The number of batches in flight for all placement groups (shards) of the client.</param>
-internal sealed class TransactionBatcher(QueueProposer proposer, StrongBox<int> allInFlight)
+/// <param name="large">From <see cref="NewLargeLimit"/>, for all placement groups of the client; null if this line has no large commands.</param>
+internal sealed class TransactionBatcher(QueueProposer proposer, StrongBox<int> allInFlight, FairSemaphore<object>? large = null)
     : CommandBatcher<PooledCommand, QueueStatus>(allInFlight, GatheredMax)
 {
     /// <summary>With this many waiting transactions, a batch starts without waiting for more.</summary>
@@ -29,13 +30,24 @@ internal sealed class TransactionBatcher(QueueProposer proposer, StrongBox<int> 
     // The lease that waits for a batch; null for none. A reply has room for the messages of only one.
     private PooledCommand? _lease;
 
-    protected override bool CouldOvertake => !proposer.KeepsOrder || _fallback.HasUnsent || _groups.HasFollowers;
+    // The bytes of the commands that go alone and have started, and how many of them wait for their share of the client's limit.
+    private long _aloneBytes;
+    private int _held;
+
+    protected override bool CouldOvertake =>
+        Volatile.Read(ref _held) > 0 || !proposer.KeepsOrder || _fallback.HasUnsent || _groups.HasFollowers;
 
     /// <summary>Whether the next batch has no lease yet. Without the lock, this is only a hint.</summary>
     public bool HasRoomForLease => Volatile.Read(ref _lease) is null;
 
     /// <summary>Whether so many commands wait that further ones would miss the next batch. Without the lock, this is only a hint.</summary>
     public bool IsBackedUp => HasGathered;
+
+    /// <summary>
+    /// Limits the bytes of a client's large commands in flight. A node holds each command until it is committed, and cuts a connection that
+    /// makes it hold too much. One placement group takes less than the whole limit, so its outage does not stop the others.
+    /// </summary>
+    public static FairSemaphore<object> NewLargeLimit() => new(2L * QueueLimits.CommandBytesMax, holdersPerKey: int.MaxValue);
 
     /// <summary>Whether a transaction can share a batch at a cluster level.</summary>
     public static bool CanJoin(PooledCommand command, int level) =>
@@ -60,7 +72,8 @@ internal sealed class TransactionBatcher(QueueProposer proposer, StrongBox<int> 
 
     /// <summary>A command that goes alone gains nothing by waiting for the batches in flight, as long as it cannot overtake them.</summary>
     protected override bool AllowsBatch(int inFlight, bool hasCompleted) =>
-        (Next.IsAlone && !CouldOvertake) || base.AllowsBatch(inFlight, hasCompleted);
+        (Next.IsAlone && !CouldOvertake && Volatile.Read(ref _aloneBytes) < QueueLimits.CommandBytesMax)
+        || base.AllowsBatch(inFlight, hasCompleted);
 
     protected override int SizeOf(PooledCommand request) => (int)Math.Min(request.Bytes, int.MaxValue);
 
@@ -91,7 +104,7 @@ internal sealed class TransactionBatcher(QueueProposer proposer, StrongBox<int> 
     {
         if (batch.Count == 1)
         {
-            return proposer.AnswerAsync(batch[0]);
+            return batch[0].IsAlone && large is not null ? SendAloneAsync(batch[0], large) : proposer.AnswerAsync(batch[0]);
         }
 
         return proposer.Level >= FeatureLevel.CommandBatches ? SendTogetherAsync(batch) : _fallback.SendMergedAsync(batch);
@@ -115,6 +128,31 @@ internal sealed class TransactionBatcher(QueueProposer proposer, StrongBox<int> 
         }
 
         return false;
+    }
+
+    [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
+    private async ValueTask SendAloneAsync(PooledCommand command, FairSemaphore<object> limit)
+    {
+        var bytes = command.Given?.Operations.Sum(static operation => (long)operation.Payload.Length) ?? command.Bytes;
+        Interlocked.Add(ref _aloneBytes, bytes);
+        var isHeld = !limit.TryAcquire(this, bytes);
+        if (isHeld)
+        {
+            // Each holder ends by its deadline, so this wait does too.
+            Interlocked.Increment(ref _held);
+            await limit.AcquireAsync(this, bytes, CancellationToken.None).ConfigureAwait(false);
+        }
+
+        var sending = proposer.AnswerAsync(command);
+        if (isHeld)
+        {
+            Interlocked.Decrement(ref _held);
+            Reconsider();
+        }
+
+        await sending.ConfigureAwait(false);
+        limit.Release(this, bytes);
+        Interlocked.Add(ref _aloneBytes, -bytes);
     }
 
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]

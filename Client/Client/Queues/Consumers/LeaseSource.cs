@@ -86,6 +86,7 @@ internal sealed class LeaseSource(MessageQueue queue, TimeSpan visibility) : IDi
                 Sharing = sharing,
                 ReportsBacklog = true,
                 IsOfConsumer = true,
+                Application = queue.Commands.Application,
             };
         }
 

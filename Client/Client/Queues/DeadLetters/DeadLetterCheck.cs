@@ -47,8 +47,12 @@ internal static class DeadLetterCheck
         return name == queue.Name ? "the dead-letter queue must be another one"
             : found.Queue is null ? $"create the dead-letter queue '{name}' first, without partitions, in placement group {queue.Id.Group}"
             : found.Queue.Options.Dedupe ? $"the dead-letter queue '{name}' has deduplication, so it can take no dead letters"
+            : found.Queue.Traits.HasFlag(QueueTraits.Source) ? HasSubscribers(name)
             : null;
     }
+
+    public static string HasSubscribers(string name) =>
+        $"the dead-letter queue '{name}' has subscribers, which would take its letters and erase their records; choose another queue";
 
     /// <summary>Whether the cluster can record that a message in <c>holder</c> is a dead letter of <c>source</c>, and later move it back.</summary>
     public static async Task<bool> CanMarkAsync(MessageQueue holder, string source, CancellationToken stop)
@@ -62,8 +66,7 @@ internal static class DeadLetterCheck
     private static string? Warning(string queue, QueueOptions options, QueueInfo? target)
     {
         var reason =
-            options.AttemptsMax == 0 ? "without a limit on attempts, no message dies"
-            : target is null ? "that queue does not exist; until it does, they stay where they are"
+            target is null ? "that queue does not exist; until it does, they stay where they are"
             : target.Options.Dedupe ? "that queue has deduplication, so they stay where they are"
             : target.Options.AcceptedMax > 0 && target.Stats.Accepted >= target.Options.AcceptedMax
                 ? "that queue accepts no more messages, so they stay where they are"

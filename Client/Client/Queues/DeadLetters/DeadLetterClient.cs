@@ -175,8 +175,15 @@ public sealed class DeadLetterClient
     internal async Task<QueueCommand> PlanDropAsync(ulong offset, CancellationToken stop) =>
         (await FindAsync([offset], stop).ConfigureAwait(false)).Pages.SelectMany(DropsOf).Single();
 
-    private Task<bool> EndWaitAsync(ulong offset, bool givesUp, CancellationToken stop) =>
-        Verdicts.TryAsync(_queue, id => PendingRetries.OperationOf(id, offset, givesUp), PendingRetries.NameOf(givesUp), stop);
+    private async Task<bool> EndWaitAsync(ulong offset, bool givesUp, CancellationToken stop) =>
+        await Verdicts
+            .TryAsync(
+                await _queue.BindAsync(stop).ConfigureAwait(false),
+                id => PendingRetries.OperationOf(id, offset, givesUp),
+                PendingRetries.NameOf(givesUp),
+                stop
+            )
+            .ConfigureAwait(false);
 
     private static IEnumerable<QueueCommand> DropsOf(List<FoundLetter> page)
     {

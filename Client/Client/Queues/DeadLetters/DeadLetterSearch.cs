@@ -19,7 +19,7 @@ internal sealed class DeadLetterSearch
 
     public QueueBinding Binding { get; }
 
-    /// <summary>After the last page, the number of messages in the dead-letter queue that have no recorded source queue.</summary>
+    /// <summary>After the last page, the number of messages in the dead-letter queue that may be letters without a record. Only cluster level 1 moves such letters. Later, a message without a record is an ordinary one.</summary>
     public long Unrecorded { get; private set; }
 
     public static async Task<DeadLetterSearch> BeginAsync(MessageQueue queue, CancellationToken stop)
@@ -67,7 +67,10 @@ internal sealed class DeadLetterSearch
                 yield return FoundLetter.Among(page, holder, _own.Name);
             }
 
-            Unrecorded += holder == _own ? 0 : Math.Max(0, (long)(holder.Stats.Open + holder.Stats.Dead) - recorded);
+            Unrecorded +=
+                holder == _own || holder.Level >= Protocol.FeatureLevel.DeadLetterRecords
+                    ? 0
+                    : Math.Max(0, (long)(holder.Stats.Open + holder.Stats.Dead) - recorded);
         }
 
         if (_denied is not null)

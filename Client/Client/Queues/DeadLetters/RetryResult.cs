@@ -4,7 +4,7 @@ namespace Wetware.Client;
 /// <param name="Retried">Messages that are in their source queue again.</param>
 /// <param name="Leased">Messages that stay in the dead-letter queue, because a consumer holds them.</param>
 /// <param name="WithoutSource">
-/// Messages that stay in the dead-letter queue, because they have no source queue. They were published to it directly, or their source was
-/// deleted, or they were moved before cluster level 2 (the data format that records the source).
+/// Messages that stay in the dead-letter queue, because they have no source queue. Their source was deleted, or the cluster is at
+/// level 1, which does not record sources.
 /// </param>
 public readonly record struct RetryResult(long Retried, long Leased, long WithoutSource);

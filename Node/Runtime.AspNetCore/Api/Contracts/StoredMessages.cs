@@ -63,7 +63,11 @@ internal sealed record DeadLetterPage(IReadOnlyList<StoredMessage> Messages)
 /// <summary>Messages that were removed before a reader reached them.</summary>
 internal sealed record Gap(ulong Offset, ulong Count);
 
-internal sealed record Removal(long Removed);
+internal sealed record Removal(long Removed)
+{
+    [Description("After the purge of a queue with subscribers: the copies that they keep.")]
+    public string? Warning { get; init; }
+}
 
 internal sealed record RetrySummary(
     long Retried,

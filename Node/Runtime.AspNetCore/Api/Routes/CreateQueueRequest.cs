@@ -26,7 +26,9 @@ internal sealed class CreateQueueRequest(ApiCall call) : AdminRequest(call)
         QueueFailures.RequireName(names[^1]);
         if (await FindAsync(names[^1]) is { } existing)
         {
-            return existing.Options == options ? null : throw QueueUpdate.Differs(Call.Name(), existing.Options, options);
+            return existing.Options == options || existing.Traits.HasFlag(QueueTraits.Provisional)
+                ? null
+                : throw QueueUpdate.Differs(Call.Name(), existing.Options, options);
         }
 
         Call.Account.Rights.Require(ServiceNames.Queues, GrantText.Manage, names[^1]);

@@ -41,7 +41,20 @@ internal sealed class PurgeQueueRequest(ApiCall call) : AdminRequest(call)
             removed += purged;
         }
 
-        return Reply.Json(new Removal(removed));
+        return Reply.Json(new Removal(removed) { Warning = await DescribeLeftAsync() });
+    }
+
+    private async Task<string?> DescribeLeftAsync()
+    {
+        try
+        {
+            return await Subscriptions.DescribeLeftAsync(await PartitionChoice.AllAsync(Call), Call.Stop);
+        }
+        catch (Core.WetwareException)
+        {
+            // The purge has succeeded. A repeat of the request must say so too, even if the queue has been deleted since.
+            return null;
+        }
     }
 
     /// <summary>Returns a flat list of pairs: the packed id of a partition, and the offset before which it is purged.</summary>

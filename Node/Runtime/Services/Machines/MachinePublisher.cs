@@ -100,7 +100,8 @@ internal sealed class MachinePublisher(IGroupRouter groups, IQueueCommands comma
                 return await OpenAsync(PartitionNames.Of(name, count)[0], stop).ConfigureAwait(false);
             }
 
-            var created = await groups.ExecuteAsync(QueueCommand.CreateQueue(name, QueueOptions.Default), stop).ConfigureAwait(false);
+            var create = QueueCommand.CreateQueue(name, QueueOptions.Default) with { IsProvisional = true };
+            var created = await groups.ExecuteAsync(create, stop).ConfigureAwait(false);
             QueueFailures.ThrowUnlessOk(created.Status, name);
             home = Protocol.Members.GroupInfo.First;
         }

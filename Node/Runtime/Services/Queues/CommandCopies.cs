@@ -33,7 +33,7 @@ internal static class CommandCopies
             Wire.Command.Which.Transact => BytesOf(wire.Transact, state),
             Wire.Command.Which.Batch => BytesOf(wire.Batch.Operations, state),
             Wire.Command.Which.Redrive => BytesOf(wire.Redrive, state),
-            Wire.Command.Which.PassOn => PassedOnBytes(new(wire.PassOn), state),
+            Wire.Command.Which.PassOn => state.BytesToPass(new(wire.PassOn)),
             // Replicas refuse these two.
             Wire.Command.Which.Across or Wire.Command.Which.Idempotent => 0,
             // Any command can move the dead letters of expired leases, but only about a megabyte of them.
@@ -41,6 +41,7 @@ internal static class CommandCopies
             Wire.Command.Which.Purge or Wire.Command.Which.Discard or Wire.Command.Which.DeleteQueue => 0,
             Wire.Command.Which.CreateQueue or Wire.Command.Which.UpdateQueue or Wire.Command.Which.Pause or Wire.Command.Which.Subscribe =>
                 0,
+            Wire.Command.Which.Declare => 0,
             Wire.Command.Which.OpenSession
             or Wire.Command.Which.CloseSession
             or Wire.Command.Which.SetDate
@@ -97,12 +98,4 @@ internal static class CommandCopies
 
     private static long DeadBytes(QueueId queue, ulong offset, bool isFinal, QueueMachine state) =>
         state.WouldMove(queue, offset, isFinal) ? CommandEffects.ItemBytes + state.BytesOf(queue, offset) : 0;
-
-    /// <summary>An upper bound. The command stops after the message with which its copies exceed the size of the largest command.</summary>
-    private static long PassedOnBytes(QueueId queue, QueueMachine state)
-    {
-        var stored = (long)(state.Stats(queue)?.Bytes ?? 0);
-        var copies = state.CopiesOf(queue);
-        return Math.Min(copies * stored, QueueLimits.CommandBytesMax + (copies * Math.Min(stored, QueueLimits.PayloadBytesMax)));
-    }
 }

@@ -58,16 +58,17 @@ internal static class CommandEffects
             // A removal may need these. Each changes a few fields, or adds one of a limited number of small items.
             Wire.Command.Which.OpenSession or Wire.Command.Which.CloseSession or Wire.Command.Which.Pause => SpaceEffect.Clears,
             Wire.Command.Which.SetDate or Wire.Command.Which.RaiseLevel or Wire.Command.Which.UpdateQueue => SpaceEffect.Clears,
-            Wire.Command.Which.Subscribe => SpaceEffect.Clears,
+            Wire.Command.Which.Subscribe or Wire.Command.Which.Declare => SpaceEffect.Clears,
             // CreateQueue counts as draining, because a consumer opens an existing queue with it. Leases have an alarm of their own.
             Wire.Command.Which.Lease or Wire.Command.Which.Tick or Wire.Command.Which.CreateQueue => SpaceEffect.Drains,
             Wire.Command.Which.Redrive
                 when state is not null && CommandCopies.BytesOf(wire.Redrive, state) <= wire.Redrive.Offsets.Count * RecordBytes =>
                 SpaceEffect.Drains,
             Wire.Command.Which.Redrive => SpaceEffect.Moves,
-            Wire.Command.Which.PassOn when state?.CopiesOf(new(wire.PassOn)) > 1 => SpaceEffect.Fills,
+            Wire.Command.Which.PassOn when state?.CanMoveToSubscribers(new(wire.PassOn)) == false => SpaceEffect.Fills,
             Wire.Command.Which.PassOn => SpaceEffect.Moves,
             Wire.Command.Which.Transact when OfTransaction(wire.Transact) is not SpaceEffect.Fills and var effect => effect,
+            Wire.Command.Which.Transact when IsDelivery(wire.Transact, state) => SpaceEffect.Moves,
             Wire.Command.Which.Transact when wire.IsConsuming || Frees(wire.Transact, .., state) => SpaceEffect.Consumes,
             Wire.Command.Which.Across when Frees(wire.Across.Operations, .., state) => SpaceEffect.Consumes,
             Wire.Command.Which.Batch when OfTransaction(wire.Batch.Operations) != SpaceEffect.Fills => SpaceEffect.Drains,
@@ -78,6 +79,16 @@ internal static class CommandEffects
                 SpaceEffect.Clears,
             Wire.Command.Which.Transfer or Wire.Command.Which.Idempotent => SpaceEffect.Fills,
         };
+
+    /// <summary>
+    /// Whether a transaction takes messages from an outbox or a state machine, which then drops them. It ends with the put of its cursor,
+    /// and clients cannot write those keys.
+    /// </summary>
+    private static bool IsDelivery(StructListReader<Wire.Operation.Reader> transaction, QueueMachine? state) =>
+        transaction.Count > 1
+        && transaction[transaction.Count - 1] is { Which: Wire.Operation.Which.Put } last
+        && (last.Put.Key.Span.StartsWith("ww/groups/cursors/"u8) || last.Put.Key.Span.SequenceEqual("ww/machines/published"u8))
+        && state?.CanMoveToSubscribers(new(transaction[transaction.Count - 2].Queue)) != false;
 
     /// <summary>Whether an operation stores a new message or value.</summary>
     private static bool Adds(Wire.Operation.Which kind) =>
@@ -116,7 +127,7 @@ internal static class CommandEffects
         for (var i = start; i < start + length; i++)
         {
             var operation = operations[i];
-            balance -= AddedBy(operation, state?.CopiesOf(new(operation.Queue)) ?? 1);
+            balance -= AddedBy(operation, state);
             var (offset, count) = operation.Which switch
             {
                 Wire.Operation.Which.Ack => (operation.Ack.Offset, 1),
@@ -132,10 +143,24 @@ internal static class CommandEffects
         return balance >= 0;
     }
 
-    private static long AddedBy(Wire.Operation.Reader operation, long copies) =>
-        operation.Which == Wire.Operation.Which.Put
-            ? ItemBytes + operation.Put.Key.Length + operation.Put.Value.Length
-            : copies * PublishedBy(operation);
+    private static long AddedBy(Wire.Operation.Reader operation, QueueMachine? state)
+    {
+        if (operation.Which == Wire.Operation.Which.Put)
+        {
+            return ItemBytes + operation.Put.Key.Length + operation.Put.Value.Length;
+        }
+
+        // A message for another group counts as it would in this one, without the encoding in which its outbox holds it.
+        var queue = new QueueId(operation.Queue);
+        if (operation.Which == Wire.Operation.Which.Enqueue && state?.NameOf(queue).StartsWith("ww/outbox/"u8) == true)
+        {
+            using var wrapped = new MessageReader();
+            wrapped.Open(operation.Enqueue.Payload.Memory);
+            return PublishedBy(wrapped.GetRoot<Wire.Operation.Reader>());
+        }
+
+        return (state?.CopiesOf(queue) ?? 1) * PublishedBy(operation);
+    }
 
     /// <summary>
     /// Classifies a transaction. Changing a crawl's small status adds no data. Ending a crawl and removing its keys count as

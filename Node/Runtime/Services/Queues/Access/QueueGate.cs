@@ -307,6 +307,10 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
             case Wire.Command.Which.PassOn:
                 uses.Add((new QueueId(wire.PassOn) { Group = group }, GrantText.Consume));
                 break;
+            case Wire.Command.Which.Declare:
+                var isConsumer = (DeclaredUse)wire.Declare.Use == DeclaredUse.Consumer;
+                uses.Add((new QueueId(wire.Declare.Queue) { Group = group }, isConsumer ? GrantText.Consume : GrantText.Manage));
+                break;
             case Wire.Command.Which.UpdateQueue:
                 uses.Add((new QueueId(wire.UpdateQueue.Queue) { Group = group }, GrantText.Manage));
                 var target = PeerText.Read(wire.UpdateQueue.Options.Retention.DeadLetters);
@@ -351,8 +355,13 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
         }
 
         uses.Add((source, GrantText.Consume));
-        uses.Add((Subscriber.IdOf(wire.Subscriber), GrantText.Publish));
-        Check(PeerText.Read(wire.Subscriber.Name), GrantText.Publish);
+        PeerText.Require("the number of subscribers", 1 + wire.More.Count, ExceededLimit.Of(QueueLimits.SubscribersMax));
+        for (var i = 0; i <= wire.More.Count; i++)
+        {
+            var subscriber = i == 0 ? wire.Subscriber : wire.More[i - 1];
+            uses.Add((Subscriber.IdOf(subscriber), GrantText.Publish));
+            Check(PeerText.Read(subscriber.Name), GrantText.Publish);
+        }
     }
 
     /// <returns>Whether the operations can create a key.</returns>
@@ -431,6 +440,11 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
             }
             else if (operation.Which == Wire.Operation.Which.Enqueue)
             {
+                if (operation.IsDelivery)
+                {
+                    throw new WetwareException(FailureReason.Denied, "only the cluster itself can deliver an outbox");
+                }
+
                 CheckHeaders(operation.Enqueue.Headers.Memory);
             }
             else if (operation.Which == Wire.Operation.Which.MarkDead)
@@ -519,7 +533,8 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
             Wire.Query.Which.Find => (null, wire.Find.ToString(), false),
             Wire.Query.Which.Stats => (new QueueId(wire.Stats), null, false),
             Wire.Query.Which.Lanes => (new QueueId(wire.Lanes.Queue), null, true),
-            Wire.Query.Which.Scan => (new QueueId(wire.Scan.Queue), null, true),
+            // A scan for no messages tells only offsets, as the counts do.
+            Wire.Query.Which.Scan => (new QueueId(wire.Scan.Queue), null, wire.Scan is not { Count: 0, Index: 0 }),
             _ => (null, null, false),
         };
     }

@@ -130,8 +130,8 @@ internal sealed record Outbox(QueueId Id, QueueId Target)
                     continue;
                 }
 
-                // Drop a message that the target queue can never accept, even if its options change. This is rare, because clients check
-                // for both errors before they commit a transaction.
+                // Drop a message that is not even fit to be a dead letter, or whose cluster is below level 11. This is rare, because clients
+                // check for both errors before they commit a transaction.
                 if (reply.Status is QueueStatus.Malformed or QueueStatus.KeyMismatch)
                 {
                     Log.MessageUndeliverable(logger, Id.Group.Value, NameFor(Target), reply.Status);
@@ -157,11 +157,12 @@ internal sealed record Outbox(QueueId Id, QueueId Target)
         return QueueStatus.Ok;
     }
 
-    private QueueCommand Delivery(ulong revision, IEnumerable<ScannedMessage> messages, ulong end) =>
+    /// <summary>Only a message that goes alone can become a dead letter. So one that is refused for another's sake never does.</summary>
+    private QueueCommand Delivery(ulong revision, IReadOnlyList<ScannedMessage> messages, ulong end) =>
         QueueCommand.Transact([
             QueueOperation.Expect(Hold, 0).In(Target.Group),
             QueueOperation.Expect(Cursor, revision).In(Target.Group),
-            .. messages.Select(Unwrap),
+            .. messages.Select(message => Unwrap(message) with { IsDelivery = messages.Count == 1 }),
             Advance(end),
         ]);
 

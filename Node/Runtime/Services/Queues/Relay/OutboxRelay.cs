@@ -14,7 +14,7 @@ namespace Wetware.Host.Services.Queues.Relay;
 
 /// <summary>
 /// Delivers the outboxes of a Raft group (internal queues of messages for other groups) while this node leads it. Each outbox has its own
-/// task while it has messages, so a full target queue delays no other.
+/// task while it has messages, so a full target queue delays no other. The backlog of a queue with subscribers is delivered in the same way.
 /// </summary>
 internal sealed class OutboxRelay(RaftGroup group, IGroupRouter queues, JobSupervisor jobs, ILogger logger, CancellationToken ended)
 {
@@ -35,7 +35,7 @@ internal sealed class OutboxRelay(RaftGroup group, IGroupRouter queues, JobSuper
     /// <summary>The outboxes whose messages have waited for a while. Safe for concurrent use.</summary>
     public IEnumerable<HealthCondition> Conditions => _blocked.Values;
 
-    /// <summary>Starts a delivery for each changed queue that is an outbox with messages. Must be called on the Raft loop.</summary>
+    /// <summary>Starts a delivery for each changed queue that is an outbox with messages, or has a backlog. Must be called on the Raft loop.</summary>
     public void Observe(QueueMachine machine, IReadOnlyList<QueueId> changed)
     {
         for (var i = 0; i < changed.Count && group.Topology.IsLeader; i++)
@@ -45,59 +45,67 @@ internal sealed class OutboxRelay(RaftGroup group, IGroupRouter queues, JobSuper
                 && machine.Stats(changed[i])?.Open > 0
             )
             {
-                Start(outbox);
+                Start(new(outbox.Id, outbox, Outbox.NameFor(outbox.Target)));
+            }
+            else if (machine.HasBacklog(changed[i]))
+            {
+                Start(
+                    new(changed[i] with { Group = group.Id }, Outbox: null, System.Text.Encoding.UTF8.GetString(machine.NameOf(changed[i])))
+                );
             }
         }
     }
 
-    private void Start(Outbox outbox)
+    private void Start(Line line)
     {
         lock (_gate)
         {
-            if (!_running.ContainsKey(outbox.Id))
+            if (!_running.ContainsKey(line.Id))
             {
-                jobs.Guard.Queue(one => _ = jobs.WatchAsync("outboxes", RunAsync(one), ended), outbox);
+                jobs.Guard.Queue(one => _ = jobs.WatchAsync("outboxes", RunAsync(one), ended), line);
             }
 
-            _running[outbox.Id] = true;
+            _running[line.Id] = true;
         }
     }
 
-    private bool Continues(Outbox outbox, bool isEmpty)
+    private bool Continues(Line line, bool isEmpty)
     {
         lock (_gate)
         {
-            if ((_running[outbox.Id] || !isEmpty) && group.Status.IsLeader && !ended.IsCancellationRequested)
+            if ((_running[line.Id] || !isEmpty) && group.Status.IsLeader && !ended.IsCancellationRequested)
             {
-                _running[outbox.Id] = false;
+                _running[line.Id] = false;
                 return true;
             }
 
-            Invariant.Check(_running.Remove(outbox.Id));
-            _blocked.TryRemove(outbox.Id, out _);
+            Invariant.Check(_running.Remove(line.Id));
+            _blocked.TryRemove(line.Id, out _);
             return false;
         }
     }
 
-    private async Task RunAsync(Outbox outbox)
+    private async Task RunAsync(Line line)
     {
         var retry = new Retry(s_pauseMin, jobs.Time) { DelayMax = s_pauseMax };
         LogThrottle? failures = null;
-        for (string? trouble = null; Continues(outbox, isEmpty: trouble is null); )
+        for (string? trouble = null; Continues(line, isEmpty: trouble is null); )
         {
-            trouble = await TryAsync(outbox).ConfigureAwait(false);
+            trouble = await TryAsync(line).ConfigureAwait(false);
             if (trouble is null)
             {
                 retry.Reset();
-                _blocked.TryRemove(outbox.Id, out _);
+                _blocked.TryRemove(line.Id, out _);
                 failures = null;
                 continue;
             }
 
             if (retry.Elapsed > s_blockedAfter)
             {
-                var message = $"the messages for queue number {outbox.Target} of group {outbox.Target.Group} wait: {trouble}";
-                _blocked[outbox.Id] = new(ConditionKind.OutboxBlocked, new(group.Id), message) { Replica = group.Topology.Node };
+                var message = line.Outbox is { Target: var target }
+                    ? $"the messages for queue number {target} of group {target.Group} wait: {trouble}"
+                    : $"the messages for the subscribers of queue '{line.Name}' wait: {trouble}";
+                _blocked[line.Id] = new(ConditionKind.OutboxBlocked, new(group.Id), message) { Replica = group.Topology.Node };
             }
 
             // Short outages are normal, so nothing is logged until the failures have lasted for a minute.
@@ -105,7 +113,7 @@ internal sealed class OutboxRelay(RaftGroup group, IGroupRouter queues, JobSuper
             failures ??= new(linesAtOnce: 1, secondsEach: 60, jobs.Time);
             if (failures.TryTake(out _) && !isFirst)
             {
-                Log.OutboxWaits(logger, group.Id.Value, Outbox.NameFor(outbox.Target), trouble);
+                Log.OutboxWaits(logger, group.Id.Value, line.Name, trouble);
             }
 
             await retry.DelayAsync(ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -113,12 +121,13 @@ internal sealed class OutboxRelay(RaftGroup group, IGroupRouter queues, JobSuper
     }
 
     /// <returns>Why messages remain; null if none does.</returns>
-    private async Task<string?> TryAsync(Outbox outbox)
+    private async Task<string?> TryAsync(Line line)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(group.Leadership, ended);
         try
         {
-            return await outbox.DeliverAsync(queues, logger, stop.Token).ConfigureAwait(false) switch
+            var delivering = line.Outbox?.DeliverAsync(queues, logger, stop.Token) ?? PassOnAsync(line.Id, stop.Token);
+            return await delivering.ConfigureAwait(false) switch
             {
                 QueueStatus.Ok => null,
                 QueueStatus.KeyChanged => "a backup is being opened",
@@ -132,4 +141,20 @@ internal sealed class OutboxRelay(RaftGroup group, IGroupRouter queues, JobSuper
             return failure.Message;
         }
     }
+
+    /// <returns>Ok, or why a subscriber takes no message now.</returns>
+    private async Task<QueueStatus> PassOnAsync(QueueId source, CancellationToken stop)
+    {
+        QueueReply reply;
+        do
+        {
+            reply = await queues.ExecuteAsync(QueueCommand.PassOn(source), stop).ConfigureAwait(false);
+        } while (reply.Purged > 0);
+
+        // A queue that was deleted has no backlog, and one that was moved has it in its new group.
+        return reply.Status == QueueStatus.QueueUnknown ? QueueStatus.Ok : reply.Status;
+    }
+
+    /// <summary>A queue whose messages are on their way: an outbox, or else a queue with subscribers.</summary>
+    private sealed record Line(QueueId Id, Outbox? Outbox, string Name);
 }

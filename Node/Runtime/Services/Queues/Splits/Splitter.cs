@@ -27,7 +27,8 @@ internal sealed class Splitter(SplitPlan plan, IGroupRouter queues, Func<Task> p
 
     /// <summary>
     /// The maximum number of pauses to wait for the source group's outboxes (its queues of messages for other groups) to drain. After that,
-    /// the split continues, and messages published from the new group can overtake those that remain.
+    /// the split continues, and messages published from the new group can overtake those that remain. The copies for the subscribers of a
+    /// moving queue are never overtaken: the split is cancelled, or waits if it has closed the queue already.
     /// </summary>
     private const int PausesMax = 100;
 
@@ -118,7 +119,12 @@ internal sealed class Splitter(SplitPlan plan, IGroupRouter queues, Func<Task> p
             }
         }
 
-        return true;
+        return await AwaitCopiesAsync(await ListAsync().ConfigureAwait(false)).ConfigureAwait(false)
+            ? true
+            : throw new WetwareException(
+                FailureReason.Conflict,
+                "copies for a subscriber wait in an outbox, and later ones would overtake them; make room in that subscriber, and split again"
+            );
     }
 
     private async Task<bool> ReportAsync(int percent) =>
@@ -152,7 +158,12 @@ internal sealed class Splitter(SplitPlan plan, IGroupRouter queues, Func<Task> p
 
             await CopyKeysAsync(await queues.ListAsync(plan.Source, Encoding.UTF8.GetBytes(Outbox.Cursors), stop).ConfigureAwait(false))
                 .ConfigureAwait(false);
-            await AwaitOutboxesAsync().ConfigureAwait(false);
+            await AwaitOutboxesAsync(static _ => true).ConfigureAwait(false);
+            while (!await AwaitCopiesAsync(moving).ConfigureAwait(false))
+            {
+                stop.ThrowIfCancellationRequested();
+            }
+
             await TakeAsync(plan.Target, new(TransferStep.Open)).ConfigureAwait(false);
         }
 
@@ -184,26 +195,38 @@ internal sealed class Splitter(SplitPlan plan, IGroupRouter queues, Func<Task> p
         await CopyKeysAsync(await ReadersAsync(queue).ConfigureAwait(false)).ConfigureAwait(false);
     }
 
+    /// <summary>Waits a limited time until the subscribers of some queues have their copies. Returns whether they have.</summary>
+    private async Task<bool> AwaitCopiesAsync(List<QueueInfo> sources)
+    {
+        var inlets = sources.SelectMany(static source => source.Subscribers).Select(static one => one.Inlet).ToHashSet();
+        return inlets.Count == 0 || await AwaitOutboxesAsync(outbox => inlets.Contains(outbox.Value)).ConfigureAwait(false);
+    }
+
     /// <summary>
     /// Waits a limited time for the source's outboxes to deliver their current messages. A consumer of a moving queue may have published to
     /// another group through these outboxes. Those messages should arrive before the ones that it later publishes from the new group.
     /// </summary>
-    private async Task AwaitOutboxesAsync()
+    /// <returns>Whether they have delivered them.</returns>
+    private async Task<bool> AwaitOutboxesAsync(Predicate<QueueId> isAwaited)
     {
         var before = await OutboxesAsync().ConfigureAwait(false);
-        for (
-            var (i, now) = (0, before);
-            i < PausesMax && now.Any(one => one.Value.Dropped < before.GetValueOrDefault(one.Key).Accepted);
-            i++
-        )
+        var now = before;
+        for (var pauses = 0; now.Any(one => one.Value.Dropped < before.GetValueOrDefault(one.Key).Accepted); pauses++)
         {
+            if (pauses == PausesMax)
+            {
+                return false;
+            }
+
             await pause().ConfigureAwait(false);
             now = await OutboxesAsync().ConfigureAwait(false);
         }
 
+        return true;
+
         async Task<Dictionary<QueueId, QueueStats>> OutboxesAsync() =>
             (await queues.AskAsync(QueueQuery.Queues.In(plan.Source), stop).ConfigureAwait(false))
-                .Queues.Where(queue => Outbox.Among(plan.Source, [queue]).Any())
+                .Queues.Where(queue => isAwaited(queue.Id) && Outbox.Among(plan.Source, [queue]).Any())
                 .ToDictionary(static queue => queue.Id, static queue => queue.Stats);
     }
 
