@@ -55,10 +55,11 @@ internal static class ClusterRoutes
         var members = mayRead ? await session.Members.ListAsync(stop) : [];
         var groups = mayRead ? await session.StatusAsync(stop) : [];
         var others = peers.Keys.Except(members.Select(static member => member.Peer)).ToArray();
+        var directory = call.Node.Running?.Layers.Replication.First.Group.Directory;
         var nodes = members
             .OrderBy(static member => (member.Role == MemberRole.Learner, member.Node))
-            .Select(member => Describe(member, peers.GetValueOrDefault(member.Peer)))
-            .Concat(others.Select(peer => Describe(null, peers[peer])));
+            .Select(member => Describe(member, peers.GetValueOrDefault(member.Peer), directory?.Find(member.Node)?.Addresses))
+            .Concat(others.Select(peer => Describe(null, peers[peer], stored: null)));
         var health = call.Node.CheckHealth();
         return new
         {
@@ -78,7 +79,8 @@ internal static class ClusterRoutes
         };
     }
 
-    private static object Describe(MemberStatus? member, ClusterRecord? record) =>
+    /// <summary>The record of a dead node expires, and then the addresses in the list of members stand in for it.</summary>
+    private static object Describe(MemberStatus? member, ClusterRecord? record, IEnumerable<Core.Multiformats.Multiaddr>? stored) =>
         new
         {
             name = member is null ? NodeName.Of(record!.Peer) : member.Node.ToString(),
@@ -92,7 +94,9 @@ internal static class ClusterRoutes
             record?.Host,
             record?.Version,
             labels = record?.Meta ?? [],
-            addresses = record?.Addresses.Select(static address => address.ToString()) ?? [],
+            addresses = record?.Addresses.Select(static address => address.ToString())
+                ?? stored?.Select(static address => address.ToString())
+                ?? [],
         };
 
     private static object Describe(GroupStatus group) =>

@@ -32,20 +32,8 @@ internal static class QueueRoutes
         });
         api.View("/api/queue", async (call, stop) =>
         {
-            var queue = await call.Session.Queues.FindAsync(call.Text("name"), stop);
-            var consumers = await FindConsumersAsync(call, queue.Name, stop);
-            var info = await call.Session.Queues.DescribeAsync(queue.Name, stop);
-            var mayRead = call.May(ServiceNames.Queues, GrantText.Consume, queue.Name);
-            return new
-            {
-                queue = Describe(call, info),
-                info.Options,
-                subscribers = Subscriptions.NamesOf(info),
-                placementGroup = info.Id.Group.Value,
-                history = history.Of(info, DateTimeOffset.UtcNow),
-                consumers,
-                messages = mayRead ? await MessageRows.ReadAsync(call, queue, info, stop) : null,
-            };
+            var all = (await call.Session.Queues.FindPartitionedAsync(call.Text("name"), stop)).Partitions;
+            return all is [var only] ? await ReadAsync(call, only, history, stop) : await ListAsync(call, all, stop);
         });
         api.View("/api/keys", async (call, stop) =>
         {
@@ -53,6 +41,46 @@ internal static class QueueRoutes
             var keys = call.Session.Keys.ListAsync(call.Text("prefix", ""), stop);
             return await FirstAsync(keys, Describe, static entry => entry.Value.Length);
         });
+    }
+
+    private static async Task<object> ReadAsync(HttpCall call, MessageQueue queue, QueueHistory history, CancellationToken stop)
+    {
+        var consumers = await FindConsumersAsync(call, queue.Name, stop);
+        var info = await call.Session.Queues.DescribeAsync(queue.Name, stop);
+        var mayRead = call.May(ServiceNames.Queues, GrantText.Consume, queue.Name);
+        return new
+        {
+            queue = Describe(call, info),
+            info.Options,
+            subscribers = Subscriptions.NamesOf(info),
+            placementGroup = info.Id.Group.Value,
+            history = history.Of(info, DateTimeOffset.UtcNow),
+            consumers,
+            stored = info.Stats.Open + info.Stats.Dead,
+            dead = await CountLettersAsync(queue, info, mayRead, stop),
+            messages = mayRead ? await MessageRows.ReadAsync(call, queue, info, stop) : null,
+        };
+    }
+
+    private static async Task<object> ListAsync(HttpCall call, IReadOnlyList<MessageQueue> partitions, CancellationToken stop)
+    {
+        var listing = await call.Session.Queues.ListAvailableAsync(stop);
+        var rows = partitions.Join(listing.Queues, static one => one.Name, static info => info.Name, (_, info) => Describe(call, info));
+        return new { partitions = new { items = rows.ToArray(), missing = listing.Gap } };
+    }
+
+    /// <summary>The number of rows in the tab of dead letters. A queue without a limit on attempts also lists those that it holds for others.</summary>
+    private static async Task<long> CountLettersAsync(MessageQueue queue, QueueInfo info, bool mayRead, CancellationToken stop)
+    {
+        if (info.Received == 0 || info.Options.AttemptsMax > 0)
+        {
+            return (long)info.DeadLetterCount;
+        }
+
+        // The two counts overlap in the letters whose source queue is gone, so only the index has their union.
+        return mayRead
+            ? (await FailurePages.DeadAsync(queue, skip: 0, count: 0, stop)).Total
+            : (long)Math.Max(info.DeadLetterCount, info.Received);
     }
 
     private static async Task<Rows> FirstAsync<T>(IAsyncEnumerable<T> all, Func<T, object> describe, Func<T, int> bytesOf)
@@ -76,6 +104,7 @@ internal static class QueueRoutes
         new
         {
             queue.Name,
+            whole = PartitionNames.QueueOf(queue.Name),
             stats = queue.Stats with
             {
                 Dead = queue.DeadLetterCount,

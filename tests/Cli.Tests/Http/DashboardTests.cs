@@ -91,10 +91,14 @@ public sealed class DashboardTests(ServedNode served) : IClassFixture<ServedNode
         await page.GetByText("stopped: nothing listens").First.WaitForAsync();
         await page.Locator(".card:has-text('Conditions') tr:has-text('no leader'):has-text('start the member')").First.WaitForAsync();
         Assert.Empty((await page.RunAxe()).Violations.Select(static violation => violation.Help));
+
+        // The gossiped record of the dead node expires, with its host name.
+        await page.GetByRole(AriaRole.Link, new() { Name = "Cluster" }).PressAsync("Enter");
+        await page.Locator($".card:has-text('Nodes') td.long:has-text('–'):has-text('{second.Address.Split("/p2p/")[0]}')").WaitForAsync();
         Assert.Empty(errors);
     }
 
-    private static Task<IBrowser> LaunchAsync(IPlaywright playwright, string chromium)
+    internal static Task<IBrowser> LaunchAsync(IPlaywright playwright, string chromium)
     {
         string[] onlyLoopback = ["--no-proxy-server", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"];
         return playwright.Chromium.LaunchAsync(

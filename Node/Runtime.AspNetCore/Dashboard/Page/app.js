@@ -1,6 +1,6 @@
 // Shows the view that the address names, keeps it live, and carries out actions.
 
-import { h, patch } from "./dom.js";
+import { h, patch, visible } from "./dom.js";
 import * as views from "./views.js";
 
 const retryMs = 2000;
@@ -14,7 +14,7 @@ let following = new AbortController();
 
 // Screen readers announce every write to a live region, so only changes are written.
 function say(id, text, className = $(id).className) {
-  if ($(id).textContent !== text) $(id).textContent = text;
+  if ($(id).textContent !== visible(text)) $(id).textContent = visible(text);
   $(id).className = className;
 }
 
@@ -147,7 +147,9 @@ function setTheme(theme) {
   $("theme").ariaPressed = theme ? theme === "dark" : matchMedia("(prefers-color-scheme: dark)").matches;
 }
 
-$("view").onclick = async ({ target }) => {
+// By the second click of a double click, a dialog may have opened or closed, or another row may have moved under the pointer.
+$("yes").onclick = (event) => event.detail < 2;
+$("view").onclick = async ({ target, detail: clicks }) => {
   const { post, question, toggles } = target.dataset;
   if (toggles && page.data) {
     const keys = JSON.parse(toggles);
@@ -155,9 +157,9 @@ $("view").onclick = async ({ target }) => {
     for (const key of keys) page.memory.set(key, !isOn);
     return draw();
   }
-  if (!post || (question && !(await confirmed(question, target.textContent)))) return;
+  if (!post || clicks > 1 || (question && !(await confirmed(question, target.textContent)))) return;
   say("outcome", "Working…", "notice");
-  // The button may vanish with the next update, and the outcome stays in view at the top.
+  // The button may vanish with the next update, and the outcome stays in view.
   $("title").focus({ preventScroll: true });
   try {
     say("outcome", (await (await request(post, { method: "POST" })).json()).done, "notice good");

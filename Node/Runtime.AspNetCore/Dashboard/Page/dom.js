@@ -3,12 +3,15 @@
 const svgTags = new Set(["svg", "polyline", "polygon"]);
 const isContent = (value) => value !== null && value !== undefined && value !== false;
 
+// A character that changes the direction of text is shown by its code, or a payload could display as another one.
+export const visible = (text) => text.replace(/[\u202a-\u202e\u2066-\u2069]/g, (mark) => `<U+${mark.charCodeAt(0).toString(16).toUpperCase()}>`);
+
 export function h(tag, attributes, ...children) {
   const element = svgTags.has(tag) ? document.createElementNS("http://www.w3.org/2000/svg", tag) : document.createElement(tag);
   for (const [name, value] of Object.entries(attributes)) {
     if (isContent(value)) element.setAttribute(name, value);
   }
-  element.append(...children.flat(Infinity).filter(isContent));
+  element.append(...children.flat(Infinity).filter(isContent).map((child) => (typeof child === "string" ? visible(child) : child)));
   return element;
 }
 

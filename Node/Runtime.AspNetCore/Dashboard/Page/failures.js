@@ -6,7 +6,7 @@ import { action, actions, badge, bytes, code, count, facts, grid, link, number, 
 const briefCharsMax = 90;
 const brief = (payload) => preview({ ...payload, text: payload.text.length > briefCharsMax ? `${payload.text.slice(0, briefCharsMax)}…` : payload.text });
 const block = (...content) => h("pre", {}, content);
-const causes = (error) => error.replace(/[\u202d\u202e]/g, "\ufffd").split(" ---> ");
+const causes = (error) => error.split(" ---> ");
 
 // The innermost exception comes first, because the outer one often only points to it.
 function cause({ error }) {
@@ -87,8 +87,7 @@ export function deadLetters(queue, messages, memory, parameters) {
 export function pendingRetries(queue, messages, memory, parameters) {
   function next({ state, due }) {
     if (state === "leased") return badge("running", "accent");
-    if (queue.paused) return badge("after the pause", "warn");
-    return due ? time(due) : badge("due");
+    return [due ? time(due) : badge("due"), queue.paused && small("not before the pause ends")];
   }
   function buttons({ offset, state }) {
     if (!queue.mayManage || state === "leased") return null;

@@ -8,52 +8,56 @@ import { number, preview, rates, rateTile, small, sum, table, tile, tiles } from
 
 const act = (label, verb, name, question) => action(label, name, `queue/${verb}?${new URLSearchParams({ name })}`, question);
 const retry = ({ name, stats, mayManage }) => mayManage && stats.dead > 0 && act("Retry dead letters", "retry", name, `Deliver the dead letters of "${name}" again?`);
-const resume = ({ name, paused, mayManage }) => mayManage && paused && act("Resume", "resume", name);
-const pause = ({ name, paused, mayManage }) => mayManage && !paused && act("Pause", "pause", name, `Pause "${name}"? It accepts messages, and delivers none.`);
+// A pause holds for all partitions of a queue. `whole` is the name of a queue that has several.
+const resume = ({ name, whole, paused, mayManage }) => mayManage && paused && act("Resume", "resume", name, whole && `Resume all partitions of "${whole}"?`);
+const pause = ({ name, whole, paused, mayManage }) =>
+  mayManage && !paused && act("Pause", "pause", name, `Pause ${whole ? `all partitions of "${whole}"` : `"${name}"`}? It accepts messages, and delivers none.`);
 const linked = (total, name, state) => total && link(number(total), "queue", { name, state });
+
+function overview(title, rows, memory) {
+  const total = (name) => sum(rows.items, (queue) => queue.stats[name]);
+  const retrying = sum(rows.items, (queue) => queue.retrying);
+  const describe = ({ name, paused, received }) => [
+    link(name, "queue", { name }),
+    paused && [" ", badge("paused", "warn")],
+    received > 0 && small(`holds ${number(received)} dead letters of other queues`),
+  ];
+  return [
+    rows.missing && notice(rows.missing, "bad"),
+    tiles(
+      tile("Messages", number(total("open")), bytes(total("bytes"))),
+      tile("Pending retries", number(retrying), "get another attempt", retrying ? "warn" : ""),
+      tile("Dead letters", number(total("dead")), "have used all their attempts", total("dead") ? "bad" : ""),
+      rateTile(memory, "Published per second", total("accepted")),
+      rateTile(memory, "Acked per second", total("acked")),
+    ),
+    table({
+      title,
+      rows,
+      key: (queue) => queue.name,
+      empty: ["No queues found. Create one with ", code("ww queue create NAME"), "."],
+      more: "Filter to see others.",
+      columns: [
+        ["Name", describe, "long"],
+        count("Ready", ({ stats }) => stats.ready),
+        count("Waiting", ({ stats }) => stats.delayed + stats.waiting),
+        count("Leased", ({ stats }) => stats.leased),
+        ["Retries", (queue) => linked(queue.retrying, queue.name, "retrying"), "number"],
+        ["Dead", (queue) => linked(queue.stats.dead, queue.name, "dead"), "number"],
+        ["Oldest", (queue) => queue.age, "number"],
+        count("In/s", ({ name, stats }) => rates(memory, `in ${name}`, stats.accepted).at(-1)),
+        count("Out/s", ({ name, stats }) => rates(memory, `out ${name}`, stats.acked).at(-1)),
+        ["Actions", (queue) => actions(resume(queue), retry(queue))],
+      ],
+    }),
+  ];
+}
 
 export const queues = {
   title: () => "Queues",
   route: () => "queues",
   fields: () => [field("Name starts with", "prefix")],
-  render(rows, memory) {
-    const total = (name) => sum(rows.items, (queue) => queue.stats[name]);
-    const retrying = sum(rows.items, (queue) => queue.retrying);
-    const describe = ({ name, paused, received }) => [
-      link(name, "queue", { name }),
-      paused && [" ", badge("paused", "warn")],
-      received > 0 && small(`holds ${number(received)} dead letters of other queues`),
-    ];
-    return [
-      rows.missing && notice(rows.missing, "bad"),
-      tiles(
-        tile("Messages", number(total("open")), bytes(total("bytes"))),
-        tile("Pending retries", number(retrying), "get another attempt", retrying ? "warn" : ""),
-        tile("Dead letters", number(total("dead")), "have used all their attempts", total("dead") ? "bad" : ""),
-        rateTile(memory, "Published per second", total("accepted")),
-        rateTile(memory, "Acked per second", total("acked")),
-      ),
-      table({
-        title: "Queues by name",
-        rows,
-        key: (queue) => queue.name,
-        empty: ["No queues found. Create one with ", code("ww queue create NAME"), "."],
-        more: "Filter to see others.",
-        columns: [
-          ["Name", describe, "long"],
-          count("Ready", ({ stats }) => stats.ready),
-          count("Waiting", ({ stats }) => stats.delayed + stats.waiting),
-          count("Leased", ({ stats }) => stats.leased),
-          ["Retries", (queue) => linked(queue.retrying, queue.name, "retrying"), "number"],
-          ["Dead", (queue) => linked(queue.stats.dead, queue.name, "dead"), "number"],
-          ["Oldest", (queue) => queue.age, "number"],
-          count("In/s", ({ name, stats }) => rates(memory, `in ${name}`, stats.accepted).at(-1)),
-          count("Out/s", ({ name, stats }) => rates(memory, `out ${name}`, stats.acked).at(-1)),
-          ["Actions", (queue) => actions(resume(queue), retry(queue))],
-        ],
-      }),
-    ];
-  },
+  render: (rows, memory) => overview("Queues by name", rows, memory),
 };
 
 function duration(milliseconds) {
@@ -127,10 +131,9 @@ const oldest = (_, messages) => [
   messages.more && h("p", {}, `These are the oldest ${messages.items.length}. `, code("ww queue peek"), " prints more."),
 ];
 
-function messageCard({ queue, options, messages }, memory, parameters) {
-  const dead = Math.max(queue.stats.dead, options.attemptsMax ? 0 : queue.received);
+function messageCard({ queue, stored, dead, messages }, memory, parameters) {
   const tabs = [
-    { state: "all", label: "Messages", total: queue.stats.open, show: oldest, empty: "The queue is empty." },
+    { state: "all", label: "Messages", total: stored, show: oldest, empty: "The queue is empty." },
     { state: "retrying", label: "Pending retries", total: queue.retrying, tone: "warn", show: pendingRetries, empty: "No message waits for a retry." },
     { state: "dead", label: "Dead letters", total: dead, tone: "bad", show: deadLetters, empty: "There are no dead letters." },
   ];
@@ -156,16 +159,25 @@ export const queue = {
   title: ({ name }) => `Queue ${name}`,
   route: () => "queue",
   render(data, memory, parameters) {
-    const { name, stats, paused, retrying, age } = data.queue;
+    if (data.partitions) {
+      const { items } = data.partitions;
+      const whole = { ...items[0], name: parameters.name };
+      const all = actions(pause({ ...whole, paused: items.every((one) => one.paused) }), resume({ ...whole, paused: items.some((one) => one.paused) }));
+      return [all, overview("Partitions", data.partitions, memory)];
+    }
+    const { name, whole, stats, paused, retrying, age } = data.queue;
+    const { stored, dead } = data;
+    const states = `${number(stats.ready)} ready, ${number(stats.leased)} leased, ${number(stats.delayed + stats.waiting)} waiting`;
     return [
       actions(pause(data.queue), resume(data.queue), retry(data.queue)),
+      whole && h("p", {}, "A partition of ", link(whole, "queue", { name: whole }), "."),
       paused && notice("Paused: the queue accepts messages, and delivers none. No attempt is spent.", "warn"),
       data.subscribers.length > 0 && subscriberCard(data.subscribers),
       tiles(
-        tile("Depth", number(stats.open), `${number(stats.ready)} ready, ${number(stats.leased)} leased, ${number(stats.delayed + stats.waiting)} waiting`),
+        tile("Messages", number(stored), stored > stats.open ? `${states}, ${number(stored - stats.open)} dead` : states),
         tile("Oldest message", stats.oldest ? age : "None", `${bytes(stats.bytes)} in the queue`),
         tile("Pending retries", number(retrying), retrying ? link("See why they fail", "queue", { name, state: "retrying" }) : "get another attempt", retrying ? "warn" : ""),
-        tile("Dead letters", number(stats.dead), stats.dead ? link("See why they died", "queue", { name, state: "dead" }) : "have used all their attempts", stats.dead ? "bad" : ""),
+        tile("Dead letters", number(dead), dead ? link("See why they died", "queue", { name, state: "dead" }) : "have used all their attempts", dead ? "bad" : ""),
       ),
       h("div", { class: "pair" }, charts(data.history)),
       messageCard(data, memory, parameters),
