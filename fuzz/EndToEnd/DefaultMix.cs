@@ -1,4 +1,5 @@
 using Wetware.Fuzz.EndToEnd.Drills;
+using Wetware.Fuzz.EndToEnd.Drills.QueueLives;
 using Wetware.Fuzz.EndToEnd.Trials;
 using Wetware.Testing;
 
@@ -61,6 +62,7 @@ internal static class DefaultMix
         BootstrapDrills.EmptyCopiesAsync,
         BootstrapDrills.ClosedFoundingAsync,
         SubscriberDrills.SubscribersAsync,
+        QueueLife.QueueLifeAsync,
         SubscriberDrills.SubscriberBeforeItsLevelAsync,
         RecurringDrills.RecurringFailoversAsync,
         RecurringDrills.RecurringRestoreAsync,
