@@ -42,6 +42,9 @@ internal static class DriverLimits
     /// <summary>The ticks without an answer after which a request to a peer is sent again, and between two greetings.</summary>
     public const int RetryTicks = ElectionTicks / 2;
 
+    /// <summary>The ticks of the timer after which a member that is still applying a batch tells its peers that it lives.</summary>
+    public const int LateTicks = 2;
+
     /// <summary>The ticks of silence after which a peer counts as down, and the transfer of a snapshot as failed.</summary>
     public const int SilenceTicks = 4 * ElectionTicks;
 
@@ -56,4 +59,16 @@ internal static class DriverLimits
     /// snapshots never write more than the log does.
     /// </summary>
     public const int SnapshotSegments = 2;
+
+    /// <summary>
+    /// A member waits for its turn to take a snapshot until its log has grown twice as much as usual, and by this many segments more. So a
+    /// peer that hangs in <c>Save</c> cannot fill its disk.
+    /// </summary>
+    public const int TurnSegmentsMax = 16;
+
+    /// <summary>
+    /// The log that a leader keeps for a member that catches up, as a multiple of the growth between two snapshots. A member that is
+    /// further behind needs a newer snapshot.
+    /// </summary>
+    public const int CatchUpGrowthsMax = 4;
 }

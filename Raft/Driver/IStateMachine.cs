@@ -16,7 +16,7 @@ public interface IStateMachine
     /// <param name="reply">Takes the result for the proposer.</param>
     void Apply(ReadOnlySpan<byte> command, IBufferWriter<byte> reply);
 
-    /// <summary>Writes the whole state. Commands and reads on this member wait meanwhile, but it goes on voting and storing entries.</summary>
+    /// <summary>Writes the whole state. Commands and reads on this member wait meanwhile, but it goes on voting and storing entries. The members take turns.</summary>
     void Save(Stream output);
 
     /// <summary>

@@ -80,6 +80,8 @@ internal sealed class MemberLoop(
 
     DateTimeOffset IReplicaHost.Now => TimeProvider.System.GetUtcNow();
 
+    long IReplicaHost.TimerTicks => inbox.Ticks;
+
     /// <summary>Opens a snapshot with all applied entries. Only a read may call it, because reads run on the loop.</summary>
     public Task<SnapshotReader> OpenSnapshot()
     {

@@ -11,6 +11,8 @@ internal sealed class MemberRecovery(IStateMachine machine, ReplicaSettings sett
 {
     DateTimeOffset IReplicaHost.Now => TimeProvider.System.GetUtcNow();
 
+    long IReplicaHost.TimerTicks => 0;
+
     /// <param name="source">An export, or the folder of a stopped member. It is not changed.</param>
     /// <param name="folder">The folder of the new group's member.</param>
     /// <exception cref="WetwareException">The source or the folder cannot be used.</exception>

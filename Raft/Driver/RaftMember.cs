@@ -42,6 +42,11 @@ public sealed class RaftMember : IAsyncDisposable
         _tcp = tcp;
         _calls = new(options.Timeout);
         _errors = new(settings.Address, options.OnError);
+        if (tcp?.Trouble is { } trouble)
+        {
+            _errors.Warn(new WetwareException(FailureReason.Invalid, trouble));
+        }
+
         _network = new(_inbox, options.Connect ?? tcp!.ConnectAsync, tick, _errors.Warn);
         _loop = new(machine, options.Folder, settings, _inbox, _network, _calls, _errors);
         _loop.LeaderChanged += leader => LeaderChanged?.Invoke(this, leader);
@@ -321,6 +326,6 @@ public sealed class RaftMember : IAsyncDisposable
         }
 
         var obstacle = _loop.Obstacle ?? $"the leader {_loop.Leader} has not answered in time";
-        return string.Join("; ", _network.Troubles.Prepend(obstacle));
+        return string.Join("; ", _network.Troubles.Prepend(obstacle).Append(_tcp?.Trouble).OfType<string>());
     }
 }

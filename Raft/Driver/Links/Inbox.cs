@@ -12,6 +12,10 @@ internal sealed class Inbox
     private bool _isSignaled;
     private bool _isAsleep;
     private bool _isClosed;
+    private long _ticks;
+
+    /// <summary>The calls of <see cref="Tick"/> so far.</summary>
+    public long Ticks => Volatile.Read(ref _ticks);
 
     /// <summary>Adds a request. Returns false if the loop takes no more.</summary>
     public bool TryAdd(IRequest request)
@@ -70,6 +74,7 @@ internal sealed class Inbox
     {
         lock (_gate)
         {
+            Volatile.Write(ref _ticks, _ticks + 1);
             _arrived.HasTick = true;
             Signal();
         }

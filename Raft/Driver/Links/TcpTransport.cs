@@ -37,6 +37,9 @@ internal sealed class TcpTransport : IDisposable
         }
     }
 
+    /// <summary>Why members on other hosts cannot connect, although the address suggests it; otherwise null.</summary>
+    public string? Trouble { get; private init; }
+
     /// <exception cref="WetwareException">The port cannot be opened, or nothing would keep strangers out.</exception>
     public static async Task<TcpTransport> ListenAsync(string address, RaftMemberOptions options, CancellationToken cancellationToken)
     {
@@ -50,7 +53,7 @@ internal sealed class TcpTransport : IDisposable
                 listen = new(known ?? (await Dns.GetHostAddressesAsync(host, cancellationToken).ConfigureAwait(false))[0], port);
             }
 
-            return new(listen, options);
+            return new(listen, options) { Trouble = options.Listen is null ? DescribeLoopback(host, listen) : null };
         }
         catch (SocketException failure)
         {
@@ -60,6 +63,16 @@ internal sealed class TcpTransport : IDisposable
                 failure
             );
         }
+    }
+
+    /// <summary>Explains a name that has resolved to loopback, as Debian's /etc/hosts has it for the host's own name; otherwise null.</summary>
+    public static string? DescribeLoopback(string host, IPEndPoint resolved)
+    {
+        var isMeant = AddressText.IpOf(host) is not null || host is "localhost" || host.EndsWith(".localhost", StringComparison.Ordinal);
+        return isMeant || !IPAddress.IsLoopback(resolved.Address)
+            ? null
+            : $"{host} resolves to the loopback address {resolved.Address} here, so members on other hosts cannot connect to this one; "
+                + $"set Listen to new IPEndPoint(IPAddress.Any, {resolved.Port}), or correct /etc/hosts";
     }
 
     public async Task<IDuplexPipe> ConnectAsync(string address, CancellationToken cancellationToken)

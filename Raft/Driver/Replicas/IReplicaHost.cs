@@ -8,6 +8,9 @@ internal interface IReplicaHost
     /// <summary>The time, for the id of a new group.</summary>
     DateTimeOffset Now { get; }
 
+    /// <summary>The ticks of the host's timer. They advance also while the replica is too busy for <see cref="Replica.Tick"/>.</summary>
+    long TimerTicks { get; }
+
     /// <summary>Copies a frame for a peer. It does not wait, and may lose the frame.</summary>
     void Send(string address, ReadOnlySpan<byte> frame);
 

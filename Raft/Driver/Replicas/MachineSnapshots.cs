@@ -9,7 +9,8 @@ namespace Wetware.Raft.Driver.Replicas;
 /// A snapshot has the length of the <see cref="Roster"/>, the roster, and the machine's bytes.
 /// </summary>
 /// <remarks>
-/// The log keeps the entries since the snapshot before the latest one, so that a member that lags a little needs no snapshot.
+/// The log keeps the entries since the snapshot before the latest one, so that a member that lags a little needs no snapshot. It also
+/// keeps those from <see cref="Needed"/> on, within a bound.
 /// </remarks>
 internal sealed class MachineSnapshots(
     IStateMachine machine,
@@ -35,6 +36,22 @@ internal sealed class MachineSnapshots(
     /// <summary>Whether the latest snapshot is useless for a member that needs one, so that a new one is due.</summary>
     public bool IsOutdated { get; set; }
 
+    /// <summary>The first entry that a member which catches up still needs; null if there is no such member.</summary>
+    public LogIndex? Needed { get; set; }
+
+    /// <summary>Whether the log has grown so far that a due snapshot must wait no longer.</summary>
+    public bool IsOverdue => folder.GrownBytes >= (2 * GrowthMax) + ((long)DriverLimits.TurnSegmentsMax * settings.SegmentBytes);
+
+    /// <summary>The growth of the log after which a snapshot is due, in bytes.</summary>
+    private long GrowthMax
+    {
+        get
+        {
+            Invariant.Check(SnapshotReference.TryDecode(Log.LatestSnapshot!.Data.Span, out var stored));
+            return Math.Max(stored.Bytes, (long)DriverLimits.SnapshotSegments * settings.SegmentBytes);
+        }
+    }
+
     private GroupLog Log => folder.Log;
 
     private SnapshotStore Store => folder.Disk.Snapshots;
@@ -46,10 +63,8 @@ internal sealed class MachineSnapshots(
             return false;
         }
 
-        Invariant.Check(SnapshotReference.TryDecode(latest.Data.Span, out var stored));
         var entries = applied - latest.Metadata.Index;
-        var growthMax = Math.Max(stored.Bytes, (long)DriverLimits.SnapshotSegments * settings.SegmentBytes);
-        return IsOutdated || entries >= settings.SnapshotEntries || (entries > 0 && folder.GrownBytes >= growthMax);
+        return IsOutdated || entries >= settings.SnapshotEntries || (entries > 0 && folder.GrownBytes >= GrowthMax);
     }
 
     public void Tick() => _pausedTicks = Math.Max(0, _pausedTicks - 1);
@@ -260,11 +275,17 @@ internal sealed class MachineSnapshots(
 
     private void Compact(Snapshot saved)
     {
-        var previous = Log.LatestSnapshot!.Metadata.Index;
+        var last = Log.LatestSnapshot!.Metadata.Index;
         Log.Offer(saved);
-        if (previous >= Log.FirstIndex)
+        if (Needed is { } needed && needed <= last && needed >= Log.FirstIndex)
         {
-            Log.Compact(previous);
+            var kept = Log.FirstWithin(needed, saved.Metadata.Index, DriverLimits.CatchUpGrowthsMax * GrowthMax);
+            last = kept <= last ? kept.Previous : last;
+        }
+
+        if (last >= Log.FirstIndex)
+        {
+            Log.Compact(last);
         }
 
         folder.Commit();

@@ -10,8 +10,9 @@ namespace Wetware.Raft.Driver.Replicas;
 /// </summary>
 internal sealed class MemberPlanner(RawNode node, Peers peers)
 {
-    // A learner has caught up if it has what was committed a tick ago. Under load, it never has the very last entry.
-    private LogIndex _commitAtLastTick;
+    // The commit index at each tick of the last election timeout. A learner has caught up if it has the oldest of them. Under load, it is
+    // always a round trip behind.
+    private readonly Queue<LogIndex> _commits = new();
 
     // The wanted addresses, and the tick at which they last changed. Only answers after that tick count for a removal. Otherwise, a script
     // that stops member 2 and then removes member 3 would leave two voters, of which one is down.
@@ -27,12 +28,16 @@ internal sealed class MemberPlanner(RawNode node, Peers peers)
             (_wanted, _wantedAt) = (Roster.Wanted, peers.Ticks);
         }
 
+        _commits.Enqueue(node.HardState.Commit);
+        if (_commits.Count > DriverLimits.ElectionTicks)
+        {
+            _ = _commits.Dequeue();
+        }
+
         if (node.SoftState.Role == Role.Leader && !node.IsChangingMembers && node.Transferee == NodeId.None)
         {
             _ = TrySeat() || TryPromote() || TryRemove();
         }
-
-        _commitAtLastTick = node.HardState.Commit;
     }
 
     /// <summary>Starts to pass the leadership to the voter with the longest log. Returns false if there is none to take it.</summary>
@@ -88,7 +93,7 @@ internal sealed class MemberPlanner(RawNode node, Peers peers)
     {
         foreach (var id in node.ConfState.Learners)
         {
-            if (IsWanted(id) && peers.IsUp(id) && node.TryProgress(id, out var learner) && learner.Match >= _commitAtLastTick)
+            if (IsWanted(id) && peers.IsUp(id) && node.TryProgress(id, out var learner) && HasCaughtUp(learner))
             {
                 return Propose(ConfChangeType.AddNode, id);
             }
@@ -96,6 +101,8 @@ internal sealed class MemberPlanner(RawNode node, Peers peers)
 
         return false;
     }
+
+    private bool HasCaughtUp(in MemberProgress learner) => learner.Match > LogIndex.Zero && learner.Match >= _commits.Peek();
 
     private bool TryRemove()
     {

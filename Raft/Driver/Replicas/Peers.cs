@@ -19,6 +19,12 @@ internal sealed class Peers(NodeId self, ReplicaSettings settings, IReplicaHost 
 
     public long Ticks => _ticks;
 
+    /// <summary>What this member says of itself.</summary>
+    public Standing Own { get; set; }
+
+    /// <summary>The latest entry after which, by a peer's word, this member had no seat; zero if no peer has said so.</summary>
+    public LogIndex UnseatedAt { get; private set; }
+
     /// <summary>Why this member must stop in favour of another group; null if it has met no such group.</summary>
     public string? Defeat { get; private set; }
 
@@ -44,6 +50,9 @@ internal sealed class Peers(NodeId self, ReplicaSettings settings, IReplicaHost 
 
     /// <summary>Whether a member is up, and has answered after a tick.</summary>
     public bool IsUpSince(NodeId id, long tick) => id == self || (IsUp(id) && Find(id)!.HeardAt > tick);
+
+    /// <summary>What another member has last said of itself; null if it is not up.</summary>
+    public Standing? StandingOf(NodeId id) => IsUp(id) ? Find(id)?.Standing : null;
 
     public string? AddressOf(NodeId id) => Roster.AddressOf(id) ?? Find(id)?.Address;
 
@@ -104,6 +113,8 @@ internal sealed class Peers(NodeId self, ReplicaSettings settings, IReplicaHost 
         var (isAnswer, founders) = (fields.Flag(), fields.Number());
         var from = fields.AddressBytes();
         var to = fields.AddressBytes();
+        var holder = new NodeId(fields.Number());
+        var standing = Standing.Read(ref fields);
         fields.RequireEnd();
         if (!Ascii.Equals(to, settings.Address) || Ascii.Equals(from, settings.Address))
         {
@@ -121,6 +132,12 @@ internal sealed class Peers(NodeId self, ReplicaSettings settings, IReplicaHost 
 
         (peer.Id, peer.Group, peer.Founders, peer.HeardAt) = (frame.From, frame.Group, founders, _ticks);
         peer.KnowsSeat = frame.To == self;
+        peer.Standing = standing;
+        if (frame.Group == Roster.Group && holder != self && Roster.AddressOf(self) is not null && standing.Applied > UnseatedAt)
+        {
+            UnseatedAt = standing.Applied;
+        }
+
         if (IsForeign(frame.Group))
         {
             Defeat ??= Judge(peer, isClaimed: !isAnswer && frame.To != NodeId.None);
@@ -224,8 +241,10 @@ internal sealed class Peers(NodeId self, ReplicaSettings settings, IReplicaHost 
         if (!string.Equals(address, settings.Address, StringComparison.Ordinal))
         {
             // The greeting names the holder of the address's seat. The roster of a removed member is out of date.
-            var seat = Roster.AddressOf(self) is null ? NodeId.None : Roster.IdAt(address);
+            var holder = Roster.IdAt(address);
+            var seat = Roster.AddressOf(self) is null ? NodeId.None : holder;
             Begin(FrameKind.Hello, seat).Flag(isAnswer).Number(_founders).Address(settings.Address).Address(address);
+            Own.Write(_output.Number(holder.Value));
             host.Send(address, Frame.Seal(_output));
         }
     }
@@ -277,6 +296,8 @@ internal sealed class Peers(NodeId self, ReplicaSettings settings, IReplicaHost 
 
         /// <summary>Whether it is a member, and knows this member as one.</summary>
         public bool KnowsSeat { get; set; }
+
+        public Standing Standing { get; set; }
 
         public long HeardAt { get; set; }
     }

@@ -38,6 +38,7 @@ internal sealed class Replica : IDisposable
     private readonly MemberChanges _changes;
     private readonly MemberPlanner _planner;
     private readonly MachineSnapshots _snapshots;
+    private readonly SaveTurns _turns;
     private readonly SnapshotUploads _uploads;
     private readonly SnapshotDownload _download;
     private Prng _random;
@@ -45,6 +46,9 @@ internal sealed class Replica : IDisposable
     private Term _appliedTerm;
     private LogIndex _configuredAt;
     private bool _campaignsAtOnce;
+
+    // The tick of the host's timer at which the peers have last heard from this member.
+    private long _signaledAt;
 
     // Set once the group has given way to another one. The member then only tells its peers, for an election timeout, and stops.
     private StorageException? _defeat;
@@ -93,6 +97,7 @@ internal sealed class Replica : IDisposable
         _changes = new(_node, _peers);
         _planner = new(_node, _peers);
         _snapshots = new(machine, folder, files, settings, host);
+        _turns = new(folder.Id, _peers);
         _uploads = new(_node, folder, _snapshots, _peers, host, settings.BatchBytes);
         _download = new(_node, folder, _peers, host);
         if (folder.Log.LatestSnapshot is { } snapshot)
@@ -146,7 +151,8 @@ internal sealed class Replica : IDisposable
         }
     }
 
-    private bool IsRemoved => _peers.Roster.Group != 0 && !_node.ConfState.Contains(_node.Id);
+    /// <summary>A member that was down at its removal never gets that entry. It learns from the greeting of a peer that is further on.</summary>
+    private bool IsRemoved => _peers.Roster.Group != 0 && (!_node.ConfState.Contains(_node.Id) || _peers.UnseatedAt > _applied);
 
     /// <summary>Opens the folder, and loads the machine from its snapshot.</summary>
     /// <param name="machine">The user's state.</param>
@@ -249,6 +255,7 @@ internal sealed class Replica : IDisposable
             return;
         }
 
+        _signaledAt = _host.TimerTicks;
         _node.Tick();
         _node.ForgetSilentLeader();
         _peers.Tick();
@@ -455,6 +462,7 @@ internal sealed class Replica : IDisposable
             foreach (ref readonly var entry in _ready.CommittedEntries.Span)
             {
                 Apply(entry);
+                SignalLifeIfLate();
             }
 
             _ = _node.StepLocal(_ready.AfterApply);
@@ -468,6 +476,38 @@ internal sealed class Replica : IDisposable
         }
 
         _ready.ReleaseEntries();
+    }
+
+    /// <summary>
+    /// Keeps the leadership in place during a long batch of commands, in which the core gets no ticks. The messages commit nothing and
+    /// confirm no read. One call of <c>Apply</c> that hangs still causes an election.
+    /// </summary>
+    private void SignalLifeIfLate()
+    {
+        if (_host.TimerTicks - _signaledAt < DriverLimits.LateTicks)
+        {
+            return;
+        }
+
+        _signaledAt = _host.TimerTicks;
+        var type = IsLeader ? MessageType.MsgHeartbeat : MessageType.MsgHeartbeatResp;
+        foreach (var (id, _) in _peers.Roster.Seats)
+        {
+            if (id != _node.Id && (IsLeader || id == _node.SoftState.Leader))
+            {
+                Send(
+                    new()
+                    {
+                        Type = type,
+                        From = _node.Id,
+                        To = id,
+                        Term = _node.HardState.Term,
+                    }
+                );
+            }
+        }
+
+        _host.Flush();
     }
 
     private void Persist()
@@ -528,6 +568,7 @@ internal sealed class Replica : IDisposable
 
         _applied = entry.Index;
         _appliedTerm = entry.Term;
+        _peers.Own = _peers.Own with { Applied = _applied };
     }
 
     private void ApplyRequest(in Entry entry)
@@ -557,6 +598,7 @@ internal sealed class Replica : IDisposable
     {
         _peers.Roster = _snapshots.BeginLoad(snapshot);
         (_applied, _appliedTerm, _) = snapshot.Metadata;
+        _peers.Own = _peers.Own with { Applied = _applied };
         NoteVoters();
     }
 
@@ -567,8 +609,12 @@ internal sealed class Replica : IDisposable
     {
         // A member rejects a snapshot from before it was added.
         _snapshots.IsOutdated |= _node.NeedsNewerSnapshot && _configuredAt > _folder.Log.LatestSnapshot!.Metadata.Index;
-        if (_snapshots.IsDue(_applied))
+        var saved = _folder.Log.LatestSnapshot?.Metadata.Index ?? LogIndex.Zero;
+        var isDue = _snapshots.IsDue(_applied);
+        _turns.Enter(isDue ? SaveStage.Waiting : SaveStage.None, saved);
+        if (isDue && (_turns.IsOwnTurn() || _snapshots.IsOverdue))
         {
+            _turns.Enter(SaveStage.Running, saved);
             _download.DropIfOutdated();
             _snapshots.BeginSave(new(_applied, _appliedTerm, _node.ConfState), _peers.Roster);
         }

@@ -5,11 +5,14 @@ using Wetware.Raft.Log;
 namespace Wetware.Raft.Driver.Replicas;
 
 /// <summary>
-/// On a follower: fetches the snapshot that a leader has offered, one chunk at a time. The core gets the leader's message only when the
+/// On a follower: fetches the snapshot that a leader has offered, with a window of chunks in flight. The core gets the leader's message only when the
 /// snapshot is on the disk. An interrupted transfer continues after the stored chunks, also in the next life.
 /// </summary>
 internal sealed class SnapshotDownload(RawNode node, ReplicaFolder folder, Peers peers, IReplicaHost host) : IDisposable
 {
+    /// <summary>The most chunks in flight. They take the room that the entries for this member would.</summary>
+    private const int WindowChunksMax = DriverLimits.WindowBytesMax / DriverLimits.BatchBytesMax;
+
     // The leader's message, while its snapshot is being fetched or waits for TryTake. Invariant: only one of the next two is set.
     private Message _offer;
     private SnapshotReceiver? _receiver;
@@ -17,6 +20,11 @@ internal sealed class SnapshotDownload(RawNode node, ReplicaFolder folder, Peers
     private SnapshotReference _wanted;
     private long _offset;
     private int _silentTicks;
+
+    // The end of the bytes that were asked for, and how far that may be ahead. The window grows with each chunk, so it doubles in each round
+    // trip. Silence halves it, and a gap begins anew with one chunk.
+    private long _asked;
+    private long _windowBytes;
 
     private SnapshotStore Store => folder.Disk.Snapshots;
 
@@ -50,7 +58,7 @@ internal sealed class SnapshotDownload(RawNode node, ReplicaFolder folder, Peers
 
         _offer = offer;
         _silentTicks = 0;
-        Fetch();
+        Rewind();
         return true;
     }
 
@@ -60,8 +68,18 @@ internal sealed class SnapshotDownload(RawNode node, ReplicaFolder folder, Peers
         var (index, checksum, offset) = (new LogIndex(fields.Bounded()), fields.Number(), (long)fields.Bounded());
         var chunk = fields.Bytes();
         fields.RequireEnd();
-        if (_receiver is null || index != Index || checksum != _wanted.Checksum || offset != _offset)
+        if (_receiver is null || index != Index || checksum != _wanted.Checksum)
         {
+            return;
+        }
+
+        if (offset != _offset)
+        {
+            if (offset > _offset && _windowBytes > 0)
+            {
+                Rewind();
+            }
+
             return;
         }
 
@@ -72,7 +90,7 @@ internal sealed class SnapshotDownload(RawNode node, ReplicaFolder folder, Peers
             _silentTicks = 0;
             if (_offset < _wanted.Bytes)
             {
-                Fetch();
+                FillWindow(chunk.Length);
                 return;
             }
 
@@ -105,7 +123,8 @@ internal sealed class SnapshotDownload(RawNode node, ReplicaFolder folder, Peers
         }
         else if (_silentTicks % DriverLimits.RetryTicks == 0)
         {
-            Fetch();
+            _windowBytes -= _windowBytes / 2;
+            Fetch(_offset);
         }
     }
 
@@ -173,9 +192,27 @@ internal sealed class SnapshotDownload(RawNode node, ReplicaFolder folder, Peers
         host.Warn(new StorageException($"the leader's snapshot could not be stored: {failure.Message}", failure));
     }
 
-    private void Fetch()
+    private void Rewind()
     {
-        peers.Begin(FrameKind.Fetch, _offer.From).Number(Index.Value).Number(_wanted.Checksum).Number((ulong)_offset);
+        _asked = _offset;
+        _windowBytes = 0;
+        Fetch(_offset);
+    }
+
+    /// <param name="chunkBytes">The size of the leader's chunks.</param>
+    private void FillWindow(int chunkBytes)
+    {
+        FieldReader.Require(chunkBytes > 0, "an empty chunk");
+        _windowBytes = Math.Clamp(_windowBytes + chunkBytes, 2L * chunkBytes, (long)WindowChunksMax * chunkBytes);
+        for (_asked = Math.Max(_asked, _offset); _asked < Math.Min(_offset + _windowBytes, _wanted.Bytes); _asked += chunkBytes)
+        {
+            Fetch(_asked);
+        }
+    }
+
+    private void Fetch(long offset)
+    {
+        peers.Begin(FrameKind.Fetch, _offer.From).Number(Index.Value).Number(_wanted.Checksum).Number((ulong)offset);
         peers.Send(_offer.From);
     }
 }

@@ -79,6 +79,8 @@ internal sealed class SnapshotUploads(
                 node.ReportSnapshot(follower, hasFailed: true);
             }
         }
+
+        snapshots.Needed = FindNeeded();
     }
 
     public void Dispose()
@@ -87,6 +89,27 @@ internal sealed class SnapshotUploads(
         {
             End(follower);
         }
+    }
+
+    /// <summary>The first entry of the log that a running follower needs, now or after its snapshot.</summary>
+    private LogIndex? FindNeeded()
+    {
+        LogIndex? first = null;
+        foreach (var (id, _) in peers.Roster.Seats)
+        {
+            if (!peers.IsUp(id) || !node.TryProgress(id, out var progress))
+            {
+                continue;
+            }
+
+            var next = _uploads.TryGetValue(id, out var upload) ? upload.Reader.Metadata.Index.Next : progress.Match.Next;
+            if (next >= folder.Log.FirstIndex && (first is null || next < first))
+            {
+                first = next;
+            }
+        }
+
+        return first;
     }
 
     private void Fail(NodeId follower, LogIndex index, Exception failure)

@@ -48,8 +48,7 @@ internal sealed class FolderStamp
     /// <param name="groups">The groups of the log. In a copy, all are suspect.</param>
     public static FolderStamp Open(IFileSystem files, IEnumerable<GroupId> groups)
     {
-        var stamp = new FolderStamp(files);
-        stamp._isStale = files.List().Contains(FileNames.StaleStamp);
+        var stamp = new FolderStamp(files) { _isStale = files.List().Contains(FileNames.StaleStamp) };
         var stored = stamp.Read(stamp._isStale ? FileNames.StaleStamp : FileNames.Stamp, out var recorded);
         var birth = files.BirthOf(FileNames.Stamp);
         stamp.IsCopy = stamp._isStale || (recorded != 0 && birth != 0 && recorded != birth);

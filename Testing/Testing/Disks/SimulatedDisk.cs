@@ -62,6 +62,9 @@ internal sealed class SimulatedDisk : IFileSystem
     /// <summary>Called before each write, sync and change of a name, with the name of the file; empty for a sync of the folder.</summary>
     public Action<string>? Stepping { get; set; }
 
+    /// <summary>Whether background work makes no progress until it is awaited, like a slow snapshot.</summary>
+    public bool HoldsWork { get; set; }
+
     public IReadOnlyList<string> List() => [.. _names.Keys];
 
     public IFile Open(string name) =>
@@ -122,7 +125,7 @@ internal sealed class SimulatedDisk : IFileSystem
     public IBackgroundWork Start(Action work)
     {
         var life = _life;
-        return new SimulatedWork(work, () => life == _life, IsPrompt || _prng.Chance(0.5));
+        return new SimulatedWork(work, () => life == _life, () => HoldsWork, !HoldsWork && (IsPrompt || _prng.Chance(0.5)));
     }
 
     /// <summary>The power fails: unsynced writes are lost, torn or kept, and all open files become invalid.</summary>

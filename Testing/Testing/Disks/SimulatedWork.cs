@@ -13,14 +13,16 @@ internal sealed class SimulatedWork : IBackgroundWork
 
     private readonly Action _work;
     private readonly Func<bool> _isAlive;
+    private readonly Func<bool> _isHeld;
     private ExceptionDispatchInfo? _failure;
     private bool _isDone;
     private int _looks;
 
-    public SimulatedWork(Action work, Func<bool> isAlive, bool isPrompt)
+    public SimulatedWork(Action work, Func<bool> isAlive, Func<bool> isHeld, bool isPrompt)
     {
         _work = work;
         _isAlive = isAlive;
+        _isHeld = isHeld;
         if (isPrompt)
         {
             Run();
@@ -31,7 +33,7 @@ internal sealed class SimulatedWork : IBackgroundWork
     {
         get
         {
-            if (!_isDone && ++_looks >= LooksMax)
+            if (!_isDone && !_isHeld() && ++_looks >= LooksMax)
             {
                 Run();
             }

@@ -19,6 +19,7 @@ internal sealed class MutationCommand : Command
     {
         Description = "Samples Raft/Log, Queue and Node/Runtime/Consensus, and runs the trials and drills on the survivors too.",
     };
+    private readonly Option<bool> _driver = new("--driver") { Description = "Samples only Raft/Driver." };
     private readonly Option<bool> _unreached = new("--unreached") { Description = "Only lists all mutants that no seed reaches." };
     private readonly Option<bool> _resume = new("--resume")
     {
@@ -28,7 +29,10 @@ internal sealed class MutationCommand : Command
     public MutationCommand()
         : base("generated", "A sample of mechanical changes of Raft, the queues and the log writer, for the simulator and the tests.")
     {
-        Array.ForEach<Option>([_seed, _count, _seeds, _safeSeeds, _steps, _minutes, _alone, _storage, _unreached, _resume], Options.Add);
+        Array.ForEach<Option>(
+            [_seed, _count, _seeds, _safeSeeds, _steps, _minutes, _alone, _storage, _driver, _unreached, _resume],
+            Options.Add
+        );
         SetAction(parsed =>
         {
             try
@@ -76,11 +80,15 @@ internal sealed class MutationCommand : Command
     {
         var (clock, seed) = (System.Diagnostics.Stopwatch.StartNew(), parsed.GetValue(_seed));
         var isStorage = parsed.GetValue(_storage);
-        var folder = Folder(isStorage ? $"storage-{seed}" : $"{seed}");
+        var (scopes, prefix) =
+            isStorage ? (MutationScope.Storage, "storage-")
+            : parsed.GetValue(_driver) ? (MutationScope.Driver, "driver-")
+            : (MutationScope.Simulated, "");
+        var folder = Folder($"{prefix}{seed}");
         var journal = new Journal(Path.Combine(folder, "journal.tsv"), parsed.GetValue(_resume));
         List<(MutationScope Scope, Schemata Sample, Fate[] Fates)> parts = [];
         var isUnfinished = false;
-        foreach (var (scope, share) in isStorage ? MutationScope.Storage : MutationScope.Simulated)
+        foreach (var (scope, share) in scopes)
         {
             var schemata = Schemata.Build(scope, seed, Math.Max(1, (int)Math.Round(parsed.GetValue(_count) * share)), folder);
             var tests =

@@ -6,7 +6,7 @@ namespace Wetware.Fuzz.Mutants.Generated;
 internal sealed record MutationScope(string Project, params string[] Paths)
 {
     public static MutationScope Raft { get; } =
-        new("Raft", "Consensus/", "Tracking/", "Quorums/", "Log/") { UsesMax = 50_000_000, Tests = "Raft.Tests" };
+        new("Raft", "Consensus/", "Tracking/", "Quorums/", "Log/", "Driver/") { UsesMax = 50_000_000, Tests = "Raft.Tests" };
 
     public static MutationScope Queue { get; } = new("Queue", "") { UsesMax = 50_000_000, Tests = "Queue.Tests" };
 
@@ -22,6 +22,9 @@ internal sealed record MutationScope(string Project, params string[] Paths)
         (Queue, 1 / 3.0),
         (new("Node/Runtime", "Consensus/") { Tests = "Host.Tests" }, 1 / 3.0),
     ];
+
+    /// <summary>The driver alone. The Raft simulator does not run it, so only tests can kill its mutants.</summary>
+    public static (MutationScope Scope, double Share)[] Driver { get; } = [(Raft with { Paths = ["Driver/"] }, 1)];
 
     public static MutationScope ControlPlane { get; } =
         new(

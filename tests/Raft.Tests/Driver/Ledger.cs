@@ -21,6 +21,9 @@ internal sealed class Ledger(List<long> record, int paddingBytes = 0, ulong seed
 
     public int Loads { get; private set; }
 
+    /// <summary>Runs in each <see cref="Apply"/>, to make it slow.</summary>
+    public Action? Applying { get; set; }
+
     public static byte[] Command(int key, long value, int extraBytes = 0) =>
         [(byte)key, .. BitConverter.GetBytes(value), .. Enumerable.Repeat((byte)value, extraBytes)];
 
@@ -39,6 +42,7 @@ internal sealed class Ledger(List<long> record, int paddingBytes = 0, ulong seed
             Assert.True(record[Count] == value, $"position {Count} has the commands {record[Count]} and {value}");
         }
 
+        Applying?.Invoke();
         Count++;
         reply.Write(BitConverter.GetBytes(Values[command[0]]));
         Values[command[0]] = value;

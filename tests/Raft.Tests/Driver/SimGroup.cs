@@ -223,7 +223,7 @@ internal sealed class SimGroup
         {
             Assert.True(turns++ < 10_000, "a replica has work for ever");
             host.Use(replica => replica.Pump());
-        } while (host.Replica?.HasWork == true);
+        } while (!host.IsBlocked && host.Replica?.HasWork == true);
     }
 
     private long Now() => ++_now;

@@ -21,6 +21,8 @@ internal sealed class SimHost(SimGroup group, string address, ImmutableArray<str
 
     public DateTimeOffset Now => DateTimeOffset.UnixEpoch.AddYears(57).AddMilliseconds(50 * group.Ticks);
 
+    public long TimerTicks => group.Ticks;
+
     /// <summary>Whether the member may meet another group. If it then stops, <see cref="Refusal"/> says why.</summary>
     public bool MayBeSuperseded { get; set; }
 
@@ -36,6 +38,9 @@ internal sealed class SimHost(SimGroup group, string address, ImmutableArray<str
     public Ledger Machine { get; private set; } = null!;
 
     public bool IsDamaged { get; set; }
+
+    /// <summary>Whether the loop is in the machine's code, so that it misses ticks and frames.</summary>
+    public bool IsBlocked { get; set; }
 
     public List<string> Warnings { get; } = [];
 
@@ -152,7 +157,7 @@ internal sealed class SimHost(SimGroup group, string address, ImmutableArray<str
 
     public void Use(Action<Replica> action)
     {
-        if (Replica is { } replica)
+        if (!IsBlocked && Replica is { } replica)
         {
             Guarded(() => action(replica));
         }

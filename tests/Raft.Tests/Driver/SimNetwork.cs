@@ -15,6 +15,9 @@ internal sealed class SimNetwork(ulong seed, HashSet<string> marks)
 
     public double Repetition { get; set; }
 
+    /// <summary>The rounds that each frame takes beyond the first, without a change of the order.</summary>
+    public int Latency { get; set; }
+
     public int DelayMax { get; set; }
 
     /// <summary>Whether frames from the first address to the second are lost.</summary>
@@ -38,7 +41,7 @@ internal sealed class SimNetwork(ulong seed, HashSet<string> marks)
             marks.Add("a snapshot takes several chunks");
         }
 
-        _onTheWay.Enqueue((to, frame), (_round + 1 + _random.Between(0, DelayMax), _sent++));
+        _onTheWay.Enqueue((to, frame), (_round + 1 + Latency + _random.Between(0, DelayMax), _sent++));
         while (_random.Chance(Repetition))
         {
             // A copy can arrive after an election or a restart.
