@@ -21,6 +21,7 @@ internal static class ByteArrays
     /// <summary>The number of array sizes between two powers of two. So an array is at most a quarter larger than requested.</summary>
     private const int StepsPerDoubling = 4;
 
+    private static readonly bool s_poisons = AppContext.TryGetSwitch("Wetware.PoisonsBuffers", out var isOn) && isOn;
     private static readonly ArrayShelf?[] s_kept = new ArrayShelf?[ClassOf(Array.MaxLength) + 1];
     private static long s_keptBytes;
 
@@ -52,6 +53,7 @@ internal static class ByteArrays
     /// <summary>Takes back an array from <see cref="Rent"/>. There must be no other reference to it.</summary>
     public static void Return(byte[] array)
     {
+        Poison(array);
         if (array.Length <= SmallArrays.BytesMax)
         {
             SmallArrays.Return(array);
@@ -67,6 +69,17 @@ internal static class ByteArrays
         else
         {
             Interlocked.Add(ref s_keptBytes, -array.Length);
+        }
+    }
+
+    /// <summary>
+    /// Overwrites released memory if the runtime switch <c>Wetware.PoisonsBuffers</c> is on, so that tests notice its further use.
+    /// </summary>
+    public static void Poison(byte[] released)
+    {
+        if (s_poisons)
+        {
+            released.AsSpan().Fill(0xDD);
         }
     }
 

@@ -17,11 +17,17 @@ internal sealed class PooledBuffer : IBufferWriter<byte>
 
     private byte[] _bytes = [];
     private int _count;
+    private bool _isReturned;
 
     /// <summary>What was written. Valid until the next change.</summary>
     public ReadOnlyMemory<byte> Written => _bytes.AsMemory(0, _count);
 
-    public static PooledBuffer Rent() => Pool<PooledBuffer>.Rent();
+    public static PooledBuffer Rent()
+    {
+        var buffer = Pool<PooledBuffer>.Rent();
+        buffer._isReturned = false;
+        return buffer;
+    }
 
     /// <summary>Replaces the content by a copy of some bytes, and returns the copy.</summary>
     public ReadOnlyMemory<byte> Set(ReadOnlySpan<byte> bytes)
@@ -51,6 +57,7 @@ internal sealed class PooledBuffer : IBufferWriter<byte>
 
     public void Return()
     {
+        Invariant.Check(!Interlocked.Exchange(ref _isReturned, true));
         ByteArrays.Return(_bytes);
         (_bytes, _count) = ([], 0);
         Pool<PooledBuffer>.Return(this);
@@ -75,6 +82,8 @@ internal sealed class PooledBuffer : IBufferWriter<byte>
     {
         if (bytes > _bytes.Length - _count)
         {
+            // A returned buffer has no array, so each write to it comes here.
+            Invariant.Check(!_isReturned);
             var grown = ByteArrays.Rent(Math.Max(checked(_count + bytes), (int)Math.Clamp(2L * _count, BytesMin, Array.MaxLength)));
             _bytes.AsSpan(0, _count).CopyTo(grown);
             ByteArrays.Return(_bytes);

@@ -129,7 +129,7 @@ internal sealed class QueueLoad(BenchPlan plan, QueueClient queues, QueueClient?
 
     private ValueTask HandleAsync(QueueMessage message, CancellationToken stop)
     {
-        var payload = message.Payload.Span;
+        var payload = message.PayloadSpan;
 
         // After a failover, a message can come a second time.
         if (_awaited.TryRemove(BinaryPrimitives.ReadInt64LittleEndian(payload), out var handled))

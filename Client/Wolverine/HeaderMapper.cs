@@ -84,7 +84,7 @@ internal sealed class HeaderMapper : EnvelopeMapper<IReadOnlyDictionary<string, 
     /// <exception cref="FormatException">A header is malformed.</exception>
     public void Read(in QueueMessage message, Envelope envelope)
     {
-        envelope.Data = message.Payload.ToArray();
+        envelope.Data = message.PayloadSpan.ToArray();
         MapIncomingToEnvelope(envelope, message.Headers);
         envelope.ContentType ??= _endpoint.DefaultSerializer?.ContentType;
         envelope.Id = envelope.Id == Guid.Empty ? Guid.CreateVersion7() : envelope.Id;

@@ -31,8 +31,14 @@ public static class Guest
 
     private static async Task<WetwareSession> OpenAsync()
     {
-        // The connection lasts as long as the program.
-        var connection = RpcConnection.Start(Transports.FromStream(new NodeSocket(), "the node"));
+        // The connection lasts as long as the program, and needs no timer, because the node cannot freeze without the program.
+        var connection = RpcConnection.Start(
+            Transports.FromStream(new NodeSocket(), "the node"),
+            RpcOptions.Default with
+            {
+                SilenceMax = null,
+            }
+        );
         using var context = connection.Bootstrap<BootContext.Client>();
         using var answer = context.Session();
         var results = await answer.ConfigureAwait(false);

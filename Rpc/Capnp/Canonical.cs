@@ -24,7 +24,7 @@ public static class Canonical
         using var message = new MessageBuilder((int)words, (int)words);
         CanonicalCopier.CopyStruct(root, message.Root.Segment, 0);
         Invariant.Check(message.SegmentCount == 1);
-        return message.GetSegmentBytes(0).ToArray();
+        return message.DangerousGetSegmentBytes(0).ToArray();
     }
 
     /// <summary>Whether a message is in canonical form already.</summary>
@@ -38,6 +38,6 @@ public static class Canonical
         }
 
         var canonical = message.Root.IsNull ? new byte[8] : Encode(message.Root.GetStruct());
-        return canonical.AsSpan().SequenceEqual(message.GetSegmentBytes(0).Span);
+        return canonical.AsSpan().SequenceEqual(message.DangerousGetSegmentBytes(0).Span);
     }
 }

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 
 namespace Wetware.Capnp;
@@ -18,11 +19,14 @@ public readonly struct DataReader : IPointerReader<DataReader>
         _length = length;
     }
 
-    /// <summary>The bytes.</summary>
+    /// <summary>The bytes in place. Do not use the span after the message has ended.</summary>
     public ReadOnlySpan<byte> Span => new(Bytes, _start, _length);
 
-    /// <summary>The bytes, for use across await.</summary>
-    public ReadOnlyMemory<byte> Memory => new(Bytes, _start, _length);
+    /// <summary>
+    /// The bytes, which stay valid after the message has ended. Each use of this property copies them, unless the message is read in place
+    /// from an array that you have given to a <see cref="MessageReader"/>.
+    /// </summary>
+    public ReadOnlyMemory<byte> Memory => _segment?.Arena.Lend(DangerousGetMemory(), _segment.Bytes) ?? default;
 
     /// <summary>The number of bytes.</summary>
     public int Length => _length;
@@ -42,6 +46,10 @@ public readonly struct DataReader : IPointerReader<DataReader>
 
     /// <inheritdoc/>
     public static DataReader Read(PointerReader pointer) => pointer.GetData();
+
+    /// <summary>The bytes in place. Once the message has ended, the memory shows the data of other messages.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public ReadOnlyMemory<byte> DangerousGetMemory() => new(Bytes, _start, _length);
 
     /// <summary>A copy of the bytes.</summary>
     public byte[] ToArray() => Span.ToArray();

@@ -1,4 +1,6 @@
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
+using Wetware.Core;
 
 namespace Wetware.Capnp;
 
@@ -33,8 +35,12 @@ public abstract class MessageArena : IDisposable
     /// <summary>The deepest nesting of pointers that is followed from the root.</summary>
     internal int Nesting { get; private protected set; }
 
-    /// <summary>The bytes of one segment, valid until the message is changed, reset or disposed.</summary>
-    public ReadOnlyMemory<byte> GetSegmentBytes(int index)
+    /// <summary>The bytes of one segment. They stay valid, as <see cref="DataReader.Memory"/> does.</summary>
+    public ReadOnlyMemory<byte> GetSegmentBytes(int index) => Lend(DangerousGetSegmentBytes(index), _segments[index]!.Bytes);
+
+    /// <summary>The bytes of one segment in place. Once the message has ended, the memory shows the data of other messages.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public ReadOnlyMemory<byte> DangerousGetSegmentBytes(int index)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(index);
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(index, SegmentCount);
@@ -73,6 +79,22 @@ public abstract class MessageArena : IDisposable
         }
 
         return _segments[id]!;
+    }
+
+    /// <summary>Returns a part of a segment's array as memory that outlives the message.</summary>
+    internal ReadOnlyMemory<byte> Lend(ReadOnlyMemory<byte> part, byte[] array) => Reuses(array) ? LargeArrays.Copy(part.Span) : part;
+
+    /// <summary>Whether another message will get an array of this one.</summary>
+    private protected virtual bool Reuses(byte[] array) => true;
+
+    /// <summary>Makes the readers and builders of a segment stale. Afterwards, get the segment from <see cref="SegmentAt"/> again.</summary>
+    private protected void EndGeneration(Segment segment)
+    {
+        // Before the counter wraps around, a new object takes over. So an old reader never finds its generation again.
+        if (++segment.Generation == ushort.MaxValue)
+        {
+            _segments[segment.Id] = segment.Succeed();
+        }
     }
 
     /// <summary>The segment object for an id. It is created once and reused.</summary>

@@ -214,8 +214,9 @@ public sealed class MessageBuilder : MessageArena
 
         if (SegmentCount == 1 && first.Bytes.Length <= Math.Max(Limits.RetainedBytesMax, _firstSegmentBytes))
         {
-            first.Generation++;
-            Begin(first);
+            ByteArrays.Poison(first.Bytes);
+            EndGeneration(first);
+            Begin(SegmentAt(0));
             return;
         }
 
@@ -307,11 +308,11 @@ public sealed class MessageBuilder : MessageArena
         {
             var segment = SegmentAt(i);
             ByteArrays.Return(segment.Bytes);
-            segment.Generation++;
             segment.Bytes = [];
             segment.Start = 0;
             segment.End = 0;
             segment.Capacity = 0;
+            EndGeneration(segment);
         }
 
         SegmentCount = from;

@@ -32,6 +32,11 @@ public sealed class MessageReader : MessageArena
         _limits = limits;
     }
 
+    /// <summary>
+    /// Whether the memory that is passed to <c>Open</c> is reused afterwards, as that of a pool is. <see cref="DataReader.Memory"/> then copies.
+    /// </summary>
+    public bool IsInputReused { get; init; }
+
     /// <summary>The root pointer.</summary>
     /// <exception cref="DecodeException">The first segment is too short to hold a pointer, or no message is open.</exception>
     public PointerReader Root
@@ -160,7 +165,7 @@ public sealed class MessageReader : MessageArena
             for (var i = 0; i < SegmentCount; i++)
             {
                 Attach(i, []);
-                SegmentAt(i).Generation++;
+                EndGeneration(SegmentAt(i));
             }
 
             SegmentCount = 0;
@@ -204,6 +209,8 @@ public sealed class MessageReader : MessageArena
         Close();
         GiveBack();
     }
+
+    private protected override bool Reuses(byte[] array) => IsInputReused || array == _owned;
 
     private protected override bool MayReadOn()
     {

@@ -57,6 +57,21 @@ internal sealed class Segment(MessageArena arena, int id)
         return position;
     }
 
+    /// <summary>Passes the array to a new object, whose generations begin anew.</summary>
+    public Segment Succeed()
+    {
+        var successor = new Segment(Arena, Id)
+        {
+            Bytes = Bytes,
+            Start = Start,
+            End = End,
+            Capacity = Capacity,
+        };
+        Bytes = [];
+        Start = End = Capacity = 0;
+        return successor;
+    }
+
     private static void ThrowStale() =>
         throw new ObjectDisposedException(
             null,

@@ -14,7 +14,7 @@ public readonly struct TextReader : IPointerReader<TextReader>, IEquatable<strin
     /// <summary>The bytes, without the NUL at the end.</summary>
     public ReadOnlySpan<byte> Utf8 => _bytes.Span;
 
-    /// <summary>The bytes, without the NUL at the end, for use across await.</summary>
+    /// <summary>The bytes, without the NUL at the end. They stay valid, as <see cref="DataReader.Memory"/> does.</summary>
     public ReadOnlyMemory<byte> Memory => _bytes.Memory;
 
     /// <summary>The length in bytes, without the NUL at the end.</summary>

@@ -9,7 +9,7 @@ public abstract class CapnpOptions
     /// The options of each connection. By default, a connection ends if its peer sends nothing for 30 seconds while calls wait for that
     /// peer.
     /// </summary>
-    public RpcOptions Connection { get; set; } = RpcOptions.Default with { SilenceMax = TimeSpan.FromSeconds(30) };
+    public RpcOptions Connection { get; set; } = RpcOptions.Default;
 
     /// <summary>The interceptors that wrap each call to the server's objects. The first is the outermost.</summary>
     public IList<CallInterceptor> Interceptors { get; } = [];

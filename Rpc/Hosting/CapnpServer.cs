@@ -73,7 +73,8 @@ internal sealed class CapnpServer(Type type, IServiceScopeFactory scopes, IOptio
             await using var owned = scope.ConfigureAwait(false);
             var server = new Borrowed((ICapabilityServer)scope.ServiceProvider.GetRequiredService(type));
             using var bootstrap = _options.Intercept(Capability.Serve(server));
-            connection = _connections.Start(transport, _options.Connection with { Bootstrap = bootstrap });
+            var report = _options.Connection.OnError ?? ((id, failure) => Log.HandlerFailed(logger, transport.Peer, id, failure));
+            connection = _connections.Start(transport, _options.Connection with { Bootstrap = bootstrap, OnError = report });
             var reason = await connection.Closed.ConfigureAwait(false);
             var level = reason.Kind is CloseKind.Local or CloseKind.PeerClosed ? LogLevel.Debug : LogLevel.Information;
             Log.Closed(logger, level, transport.Peer, reason.Text);

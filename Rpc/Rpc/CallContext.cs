@@ -26,6 +26,7 @@ public abstract class CallContext
     private OutgoingCall? _tail;
     private uint _tailVersion;
     private bool _canceled;
+    private bool _isTokenKept;
     private CallSource _source;
 
     private protected CallContext() { }
@@ -39,8 +40,21 @@ public abstract class CallContext
     /// <summary>The method as <c>Interface/method</c>; null if this process has no generated code for it.</summary>
     public string? MethodName => MethodNames.Find(InterfaceId, MethodId)?.Name;
 
-    /// <summary>Signaled when the caller no longer wants the results, or is disconnected.</summary>
+    /// <summary>
+    /// Signaled when the caller no longer wants the results, or is disconnected. It belongs to this call alone, so it may be kept. For
+    /// that, the first use in a call allocates.
+    /// </summary>
     public CancellationToken Cancellation
+    {
+        get
+        {
+            _isTokenKept = true;
+            return BorrowedCancellation;
+        }
+    }
+
+    /// <summary>Like <see cref="Cancellation"/>, without an allocation. After the handler has ended, other calls can signal it.</summary>
+    internal CancellationToken BorrowedCancellation
     {
         get
         {
@@ -85,11 +99,14 @@ public abstract class CallContext
     /// <summary>Increases with each use of this object. It distinguishes a stale handle from a valid one.</summary>
     internal uint Version { get; private protected set; } = 1;
 
+    /// <summary>Increases when the call has ended for all its owners. Unlike <see cref="Version"/>, it never changes under a handler.</summary>
+    internal uint Generation { get; private set; }
+
+    /// <summary>Whether code that may keep this object has seen it. It then serves no other call.</summary>
+    internal bool IsKept { get; set; }
+
     /// <summary>Who has made the call, for the rule that a failed stream fails its end.</summary>
     internal ref CallSource Source => ref _source;
-
-    /// <summary>The failure of a stream that this plain call has ended with; null if it has an outcome of its own.</summary>
-    internal StreamFailure? Reported { get; private protected set; }
 
     /// <summary>The parameters' message; null once released.</summary>
     internal RpcMessage? Params { get; set; }
@@ -402,18 +419,19 @@ public abstract class CallContext
     private protected void Reset()
     {
         Invariant.Check(_waitsFor is null);
+        Generation++;
         ReleaseParams();
         ResultsMessage?.Release();
         ResultsMessage = null;
         _tail = null;
         // Do not reuse the token source of a canceled call: another thread may still be about to cancel it.
-        _cancellation = !_canceled && _cancellation?.TryReset() == true ? _cancellation : null;
+        _cancellation = !_canceled && !_isTokenKept && _cancellation?.TryReset() == true ? _cancellation : null;
         _canceled = false;
+        _isTokenKept = false;
         AnswerCanWait = false;
         Trace = null;
         Span = null;
         Source = default;
-        Reported = null;
         _run?.Reset();
         List<Capability>? pipelined = null;
         if (_pipelined.Count > 0)

@@ -15,6 +15,7 @@ public sealed class Capability : ICapability
     // The shared capability that Read returns for every null pointer in a message. Disposing it has no effect.
     private static readonly Capability s_null = new(BrokenHook.Null());
 
+    private readonly long _madeAt = CallSource.Now;
     private ClientHook? _hook;
 
     internal Capability(ClientHook hook) => _hook = hook;
@@ -123,7 +124,7 @@ public sealed class Capability : ICapability
     /// <param name="methodId">The method's ordinal.</param>
     public Request NewRequest(ulong interfaceId, ushort methodId)
     {
-        var request = Request.Start(Hook, interfaceId, methodId);
+        var request = Request.Start(Hook, _madeAt, interfaceId, methodId);
         GC.KeepAlive(this);
         return request;
     }

@@ -221,6 +221,14 @@ public static class Limits
     public const long WaitingCallBytesMax = 64L * 1024 * 1024;
 
     /// <summary>
+    /// Milliseconds for which waiting calls may make no progress. Then they all start, because the running calls may need one of them.
+    /// </summary>
+    internal const int StallMilliseconds = 500;
+
+    /// <summary>The default of <see cref="RpcOptions.SilenceMax"/>, in seconds. It outlasts the pauses of a healthy process.</summary>
+    internal const int SilenceSecondsMax = 30;
+
+    /// <summary>
     /// The total memory in bytes that a peer may make this side hold, unless the options set another quota. Exceeding it ends the
     /// connection. It is above the sum of the other limits, so only a peer that continues after refusals reaches it.
     /// </summary>

@@ -52,10 +52,7 @@ public sealed class Membrane
         }
     }
 
-    private sealed class Wrapper(Membrane membrane, Capability target, bool facesOutside)
-        : ICapabilityServer,
-            IPeerLossListener,
-            IDisposable
+    private sealed class Wrapper(Membrane membrane, Capability target, bool facesOutside) : IForwarder, IPeerLossListener, IDisposable
     {
         // Completes when all earlier calls have passed the interceptor or were refused by it.
         private Task _passed = Task.CompletedTask;
@@ -74,6 +71,7 @@ public sealed class Membrane
 
         private async ValueTask InterceptAsync(CallInterceptor interceptor, CallContext call)
         {
+            call.IsKept = true;
             var passed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             var earlier = Interlocked.Exchange(ref _passed, passed.Task);
             Task? next = null;

@@ -1,3 +1,5 @@
+using Wetware.Rpc.Hooks;
+
 namespace Wetware.Rpc;
 
 /// <summary>
@@ -26,7 +28,7 @@ public sealed class ReconnectingCapability : IDisposable
     /// <summary>Releases the reference.</summary>
     public void Dispose() => Capability.Dispose();
 
-    private sealed class Relay(Func<Task<Capability>> connect) : ICapabilityServer, IDisposable
+    private sealed class Relay(Func<Task<Capability>> connect) : IForwarder, IDisposable
     {
         private readonly Lock _gate = new();
 

@@ -52,8 +52,9 @@ public readonly struct Request : IDisposable
     /// </param>
     /// <returns>Completes when the next request of the stream may be sent. Fails once any of them has failed.</returns>
     /// <remarks>
-    /// After a streaming call has failed, plain calls to the same object fail with its error too, without being started, until that error
-    /// has been thrown to the caller once. So the call that ends a stream reports a lost item, and a call that cleans up afterwards runs.
+    /// After a streaming call has failed, plain calls to the same object fail with its error too, without being started. So the
+    /// call that ends a stream reports a lost item, however often it is repeated. Only a reference that is made after the error has been
+    /// thrown, as by <see cref="Capability.AddRef"/>, can call the object again.
     /// </remarks>
     public ValueTask SendStreamingAsync(CancellationToken cancellationToken = default)
     {
@@ -80,9 +81,10 @@ public readonly struct Request : IDisposable
     /// <summary>Drops a request that was not sent.</summary>
     public void Dispose() => _call?.Dispose(_version);
 
-    internal static Request Start(ClientHook destination, ulong interfaceId, ushort methodId)
+    internal static Request Start(ClientHook destination, long referenceMadeAt, ulong interfaceId, ushort methodId)
     {
         var call = OutgoingCall.Rent(destination, interfaceId, methodId);
+        call.ReferenceMadeAt = referenceMadeAt;
         call.Params = RpcMessage.NewCall(interfaceId, methodId);
         return new Request(call);
     }

@@ -1,3 +1,5 @@
+using Wetware.Rpc.Hooks;
+
 namespace Wetware.Rpc;
 
 /// <summary>
@@ -32,7 +34,7 @@ public sealed class RevocableCapability : IDisposable
         Capability.Dispose();
     }
 
-    private sealed class Relay(Capability target) : ICapabilityServer, IDisposable
+    private sealed class Relay(Capability target) : IForwarder, IDisposable
     {
         private RpcException? _revoked;
 

@@ -268,7 +268,7 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
     }
 
     private CloseReason Silent(TimeSpan silence) =>
-        new(CloseKind.Silent, $"{_core.Transport.Peer} has sent nothing for {silence.TotalSeconds:0.#} s while calls wait");
+        new(CloseKind.Silent, $"{_core.Transport.Peer} has sent nothing for {silence.TotalSeconds:0.#} s while calls or streams wait");
 
     private SilenceWatch.Signs LookForSigns()
     {
@@ -280,7 +280,7 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
         _core.Flush();
         lock (_core.Gate)
         {
-            return new(_core.Received, SendQueueBytes, _core.Tables.Closed is null && _core.Tables.Questions.Count > 0);
+            return new(_core.Received, SendQueueBytes, _core.Tables.Closed is null && _core.Tables.AwaitsPeer);
         }
     }
 
@@ -298,6 +298,7 @@ public sealed class RpcConnection : IAsyncDisposable, IDisposable
 
             _core.Tables.Closed = reason;
             Closing.Collect(_core.Tables, reason.ToException(), effects);
+            _core.Backlog.SendWhatFits(effects);
         }
 
         Silence?.Dispose();

@@ -7,6 +7,7 @@ namespace Wetware.Rpc;
 /// <summary>
 /// A call failed, on this side or the other. The type, reason, limit, message and remote stack trace reach the caller, even across several
 /// connections. If a server throws a <see cref="WetwareException"/>, its callers receive the same <see cref="WetwareException.Reason"/>.
+/// Of any other exception, a peer learns only an id; see <see cref="RpcOptions.OnError"/>.
 /// </summary>
 public sealed class RpcException : WetwareException
 {
@@ -47,6 +48,9 @@ public sealed class RpcException : WetwareException
     /// <summary>Whether a cluster's client has passed it on from one of its own calls. The client sets it.</summary>
     internal bool IsOfCluster { get; set; }
 
+    /// <summary>Set if the message is not meant for peers. All copies share it.</summary>
+    internal PrivateError? Private { get; set; }
+
     /// <summary>The name of the error type in spans and metrics.</summary>
     internal string TypeName =>
         Type switch
@@ -77,11 +81,16 @@ public sealed class RpcException : WetwareException
             RpcException already => already,
             WetwareException failure => new RpcException(TypeOf(failure.Reason), failure.Reason, failure.Limit, error.Message, null, error),
             BuildBudgetException => new RpcException(RpcErrorType.Overloaded, error.Message, null, error),
-            NotSupportedException => new RpcException(RpcErrorType.Unimplemented, error.Message, null, error),
+            DecodeException => new RpcException(RpcErrorType.Failed, error.Message, null, error),
+            NotSupportedException => OfPrivate(RpcErrorType.Unimplemented, error),
             OperationCanceledException => new RpcException(RpcErrorType.Failed, "the call was canceled", null, error),
-            _ => new RpcException(RpcErrorType.Failed, error.Message, null, error),
+            _ => OfPrivate(RpcErrorType.Failed, error),
         };
     }
+
+    /// <summary>Wraps an exception whose message only callers in this process get.</summary>
+    internal static RpcException OfPrivate(RpcErrorType type, Exception error) =>
+        new(type, error.Message, null, error) { Private = new(error) };
 
     /// <summary>Creates the exception for an error that a peer sent.</summary>
     internal static RpcException FromWire(RpcErrorType type, string text, string? trace) =>
@@ -92,14 +101,14 @@ public sealed class RpcException : WetwareException
     /// <summary>A copy with the stack trace of this side, unless the exception has a remote one or was never thrown.</summary>
     internal RpcException WithTrace() =>
         RemoteTrace is null && (InnerException ?? this).StackTrace is { } stack
-            ? new RpcException(Type, Reason, Limit, Message, stack, InnerException)
+            ? new RpcException(Type, Reason, Limit, Message, stack, InnerException) { Private = Private }
             : this;
 
     /// <summary>
     /// A copy without the inner exception and stack trace, which take several KB. The copy is stored until the peer sends its Finish
     /// message for the call, which may never happen.
     /// </summary>
-    internal RpcException WithoutCause() => new(Type, Reason, Limit, Message, RemoteTrace, null);
+    internal RpcException WithoutCause() => new(Type, Reason, Limit, Message, RemoteTrace, null) { Private = Private };
 
     /// <summary>
     /// A copy for one of many tasks that fail with this error. Each await of a failed task adds to the stack trace of its exception, so a
@@ -109,7 +118,7 @@ public sealed class RpcException : WetwareException
 
     /// <summary>A copy for a call that a token has canceled. Calls to capabilities in that call's results get the same error.</summary>
     internal RpcException CanceledBy(CancellationToken token) =>
-        new(Type, Reason, Limit, Message, RemoteTrace, InnerException) { Canceler = token };
+        new(Type, Reason, Limit, Message, RemoteTrace, InnerException) { Canceler = token, Private = Private };
 
     /// <summary>
     /// The exception to throw to a caller: an <c>OperationCanceledException</c> if a token canceled the call, otherwise this one. The

@@ -24,7 +24,10 @@ public sealed record RpcOptions
     /// </summary>
     public int FrameBytesMax { get; init; } = Limits.FrameBytesMax;
 
-    /// <summary>The maximum bytes of the peer's calls in progress. Above this limit, the peer's further calls wait.</summary>
+    /// <summary>
+    /// The maximum bytes of the peer's calls in progress. Above this limit, the peer's further calls wait, unless the running ones make no
+    /// room for half a second. A value above the default also lets this side's streams have as much in flight, so raise it on both sides.
+    /// </summary>
     public long InboundCallBytesMax { get; init; } = Limits.InboundCallBytesMax;
 
     /// <summary>
@@ -90,19 +93,32 @@ public sealed record RpcOptions
     public int ReceiveThreadsMax { get; init; } = Limits.ReceiveThreadsMax;
 
     /// <summary>
-    /// How long the peer may send nothing while calls of this side wait for it. After this time, the connection ends, and the calls fail as
-    /// disconnected. A call may take longer than this: while it waits, the connection pings the peer, and the replies end the silence. Null
-    /// for no limit. Set it on both sides: a side that has it also sends keep-alives while a long message arrives.
+    /// How long the peer may send nothing while this side waits for it: for an answer, or for calls to an object that it has passed as a
+    /// parameter. After this time, the connection ends, and its calls and streams fail as disconnected. A call or a subscription may be
+    /// idle for longer, because the connection pings the peer meanwhile. Null for no limit. Set it on both sides: a side that has it also
+    /// sends keep-alives while a long message arrives.
     /// </summary>
-    public TimeSpan? SilenceMax { get; init; }
+    public TimeSpan? SilenceMax { get; init; } = TimeSpan.FromSeconds(Limits.SilenceSecondsMax);
 
     /// <summary>Creates the flow controller for each object that receives streaming calls.</summary>
     public Func<IFlowController> FlowControl { get; init; } = static () => new BbrWindow();
 
     /// <summary>
-    /// Whether callers receive the stack trace of a handler that throws. It contains names of types and methods of this program.
+    /// Whether callers receive the message and the stack trace of any exception that a handler throws. Those can contain secrets.
     /// </summary>
     public bool SendTraces { get; init; }
+
+    /// <summary>
+    /// Logs an exception of a handler that is not meant for its caller, with the id that the caller gets in its place. It runs on the
+    /// thread pool. Null writes to standard error, or in a host to its log.
+    /// </summary>
+    public Action<string, Exception>? OnError { get; init; }
+
+    /// <summary>Whether a handler's "disconnected" reaches the caller as it is. A node's handlers tell a client so to connect again.</summary>
+    internal bool RelaysDisconnects { get; init; }
+
+    /// <inheritdoc cref="Limits.StallMilliseconds"/>
+    internal TimeSpan StallMax { get; init; } = TimeSpan.FromMilliseconds(Limits.StallMilliseconds);
 
     /// <summary>
     /// The parent tracing activity for calls of the peer that carry no trace context; null if such calls start new traces. For a peer

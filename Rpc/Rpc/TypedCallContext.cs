@@ -2,13 +2,15 @@ using Wetware.Capnp;
 
 namespace Wetware.Rpc;
 
-/// <summary>A call as its callee sees it, with types. Valid until the handler's task completes.</summary>
+/// <summary>A call as its callee sees it, with types. Valid until the handler's task completes; later use throws.</summary>
 /// <typeparam name="TParams">The reader of the parameters.</typeparam>
 /// <typeparam name="TResults">The builder of the results.</typeparam>
 public struct CallContext<TParams, TResults>
     where TParams : struct, IStructReader<TParams>
     where TResults : struct, IStructBuilder<TResults>
 {
+    private readonly CallContext _untyped;
+    private readonly uint _generation;
     private TResults _results;
     private bool _hasResults;
 
@@ -16,7 +18,8 @@ public struct CallContext<TParams, TResults>
     public CallContext(CallContext untyped)
     {
         ArgumentNullException.ThrowIfNull(untyped);
-        Untyped = untyped;
+        _untyped = untyped;
+        _generation = untyped.Generation;
         var isStreaming = typeof(TResults) == typeof(StreamResult.Builder);
         untyped.Source.Declare(isStreaming);
         if (isStreaming)
@@ -27,14 +30,21 @@ public struct CallContext<TParams, TResults>
         Params = untyped.ReadParams<TParams>();
     }
 
-    /// <summary>The call without types. It offers cancellation, tail calls, and freeing the parameters before the call ends.</summary>
-    public CallContext Untyped { get; }
+    /// <summary>The call without types. It offers cancellation, tail calls, and freeing the parameters before the call ends. Do not keep it.</summary>
+    /// <exception cref="ObjectDisposedException">The call has ended.</exception>
+    public readonly CallContext Untyped =>
+        _untyped.Generation == _generation
+            ? _untyped
+            : throw new ObjectDisposedException(null, "the call has ended; a handler must await all work that uses its call");
 
     /// <summary>The parameters. Their capabilities are borrowed: <see cref="Capability.AddRef"/> keeps one beyond the call.</summary>
     public TParams Params { get; }
 
-    /// <summary>Signaled when the caller no longer wants the results, or is disconnected.</summary>
+    /// <inheritdoc cref="CallContext.Cancellation"/>
     public readonly CancellationToken Cancellation => Untyped.Cancellation;
+
+    /// <inheritdoc cref="CallContext.BorrowedCancellation"/>
+    internal readonly CancellationToken BorrowedCancellation => Untyped.BorrowedCancellation;
 
     /// <summary>The results, by reference, so that <c>call.Results.X = 1</c> compiles.</summary>
     [System.Diagnostics.CodeAnalysis.UnscopedRef]

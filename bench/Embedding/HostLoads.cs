@@ -135,7 +135,7 @@ internal sealed class HostLoads(WetwareSession session, MessageQueue queue)
         await queue.ProcessAsync(
             (message, _) =>
             {
-                Check(IsPayload(message.Payload));
+                Check(message.PayloadSpan.SequenceEqual(_payload));
                 handled();
                 return Interlocked.Increment(ref number) == count ? new(done.CancelAsync()) : default;
             },

@@ -44,7 +44,7 @@ internal static class FrameFuzz
         var back = new System.IO.Pipelines.Pipe();
         using var bootstrap = Capability.Serve(new EchoServer());
         var transport = Wetware.Rpc.Transport.Transports.FromPipe(new Duplex(there.Reader, back.Writer), "fuzz");
-        await using var connection = RpcConnection.Start(transport, RpcOptions.Inline with { Bootstrap = bootstrap });
+        await using var connection = RpcConnection.Start(transport, RpcOptions.Inline with { Bootstrap = bootstrap, SilenceMax = null });
         using var asked = connection.Bootstrap();
         using var call = asked.NewRequest(1, 1).Send();
         var draining = DrainAsync(back.Reader);

@@ -66,7 +66,7 @@ internal sealed class ModelNetwork : IDisposable
     private void Start(ModelVat vat, SimulatedTransport line, Func<Capability> bootstrap)
     {
         using var offered = bootstrap();
-        var connection = RpcConnection.Start(line, RpcOptions.Inline with { Bootstrap = offered });
+        var connection = RpcConnection.Start(line, RpcOptions.Inline with { Bootstrap = offered, SilenceMax = null });
         line.Tag = vat;
         _lines.Add(line);
         _connections.Add(connection);

@@ -136,7 +136,7 @@ internal static class RpcScenarios
         var (near, far) = Transports.InMemory();
         using var served = Bench.Client.Serve(new Node(isSlow: true));
         using var impatience = new CancellationTokenSource();
-        var answering = RpcConnection.Start(far, RpcOptions.Inline with { Bootstrap = served.Capability });
+        var answering = RpcConnection.Start(far, RpcOptions.Inline with { Bootstrap = served.Capability, SilenceMax = null });
         var draining = Task.WhenAll(Task.Run(() => answering.DrainAsync(impatience.Token)), Task.Run(impatience.Cancel));
         var calling = RpcConnection.Start(near, RpcOptions.Inline with { SilenceMax = TimeSpan.FromMilliseconds(4) });
         using (var bench = calling.Bootstrap<Bench.Client>())

@@ -19,8 +19,8 @@ internal sealed class Vats
     public Bench.Client Connect(Capability offered)
     {
         var (near, far) = Transports.InMemory();
-        _connections.Add(RpcConnection.Start(far, RpcOptions.Inline with { Bootstrap = offered }));
-        var calling = RpcConnection.Start(near, RpcOptions.Inline);
+        _connections.Add(RpcConnection.Start(far, RpcOptions.Inline with { Bootstrap = offered, SilenceMax = null }));
+        var calling = RpcConnection.Start(near, RpcOptions.Inline with { SilenceMax = null });
         _connections.Add(calling);
         return calling.Bootstrap<Bench.Client>();
     }

@@ -86,6 +86,7 @@ public sealed class CppTests
             Transports.FromSocket(await accepting),
             RpcOptions.Default with
             {
+                RelaysDisconnects = true,
                 Bootstrap = bootstrap,
             }
         );

@@ -50,6 +50,33 @@ public class SilenceTests
         _ = await request;
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_subscriber_notices_a_frozen_server_by_default(bool keepsCallback)
+    {
+        await using var peer = await ScriptedPeer.StartAsync(null);
+        using var worker = peer.Connection.Bootstrap<Generated.Worker.Client>();
+        using var callback = Generated.Counter.Client.Serve(new CounterServer());
+        using var subscribed = worker.Hold(callback);
+        await peer.SendAsync(message => message.InitReturn().InitResults());
+        await peer.SendAsync(message =>
+        {
+            var returned = message.InitReturn();
+            returned.AnswerId = 1;
+            returned.ReleaseParamCaps = !keepsCallback;
+            returned.InitResults();
+        });
+        await subscribed;
+
+        for (var looks = 0; looks <= SilenceWatch.LooksMax + 1; looks++)
+        {
+            peer.Connection.Silence!.Look();
+        }
+
+        Assert.Equal(keepsCallback, peer.Connection.CloseReason?.Kind == CloseKind.Silent);
+    }
+
     [Fact]
     public async Task A_peer_that_owes_nothing_may_be_silent()
     {

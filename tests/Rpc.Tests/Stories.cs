@@ -41,7 +41,8 @@ internal static class Stories
 
     public static async Task ErrorsAsync(Worker.Client worker)
     {
-        foreach (var type in Enum.GetValues<RpcErrorType>())
+        // A Wetware server keeps a handler's "disconnected" to itself; see ErrorTests.
+        foreach (var type in Enum.GetValues<RpcErrorType>().Except([RpcErrorType.Disconnected]))
         {
             var error = await Assert.ThrowsAsync<RpcException>(async () =>
             {

@@ -74,7 +74,7 @@ public sealed class TraceTests
     public async Task Both_spans_of_a_call_that_fails_say_how(RpcErrorType type, string word)
     {
         using var spans = new SpanCollector();
-        await using var pair = Pair.InMemory(new WorkerServer());
+        await using var pair = Pair.InMemory(new WorkerServer(), serverOptions: new() { RelaysDisconnects = true });
         using var worker = pair.Client.Bootstrap<Worker.Client>();
         using (var answer = worker.Fail((ushort)type, "on purpose"))
         {

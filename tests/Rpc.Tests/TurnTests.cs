@@ -38,7 +38,8 @@ public sealed class TurnTests
             await StartedAsync(server, 1);
             server.EndOne(new RpcException("on purpose"));
             Assert.Equal("on purpose", (await Assert.ThrowsAsync<RpcException>(async () => await total)).Message);
-            await worker.Total().WhenDoneAsync();
+            using var fresh = worker.AddRef();
+            await fresh.Total().WhenDoneAsync();
             var error = await Assert.ThrowsAsync<RpcException>(async () => await worker.SinkAsync(1, []));
             Assert.Equal("on purpose", error.Message);
         });

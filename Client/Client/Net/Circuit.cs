@@ -105,7 +105,7 @@ internal sealed class Circuit : SequentialStream
     {
         public async ValueTask WriteAsync(CallContext<Relay.Bytes.WriteParams.Reader, StreamResult.Builder> call)
         {
-            var flushed = await writer.WriteAsync(call.Params.Bytes.Memory, call.Cancellation).ConfigureAwait(false);
+            var flushed = await writer.WriteAsync(call.Params.Bytes.DangerousGetMemory(), call.Cancellation).ConfigureAwait(false);
             if (flushed.IsCompleted)
             {
                 throw new RpcException("the connection was closed");

@@ -302,6 +302,7 @@ internal sealed class RemoteNode : IAsyncDisposable
                 RunContinuationsAsynchronously = dialer.ContinuesElsewhere,
                 ReceiveThreadsMax = Rpc.Limits.ClusterReceiveThreadsMax,
                 SilenceMax = s_silenceMax,
+                RelaysDisconnects = true,
                 Memory = dialer.NewQuota?.Invoke(),
             }
         );

@@ -21,6 +21,7 @@ internal sealed class Envelope
     private Entry[] _entries = [];
     private byte[] _payloads = [];
     private Message _message;
+    private bool _isRented;
 
     public ref readonly Message Message => ref _message;
 
@@ -46,6 +47,7 @@ internal sealed class Envelope
     public static Envelope Rent(in Message message, int entries)
     {
         var envelope = Pool<Envelope>.Rent();
+        envelope._isRented = true;
         envelope._entries = ArrayPool<Entry>.Shared.Rent(entries);
         envelope._message = message with { Entries = envelope._entries.AsMemory(0, entries) };
         return envelope;
@@ -87,6 +89,7 @@ internal sealed class Envelope
     /// <summary>Returns the envelope after the message was handled.</summary>
     public void Return()
     {
+        Invariant.Check(Interlocked.Exchange(ref _isRented, false));
         Entries.Clear();
         ReleaseChunks();
         ArrayPool<Entry>.Shared.Return(_entries);

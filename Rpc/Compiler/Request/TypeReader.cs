@@ -92,7 +92,7 @@ internal static class TypeReader
         var words = 8L;
         for (var i = 0; i < message.SegmentCount; i++)
         {
-            words += message.GetSegmentBytes(i).Length / 8;
+            words += message.DangerousGetSegmentBytes(i).Length / 8;
         }
 
         return words;
@@ -113,7 +113,7 @@ internal static class TypeReader
         using var copy = new MessageBuilder(checked((int)Math.Min(CopyWordsMax, 2 * RequestWords(pointer.Message!))));
         copy.Root.Set(pointer);
         return copy.SegmentCount == 1
-            ? copy.GetSegmentBytes(0).ToArray()
+            ? copy.DangerousGetSegmentBytes(0).ToArray()
             : throw new RequestException($"a constant or default is larger than {CopyWordsMax * 8} bytes");
     }
 }

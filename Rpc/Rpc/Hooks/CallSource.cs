@@ -23,8 +23,14 @@ internal struct CallSource
     private ulong _caller;
     private long _number;
 
+    /// <summary>When the reference was made through which a caller in this process has called; for a peer, the call's number.</summary>
+    private long _madeAt;
+
     /// <summary>Null for a peer's call that no generated dispatcher has seen, because the protocol does not mark streaming calls.</summary>
     private bool? _isStreaming;
+
+    /// <summary>The present time of this process's calls.</summary>
+    public static long Now => Volatile.Read(ref s_clock);
 
     /// <summary>Whether the call only forwards another one.</summary>
     public bool IsForwarded { readonly get; private set; }
@@ -36,25 +42,30 @@ internal struct CallSource
     public readonly bool MayBeSent => _peer is not null || HasSeenFailure;
 
     /// <summary>The source of a call that this process makes.</summary>
-    public static CallSource Here(ClientHook called, bool isStreaming) =>
+    public static CallSource Here(ClientHook called, long madeAt, bool isStreaming) =>
         new()
         {
             _called = called,
+            _madeAt = madeAt,
             _isStreaming = isStreaming,
             _number = isStreaming ? Interlocked.Increment(ref s_clock) : Volatile.Read(ref s_clock),
         };
 
     /// <summary>The source of a call that has arrived. Runs under the connection's lock.</summary>
-    public static CallSource Of(FailedStreams peer, ulong caller, bool hasSeenFailure) =>
-        new()
+    public static CallSource Of(FailedStreams peer, ulong caller, bool hasSeenFailure)
+    {
+        var number = peer.NextNumber();
+        return new()
         {
             _peer = peer,
             _caller = caller,
-            _number = peer.NextNumber(),
+            _number = number,
+            _madeAt = number,
             HasSeenFailure = hasSeenFailure,
         };
+    }
 
-    /// <summary>Lets the later calls of this process pass a failure, because the error is being thrown to the caller.</summary>
+    /// <summary>Lets the later references of this process pass a failure, because the error is being thrown to the caller.</summary>
     public static void SeeHere(StreamFailure? failure) => failure?.See(Interlocked.Increment(ref s_clock));
 
     /// <summary>The source of a call that forwards this one.</summary>
@@ -84,7 +95,7 @@ internal struct CallSource
             return null;
         }
 
-        if (failure.Stops(_number))
+        if (failure.Stops(_number, _madeAt))
         {
             return failure.Error.Copy();
         }
@@ -96,14 +107,15 @@ internal struct CallSource
     /// <summary>Repeats the check of <see cref="Reach"/> under the lock of the connection on which the call is about to be sent.</summary>
     /// <remarks>
     /// Suppose chunk 1 fails, and the plain calls 2 and 3 follow it. Call 3 passes <see cref="Reach"/>. Then another thread receives the errors
-    /// of 1 and 2, and sends Finish for 2, which tells the callee that the failure is seen. If call 3 were sent behind that, it would run.
+    /// of 1 and 2, and calls through a new reference, which tells the callee that the failure is seen. If call 3 were sent behind that, it
+    /// would run.
     /// </remarks>
     /// <returns>The error with which it must fail instead; null if there is none.</returns>
-    public readonly RpcException? Recheck() => Latest() is { } failure && failure.Stops(_number) ? failure.Error.Copy() : null;
+    public readonly RpcException? Recheck() => Latest() is { } failure && failure.Stops(_number, _madeAt) ? failure.Error.Copy() : null;
 
     /// <summary>The failure that the call must report in place of its own outcome; null if there is none, or the call is streaming.</summary>
     public readonly StreamFailure? ToReport(CallContext call) =>
-        Latest() is { } failure && failure.Stops(_number) && !IsStreaming(call) ? failure : null;
+        Latest() is { } failure && failure.Stops(_number, _madeAt) && !IsStreaming(call) ? failure : null;
 
     /// <summary>Called when the call has failed, before any later call starts. If it is a streaming call, its stream has failed.</summary>
     /// <returns>The failure, for a stream of this process; otherwise null.</returns>
@@ -133,7 +145,8 @@ internal struct CallSource
         }
     }
 
-    private readonly bool BreaksStream(CallContext call) =>
+    /// <summary>Whether the call is part of a stream that tolerates no loss.</summary>
+    public readonly bool BreaksStream(CallContext call) =>
         IsStreaming(call) && MethodNames.Find(call.InterfaceId, call.MethodId) is not { ToleratesLoss: true };
 
     private readonly StreamFailure? Latest()

@@ -64,9 +64,6 @@ internal sealed class FailedStreams
         }
     }
 
-    /// <summary>Lets the calls that arrive from now on pass a failure. Runs under the connection's lock.</summary>
-    public void See(StreamFailure failure) => failure.See(_calls + 1);
-
     /// <summary>Ends the peer's streams to an object to which it has no reference left. Runs under the connection's lock.</summary>
     public void Released(ClientHook target)
     {
@@ -81,7 +78,7 @@ internal sealed class FailedStreams
             {
                 if (ReferenceEquals(key.Target, target.WeakSelf))
                 {
-                    See(failure);
+                    failure.See(_calls + 1);
                 }
             }
         }

@@ -206,7 +206,7 @@ internal sealed class IncomingCall : CallContext
         if (Source.ToReport(this) is { } earlier)
         {
             results?.Release();
-            (results, error, Reported) = (null, earlier.Error.Copy(), earlier);
+            (results, error) = (null, earlier.Error.Copy());
         }
 
         var kept = error?.WithoutCause();
@@ -256,6 +256,9 @@ internal sealed class IncomingCall : CallContext
         _taker = null;
         _settled = false;
         Reset();
-        s_pool.Return(this);
+        if (!IsKept)
+        {
+            s_pool.Return(this);
+        }
     }
 }

@@ -224,7 +224,12 @@ internal sealed class LocalRun
         {
             // The caller did not cancel, so something inside the handler did, such as a request that timed out. Report it as a failure with
             // its own message.
-            error = new RpcException(RpcErrorType.Failed, own.Message, null, own);
+            error = RpcException.OfPrivate(RpcErrorType.Failed, own);
+        }
+        catch (RpcException lost) when (lost.Type == RpcErrorType.Disconnected && _target!.Server is not IForwarder)
+        {
+            lost.Private ??= new(lost);
+            error = lost;
         }
         catch (Exception thrown)
         {

@@ -78,6 +78,15 @@ internal sealed class OutgoingCall : CallContext
     /// </summary>
     private int _owners;
 
+    /// <summary>The version of the handle that owns the call; -1 once it is disposed. Of two threads that dispose it, one takes this.</summary>
+    private long _handle;
+
+    /// <summary>The failure of a stream that this plain call has ended with; null if it has an outcome of its own.</summary>
+    private StreamFailure? _reported;
+
+    /// <summary>Whether the streaming call had to wait for room on its connection. Written before the call is sent.</summary>
+    private bool _wasHeldBack;
+
     /// <summary>How far the outcome has got. Only <see cref="Settle"/> advances it, one step at a time.</summary>
     private enum Stage : byte
     {
@@ -115,6 +124,9 @@ internal sealed class OutgoingCall : CallContext
     /// <summary>The stack trace of the code that sent the call; null unless <see cref="LeakDetector"/> records it.</summary>
     public StackTrace? Origin { get; set; }
 
+    /// <summary>When the reference was made through which the request goes, on the clock of <see cref="CallSource"/>.</summary>
+    public long ReferenceMadeAt { get; set; }
+
     /// <summary>Whether this is a tail call, whose outcome becomes that of another call.</summary>
     public bool IsTail => _outer is not null;
 
@@ -139,6 +151,7 @@ internal sealed class OutgoingCall : CallContext
         var call = s_pool.TryRent() ?? new OutgoingCall();
         Invariant.Check(call._owners == 0);
         call._owners = owners;
+        call._handle = call.Version;
         return call;
     }
 
@@ -183,7 +196,7 @@ internal sealed class OutgoingCall : CallContext
         _destination = null;
         if (!Source.IsForwarded)
         {
-            Source = CallSource.Here(destination, isStreaming: _stream is not null);
+            Source = CallSource.Here(destination, ReferenceMadeAt, isStreaming: _stream is not null);
         }
 
         destination.Deliver(this);
@@ -193,6 +206,7 @@ internal sealed class OutgoingCall : CallContext
     /// <summary>Sends the request as the tail call of <paramref name="outer"/>.</summary>
     public void SendFor(CallContext outer)
     {
+        _ = TakeOverHandle();
         _outer = outer;
         Trace ??= outer.TraceOfCalls;
 
@@ -223,9 +237,17 @@ internal sealed class OutgoingCall : CallContext
     /// <summary>Sends the request as part of a stream.</summary>
     public void SendStreaming(StreamGate stream, in FlowStamp stamp)
     {
+        _ = TakeOverHandle();
         _stream = stream;
         _stamp = stamp;
         Send();
+    }
+
+    /// <summary>Makes the sender of a streaming call wait for its answer, because the connection has no room for the call yet.</summary>
+    public void HoldBack()
+    {
+        _wasHeldBack = true;
+        _stream?.HoldBack();
     }
 
     /// <summary>The target of the request. Streaming calls use this target's flow-control window.</summary>
@@ -307,7 +329,7 @@ internal sealed class OutgoingCall : CallContext
             return _response!;
         }
 
-        CallSource.SeeHere(Reported);
+        CallSource.SeeHere(_reported);
         throw _error.ForCaller(IsCanceled, _token);
     }
 
@@ -330,7 +352,7 @@ internal sealed class OutgoingCall : CallContext
     /// <summary>Releases the call for the user. Cancels it if it is in progress.</summary>
     public void Dispose(uint version)
     {
-        if (version != Version)
+        if (Interlocked.CompareExchange(ref _handle, -1, version) != version)
         {
             return;
         }
@@ -437,7 +459,7 @@ internal sealed class OutgoingCall : CallContext
         if (!Source.IsForwarded && !IsCanceled && Source.ToReport(this) is { } earlier)
         {
             response?.Release();
-            (response, error, Reported) = (null, earlier.Error.Copy(), earlier);
+            (response, error, _reported) = (null, earlier.Error.Copy(), earlier);
         }
 
         error = error is not null && IsCanceled && _token.IsCancellationRequested ? error.CanceledBy(_token) : error;
@@ -469,12 +491,12 @@ internal sealed class OutgoingCall : CallContext
     {
         if (_stream is { } stream)
         {
-            stream.Returned(in _stamp, error, failure, _continuesElsewhere);
+            stream.Returned(in _stamp, _wasHeldBack, error, failure, _continuesElsewhere);
             Dispose(Version);
         }
         else if (_outer is { } outer)
         {
-            CallSource.SeeHere(Reported);
+            CallSource.SeeHere(_reported);
 
             // The outer call takes ownership of the results, and pipelined calls find them there. The new version invalidates all handles
             // to this call.
@@ -482,7 +504,7 @@ internal sealed class OutgoingCall : CallContext
             lock (Gate)
             {
                 _response = null;
-                version = ++Version;
+                version = TakeOverHandle();
             }
 
             // Each call of a chain of tail calls settles the next from within this method. A long chain would overflow the stack.
@@ -521,6 +543,14 @@ internal sealed class OutgoingCall : CallContext
         Dispose(version);
     }
 
+    /// <summary>Makes all handles stale, because the call disposes itself. A later disposal of its request then has no effect.</summary>
+    /// <returns>The new version.</returns>
+    private uint TakeOverHandle()
+    {
+        Volatile.Write(ref _handle, ++Version);
+        return Version;
+    }
+
     private void DropOwner()
     {
         var left = Interlocked.Decrement(ref _owners);
@@ -538,6 +568,8 @@ internal sealed class OutgoingCall : CallContext
         (_abort, _token, Promise, Origin) = (default, default, null, null);
         _outer = null;
         _stream = null;
+        _reported = null;
+        _wasHeldBack = false;
         _continuations = default;
         _link = null;
         _error = null;
@@ -547,6 +579,9 @@ internal sealed class OutgoingCall : CallContext
         _response?.Release();
         _response = null;
         Reset();
-        s_pool.Return(this);
+        if (!IsKept)
+        {
+            s_pool.Return(this);
+        }
     }
 }

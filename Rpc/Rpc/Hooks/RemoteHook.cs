@@ -25,6 +25,9 @@ internal abstract class RemoteHook(ILink link) : ClientHook
     /// </summary>
     public bool HasBeenCalled { get; set; }
 
+    /// <summary>The bytes of the unanswered streaming calls that were sent through this hook, as the peer counts them.</summary>
+    public long StreamBytes { get; set; }
+
     public override void Deliver(CallContext call) => link.Deliver(this, call);
 
     public override void Pass(IOrderMark mark) => link.Pass(this, mark);

@@ -200,7 +200,7 @@ internal sealed class RpcMessage : FramedMessage
         message.Arrived(frame);
         try
         {
-            message._reader ??= new MessageReader();
+            message._reader ??= new MessageReader { IsInputReused = true };
             message._reader.Open(frame.Bytes.AsMemory(0, frame.Length));
             var root = message._reader.Root.GetStruct();
             message.Kind = root.GetUInt16(Wire.MessageTag);

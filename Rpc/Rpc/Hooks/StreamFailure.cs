@@ -1,13 +1,13 @@
 namespace Wetware.Rpc.Hooks;
 
 /// <summary>
-/// The failure of one caller's stream to one object. It fails the calls that the caller has made from the failed call on, until the caller
-/// has seen it. Safe for concurrent use.
+/// The failure of one caller's stream to one object. It fails the calls that the caller has made from the failed call on, except through
+/// a reference that was made after the caller has seen it. Safe for concurrent use.
 /// </summary>
 /// <remarks>
 /// Calls are numbered in the order in which their caller made them. Suppose call 1 is a long <c>watch</c>, 2 to 4 are chunks, 5 is
-/// <c>finish</c>, and 3 fails. Call 1 goes on, and 4 and 5 fail without being started. The caller catches the error of 5, and calls
-/// <c>abort</c> as 6, which runs.
+/// <c>finish</c>, and 3 fails. Call 1 goes on, and 4 and 5 fail without being started. The caller catches the error of 5, and repeats
+/// <c>finish</c> as 6, which fails too. It then makes a new reference, and calls <c>abort</c> through it as 7, which runs.
 /// </remarks>
 /// <param name="error">The error of the failed call.</param>
 /// <param name="number">The number of the failed call.</param>
@@ -27,15 +27,15 @@ internal sealed class StreamFailure(RpcException error, long number)
     /// <summary>Whether the caller has seen the failure.</summary>
     public bool IsSeen => Volatile.Read(ref _seenFrom) != long.MaxValue;
 
-    /// <summary>Whether the call with this number must fail.</summary>
-    public bool Stops(long call) => call >= First && call < Volatile.Read(ref _seenFrom);
+    /// <summary>Whether the call with this number must fail, given the number at which its reference was made.</summary>
+    public bool Stops(long call, long madeAt) => call >= First && madeAt < Volatile.Read(ref _seenFrom);
 
     /// <summary>Records that the caller knew of the failure when it made the call with this number.</summary>
     public void See(long call)
     {
         lock (_gate)
         {
-            if (Stops(call))
+            if (Stops(call, call))
             {
                 Volatile.Write(ref _seenFrom, call);
             }

@@ -5,8 +5,8 @@ using Wetware.Rpc.Flow;
 namespace Wetware.Rpc.Hooks;
 
 /// <summary>
-/// The flow-control window of the streaming calls to one object, and the callers that wait for it. A call is always sent at once. The
-/// caller then waits for permission to make the next one, so a message larger than the window is still sent.
+/// The flow-control window of the streaming calls to one object, and the callers that wait for it. A call is always passed on at once.
+/// The caller then waits for permission to make the next one, so a message larger than the window is still sent.
 /// </summary>
 internal sealed class StreamGate(IFlowController flow)
 {
@@ -17,6 +17,9 @@ internal sealed class StreamGate(IFlowController flow)
     private TaskCompletionSource<bool>? _idle;
     private long _inFlight;
     private int _unanswered;
+
+    /// <summary>The unanswered calls that had to wait for room on their connection.</summary>
+    private int _heldBack;
     private bool _wasFull;
     private bool _isReleased;
     private RpcException? _error;
@@ -26,6 +29,8 @@ internal sealed class StreamGate(IFlowController flow)
 
     /// <summary>The first error of the stream; null if there is none.</summary>
     public RpcException? Error => Volatile.Read(ref _error);
+
+    private bool HasRoom => _heldBack == 0 && _inFlight < flow.WindowBytes;
 
     /// <summary>Sends a streaming call.</summary>
     /// <param name="call">Filled in; ownership passes to this method.</param>
@@ -53,7 +58,7 @@ internal sealed class StreamGate(IFlowController flow)
                 return StreamWaiter.Failed(error, _failure);
             }
 
-            if (_isReleased || _inFlight < flow.WindowBytes)
+            if (_isReleased || HasRoom)
             {
                 return default;
             }
@@ -114,14 +119,24 @@ internal sealed class StreamGate(IFlowController flow)
         }
     }
 
+    /// <summary>Closes the window until a call that waits for room on its connection has been answered.</summary>
+    public void HoldBack()
+    {
+        lock (_gate)
+        {
+            _heldBack++;
+        }
+    }
+
     /// <summary>Reports that a call of the stream was answered.</summary>
-    public void Returned(in FlowStamp stamp, RpcException? error, StreamFailure? failure, bool continuesElsewhere)
+    public void Returned(in FlowStamp stamp, bool wasHeldBack, RpcException? error, StreamFailure? failure, bool continuesElsewhere)
     {
         TaskCompletionSource<bool>? idle = null;
         lock (_gate)
         {
             _inFlight -= stamp.Bytes;
             _unanswered--;
+            _heldBack -= wasHeldBack ? 1 : 0;
             Invariant.Check(_inFlight >= 0 && _unanswered >= 0);
             flow.Returned(in stamp, Now());
             _failure ??= failure;
@@ -170,7 +185,7 @@ internal sealed class StreamGate(IFlowController flow)
     {
         lock (_gate)
         {
-            var open = _error is not null || _isReleased || _inFlight < flow.WindowBytes;
+            var open = _error is not null || _isReleased || HasRoom;
             if (!open || _waiting.First is not { } first)
             {
                 return null;

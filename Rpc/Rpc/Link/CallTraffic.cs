@@ -63,6 +63,18 @@ internal sealed class CallTraffic(LinkCore core)
         }
     }
 
+    /// <summary>Sends or fails a call that has waited in the backlog. Runs under the connection's lock.</summary>
+    public void SendHeld(RemoteHook hook, OutgoingCall call, List<Effect> effects)
+    {
+        if ((call.Source.Recheck() ?? Refusal(call)) is { } refusal)
+        {
+            effects.Add(new Effect(EffectKind.Fail, call, refusal));
+            return;
+        }
+
+        Ask(hook, call, tailOf: null, effects);
+    }
+
     /// <summary>Abandons a question whose sender no longer wants the answer.</summary>
     /// <returns>Whether the question was still open. If so, the code that called this method must complete the call.</returns>
     public bool Abandon(OutgoingCall call, uint version)
@@ -91,12 +103,11 @@ internal sealed class CallTraffic(LinkCore core)
             core.Options.Pace?.Failed();
         }
 
-        var told = core.Options.SendTraces ? error?.WithTrace() : error;
         lock (core.Gate)
         {
             if (core.Tables.Closed is null && !call.IsForgotten && !call.IsReturned)
             {
-                core.Outbound.Return(call, results, told, effects);
+                core.Outbound.Return(call, results, error, effects);
             }
 
             Dependencies.Ended(call, effects);
@@ -158,20 +169,14 @@ internal sealed class CallTraffic(LinkCore core)
             {
                 next = resolution.AddReference();
             }
-            else if ((call.Source.Recheck() ?? Refusal(call)) is { } refusal)
+            else if ((call.Source.Recheck() ?? Refusal(call) ?? core.Backlog.Refusal(hook)) is { } refusal)
             {
                 error = refusal;
             }
-            else
+            else if (tailOf is not null || !core.Backlog.TryHold(hook, call))
             {
-                var asTail = tailOf is { IsForgotten: false, IsReturned: false };
-                var id = core.Outbound.Call(hook, call, asTail, effects);
-                call.BindTo(core, id);
-                if (asTail)
-                {
-                    core.Outbound.ReturnFromOther(tailOf!, id);
-                    tailOf!.IsTailed = true;
-                }
+                core.Backlog.SendAheadOf(hook, call.Params!, effects);
+                Ask(hook, call, tailOf, effects);
             }
         }
 
@@ -192,6 +197,18 @@ internal sealed class CallTraffic(LinkCore core)
         }
 
         EffectLists.Return(effects);
+    }
+
+    private void Ask(RemoteHook hook, OutgoingCall call, IncomingCall? tailOf, List<Effect> effects)
+    {
+        var asTail = tailOf is { IsForgotten: false, IsReturned: false };
+        var id = core.Outbound.Call(hook, call, asTail, StreamBacklog.CostOf(call), effects);
+        call.BindTo(core, id);
+        if (asTail)
+        {
+            core.Outbound.ReturnFromOther(tailOf!, id);
+            tailOf!.IsTailed = true;
+        }
     }
 
     private void FlushAndCharge(bool isRelayed)

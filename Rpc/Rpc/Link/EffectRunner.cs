@@ -1,4 +1,5 @@
 using Wetware.Core;
+using Wetware.Core.Threading;
 using Wetware.Rpc.Hooks;
 using Wetware.Rpc.Tracing;
 using Wetware.Rpc.Vat;
@@ -9,7 +10,7 @@ namespace Wetware.Rpc.Link;
 /// Runs effects: actions, such as delivering a call, that the protocol collects under the connection's lock and that must run outside it.
 /// New calls of the peer wait while its calls in progress use up their memory budget.
 /// </summary>
-internal sealed class EffectRunner(InboundBudget budget, Lock gate)
+internal sealed class EffectRunner(InboundBudget budget, Lock gate, Guard guard, TimeSpan stallMax)
 {
     private volatile ClientHook? _refused;
 
@@ -154,8 +155,24 @@ internal sealed class EffectRunner(InboundBudget budget, Lock gate)
                 call.Fail(error);
                 ((ClientHook)effect.Subject).Release();
                 break;
+            case CallVerdict.Wait when budget.BeginWatch():
+                guard.ContinueAfter(Task.Delay(stallMax), EndStall);
+                break;
             default:
                 break;
+        }
+    }
+
+    private void EndStall()
+    {
+        if (budget.EndStall(out var looksAgain))
+        {
+            StartWaiting();
+        }
+
+        if (looksAgain)
+        {
+            guard.ContinueAfter(Task.Delay(stallMax), EndStall);
         }
     }
 

@@ -78,6 +78,16 @@ internal sealed class FrameSink(LinkCore core) : ITransportSink
             core.Connection.Silence?.PartReceived();
         }
 
+        if (!core.Backlog.IsEmpty)
+        {
+            lock (core.Gate)
+            {
+                core.Backlog.SendWhatFits(_effects);
+            }
+
+            core.Effects.Run(_effects);
+        }
+
         core.LoopEnds();
         core.Transport.Flush();
     }

@@ -10,6 +10,10 @@ namespace Wetware.Rpc.Link;
 /// fail at once instead of waiting, because the peer may need one of their answers before it sends Finish for the others. Invariant: no
 /// call overtakes a waiting one.
 /// </summary>
+/// <remarks>
+/// The running calls may need a waiting one. Say 31 calls of 1 MiB each stream to a reader, and that reader makes a call before it reads
+/// on. So if no call starts for a while, all waiting calls start. They are in memory already, so the total stays within both limits together.
+/// </remarks>
 internal sealed class InboundBudget(RpcOptions options, Tables tables)
 {
     private readonly Lock _gate = new();
@@ -20,6 +24,11 @@ internal sealed class InboundBudget(RpcOptions options, Tables tables)
     private long _waitingBytes;
     private bool _starting;
     private bool _waitsForRoom;
+    private bool _isWatched;
+    private bool _hasMoved;
+
+    // After a stall, no call waits for memory, and this bounds all calls together. Null again once half of the normal budget is free.
+    private long? _totalBytesMax;
 
     /// <summary>The memory of the calls in progress and of those that wait, in bytes. Read without a lock.</summary>
     public long Bytes => Volatile.Read(ref _inProgress) + Volatile.Read(ref _waitingBytes) + ((long)_waiting.Count * HeapCosts.Waiting);
@@ -33,6 +42,12 @@ internal sealed class InboundBudget(RpcOptions options, Tables tables)
         lock (_gate)
         {
             if (bytes > 0 && tables.HeldResultBytes > options.HeldResultBytesMax)
+            {
+                _inProgress += bytes;
+                return CallVerdict.Refuse;
+            }
+
+            if (bytes > 0 && _inProgress + _waitingBytes + bytes > _totalBytesMax)
             {
                 _inProgress += bytes;
                 return CallVerdict.Refuse;
@@ -57,6 +72,43 @@ internal sealed class InboundBudget(RpcOptions options, Tables tables)
         }
     }
 
+    /// <summary>Returns true if the caller must begin to call <see cref="EndStall"/> at intervals, because calls wait.</summary>
+    public bool BeginWatch()
+    {
+        lock (_gate)
+        {
+            if (_isWatched)
+            {
+                return false;
+            }
+
+            _isWatched = true;
+            _hasMoved = false;
+            return true;
+        }
+    }
+
+    /// <summary>Lets all waiting calls start, if none has started since the last look.</summary>
+    /// <param name="looksAgain">Whether the caller must call again after the interval.</param>
+    /// <returns>Whether the caller must start waiting calls, as after <see cref="Done"/>.</returns>
+    public bool EndStall(out bool looksAgain)
+    {
+        lock (_gate)
+        {
+            looksAgain = _isWatched = _waiting.Count > 0;
+            var isStalled = looksAgain && !_hasMoved && !_starting && tables.SendQueue.Bytes <= options.SendQueueBytesMax;
+            _hasMoved = false;
+            if (isStalled)
+            {
+                var running = Math.Max(_inProgress, options.InboundCallBytesMax);
+                _totalBytesMax ??= running + Math.Min(options.WaitingCallBytesMax, long.MaxValue - running);
+                _starting = true;
+            }
+
+            return isStalled;
+        }
+    }
+
     /// <summary>Returns the bytes of a call that has ended to the budget.</summary>
     /// <returns>Whether the caller must start waiting calls until <see cref="NextWaiting"/> returns null.</returns>
     public bool Done(long bytes)
@@ -65,6 +117,11 @@ internal sealed class InboundBudget(RpcOptions options, Tables tables)
         {
             _inProgress -= bytes;
             Invariant.Check(_inProgress >= 0);
+            if (_inProgress <= options.InboundCallBytesMax / 2)
+            {
+                _totalBytesMax = null;
+            }
+
             if (_inProgress == 0)
             {
                 _idle?.TrySetResult();
@@ -142,7 +199,7 @@ internal sealed class InboundBudget(RpcOptions options, Tables tables)
             return false;
         }
 
-        return _inProgress == 0 || _inProgress + bytes <= options.InboundCallBytesMax;
+        return _totalBytesMax is not null || _inProgress == 0 || _inProgress + bytes <= options.InboundCallBytesMax;
     }
 
     private Effect Dequeue()
@@ -150,6 +207,7 @@ internal sealed class InboundBudget(RpcOptions options, Tables tables)
         Invariant.Check(_waiting.Count == _waitingSizes.Count);
         var bytes = _waitingSizes.Dequeue();
         _waitingBytes -= bytes;
+        _hasMoved = true;
         Invariant.Check(_waitingBytes >= 0 && (_waiting.Count > 1 || _waitingBytes == 0));
         _inProgress += bytes;
         return _waiting.Dequeue();

@@ -44,9 +44,10 @@ internal sealed class LinkCore : IVatLink
         Returns = new Returns(Tables, descriptors, Outbound);
         Inbound = new Inbound(Tables, descriptors, Outbound, Returns, bootstrap);
         Budget = new InboundBudget(options, Tables);
-        Effects = new EffectRunner(Budget, Gate);
+        Effects = new EffectRunner(Budget, Gate, Guard, options.StallMax);
         Quota = options.Memory ?? new MemoryQuota(Limits.PeerBytesMax);
         Calls = new CallTraffic(this);
+        Backlog = new StreamBacklog(this);
         References = new ReferenceTraffic(this);
     }
 
@@ -85,6 +86,9 @@ internal sealed class LinkCore : IVatLink
 
     /// <summary>Sends calls and answers.</summary>
     public CallTraffic Calls { get; }
+
+    /// <summary>The streaming calls that wait for room on the connection.</summary>
+    public StreamBacklog Backlog { get; }
 
     /// <summary>Tracks the capability references that were sent and received.</summary>
     public ReferenceTraffic References { get; }
@@ -167,7 +171,9 @@ internal sealed class LinkCore : IVatLink
 
     CallExtension IVatLink.ExtensionOf(OutgoingCall call) => new(call.Trace, call.Source.AliasAt(this), call.Source.HasSeenFailure);
 
-    void IVatLink.PeerHasSeen(StreamFailure failure) => FailedStreams.See(failure);
+    void IVatLink.Rerouting(RemoteHook hook, ImportHook? next, List<Effect> effects) => Backlog.Reroute(hook, next, effects);
+
+    RpcException IVatLink.Disclose(RpcException error) => ErrorDisclosure.ForPeer(error, Options);
 
     void IVatLink.PeerHasReleased(ClientHook target) => FailedStreams.Released(target);
 

@@ -15,11 +15,20 @@ internal sealed class ReferenceTraffic(LinkCore core)
     {
         ClientHook? next;
         mark.ComesBy(hook);
+        var effects = EffectLists.Rent();
         lock (core.Gate)
         {
+            core.Backlog.SendAll(hook, effects);
             next = hook.Resolution?.AddReference();
         }
 
+        if (effects.Count > 0)
+        {
+            core.Effects.Run(effects);
+            core.Flush();
+        }
+
+        EffectLists.Return(effects);
         if (next is null)
         {
             mark.Arrived(hook);

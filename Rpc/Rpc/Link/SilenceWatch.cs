@@ -107,6 +107,6 @@ internal sealed class SilenceWatch : IDisposable
     /// <summary>Signs of life.</summary>
     /// <param name="Received">The number of reads that have returned bytes.</param>
     /// <param name="BytesToSend">The size in bytes of the messages that this side has not yet written to the transport.</param>
-    /// <param name="IsAwaited">Whether calls wait for the peer.</param>
+    /// <param name="IsAwaited">Whether calls or callbacks wait for the peer.</param>
     internal readonly record struct Signs(long Received, long BytesToSend, bool IsAwaited);
 }

@@ -77,6 +77,7 @@ internal sealed class Frame
             Bytes = _small;
         }
 
+        ByteArrays.Poison(_small);
         s_pool.Return(this);
     }
 

@@ -67,7 +67,7 @@ internal abstract class FramedMessage
     /// <summary>The bytes of a segment.</summary>
     public ArraySegment<byte> SegmentBytes(int index)
     {
-        var isArray = MemoryMarshal.TryGetArray(Builder.GetSegmentBytes(index), out var segment);
+        var isArray = MemoryMarshal.TryGetArray(Builder.DangerousGetSegmentBytes(index), out var segment);
         Invariant.Check(isArray);
         return segment;
     }

@@ -19,4 +19,7 @@ internal sealed class Export(ClientHook hook)
 
     /// <summary>Whether the capability was sent as a promise, and the peer has not been sent its resolution yet.</summary>
     public bool IsOpenPromise { get; set; }
+
+    /// <summary>Whether the capability was sent in the parameters of a call. This side then expects calls to it, as a subscriber does.</summary>
+    public bool IsCallback { get; set; }
 }

@@ -33,8 +33,14 @@ internal interface IVatLink : ILink
     /// <summary>What to add to a call that is being sent to the peer. Runs under the connection's lock.</summary>
     CallExtension ExtensionOf(OutgoingCall call);
 
-    /// <summary>Called when the peer has received the error of a call that reported a failed stream. Runs under the connection's lock.</summary>
-    void PeerHasSeen(StreamFailure failure);
+    /// <summary>Called before a promise of the peer is redirected. Runs under the connection's lock.</summary>
+    /// <param name="hook">The promise.</param>
+    /// <param name="next">Its target, if calls reach that on the same route; otherwise null.</param>
+    /// <param name="effects">Receives the actions to run afterwards.</param>
+    void Rerouting(RemoteHook hook, ImportHook? next, List<Effect> effects);
+
+    /// <summary>What the peer may learn of an error. Runs under the connection's lock.</summary>
+    RpcException Disclose(RpcException error);
 
     /// <summary>Called when the peer has released its last reference to an object. Runs under the connection's lock.</summary>
     void PeerHasReleased(ClientHook target);

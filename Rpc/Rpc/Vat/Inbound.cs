@@ -134,11 +134,6 @@ internal sealed class Inbound(Tables tables, Descriptors descriptors, Outbound o
         {
             effects.Add(new Effect(EffectKind.Cancel, call));
         }
-        else if (call is { Reported: { } failure, IsOnlyPipelined: false })
-        {
-            // The peer has received the error of this plain call, so it makes its next calls knowing that its stream has failed.
-            tables.Link.PeerHasSeen(failure);
-        }
 
         if (!body.GetBool(Wire.FinishKeepResultCaps))
         {

@@ -23,9 +23,10 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
     /// <param name="target">The target. It must not have been redirected.</param>
     /// <param name="call">The call. This method takes ownership of its parameters' message.</param>
     /// <param name="keepResults">Whether the peer must keep the results, because a Return of this side will refer to them.</param>
+    /// <param name="streamBytes">What a streaming call counts towards the bytes in flight; zero for a plain call.</param>
     /// <param name="effects">Receives an action for each exported promise, which subscribes to its resolution.</param>
     /// <returns>The id of the question. The call must be bound to it before the connection's lock is released.</returns>
-    public uint Call(RemoteHook target, OutgoingCall call, bool keepResults, List<Effect> effects)
+    public uint Call(RemoteHook target, OutgoingCall call, bool keepResults, long streamBytes, List<Effect> effects)
     {
         Invariant.Check(target.Resolution is null && call.Params is not null);
         var message = call.Params;
@@ -39,6 +40,13 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
         var id = AddQuestion(call);
         tables.Questions.TryGet(id, out var question);
         question!.IsTail = keepResults;
+        if (streamBytes > 0)
+        {
+            question.Stream = (target, streamBytes);
+            target.StreamBytes += streamBytes;
+            tables.StreamBytes += streamBytes;
+        }
+
         var wire = message.Call;
         wire.SetUInt32(Wire.CallQuestionId, id);
         if (keepResults)
@@ -48,6 +56,11 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
 
         Wire.WriteTarget(wire.GetPointer(Wire.CallTarget).GetStruct(Wire.OneWordOnePointer), target);
         descriptors.Write(message, question.ParamExports, effects);
+        foreach (var export in question.ParamExports)
+        {
+            descriptors.FindExport(export).IsCallback = true;
+        }
+
         target.HasBeenCalled = true;
         message.Seal();
         tables.SendQueue.Add(message);
@@ -78,7 +91,7 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
             tables.SendQueue.Add(
                 call.KeepsResults
                     ? RpcMessage.NewBareReturn(call.AnswerId, Wire.ResultsSentElsewhere)
-                    : RpcMessage.NewErrorReturn(call.AnswerId, error!)
+                    : RpcMessage.NewErrorReturn(call.AnswerId, tables.Link.Disclose(error!))
             );
         }
     }
@@ -141,6 +154,8 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
     public void FreeQuestion(uint id, Question question)
     {
         tables.Questions.Remove(id);
+        question.Stream.Target?.StreamBytes -= question.Stream.Bytes;
+        tables.StreamBytes -= question.Stream.Bytes;
         question.Clear();
         tables.SpareQuestions.Push(question);
     }
@@ -189,7 +204,7 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
 
         if (settled is BrokenHook { IsNull: false } broken)
         {
-            tables.SendQueue.Add(RpcMessage.NewResolveError(listener.ExportId, broken.Error));
+            tables.SendQueue.Add(RpcMessage.NewResolveError(listener.ExportId, tables.Link.Disclose(broken.Error)));
             return;
         }
 
@@ -235,6 +250,7 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
         // No embargo is needed if the peer named the target as its own capability: old and new calls then take the same route. If the peer
         // named a capability of this side, calls pass through this process even when they end at the peer, so they need one.
         var staysThere = !leadsHere && target is ImportHook own && ReferenceEquals(own.Link, tables.Link);
+        tables.Link.Rerouting(hook, staysThere && target.Resolution is null ? (ImportHook)target : null, effects);
         if (staysThere && hook.HasBeenCalled)
         {
             // The new target may later resolve to this side too. An embargo is then needed for the earlier calls, so the target inherits

@@ -34,6 +34,9 @@ internal sealed class Question
     /// </summary>
     public bool IsTail { get; set; }
 
+    /// <summary>For a streaming call, its target and what it counts towards the bytes in flight.</summary>
+    public (RemoteHook? Target, long Bytes) Stream { get; set; }
+
     /// <summary>Clears the object for its next use.</summary>
     public void Clear()
     {
@@ -45,5 +48,6 @@ internal sealed class Question
         IsReturned = false;
         Generation++;
         IsTail = false;
+        Stream = default;
     }
 }

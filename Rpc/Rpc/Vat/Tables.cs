@@ -38,6 +38,26 @@ internal sealed class Tables(IVatLink link)
         set => Volatile.Write(ref _heldResultBytes, value);
     }
 
+    /// <summary>The bytes of the streaming calls among the questions, as the peer counts them.</summary>
+    public long StreamBytes { get; set; }
+
+    /// <summary>Whether this side waits for the peer: for an answer, or for calls to a callback.</summary>
+    public bool AwaitsPeer
+    {
+        get
+        {
+            for (var id = 0U; Questions.Count == 0 && id < Exports.End; id++)
+            {
+                if (Exports.TryGet(id, out var export) && export.IsCallback)
+                {
+                    return true;
+                }
+            }
+
+            return Questions.Count > 0;
+        }
+    }
+
     /// <summary>Capabilities that were sent to the peer.</summary>
     public SlotTable<Export> Exports { get; } = new();
 

@@ -4,6 +4,7 @@
 [assembly: global::Wetware.Rpc.RpcInterface(0xbbcb6bfd1fade3b2UL, "Weather", "station")]
 [assembly: global::Wetware.Rpc.RpcInterface(0xbc800cb49a80caebUL, "Station", "read", "watch")]
 [assembly: global::Wetware.Rpc.RpcInterface(0xad1a4183cf55ea4aUL, "Sink", "push", Streaming = new ushort[] { 0 })]
+[assembly: global::Wetware.Rpc.RpcInterface(0xfa7b10fc78148e2bUL, "Rounder", "push", "done", "read", Streaming = new ushort[] { 0 })]
 
 namespace Wetware.Rpc.Tests.Guide;
 
@@ -733,6 +734,426 @@ internal static class Sink
             static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
             static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 0)));
+        }
+    }
+}
+
+/// <summary>The interface Rounder.</summary>
+internal static class Rounder
+{
+    /// <summary>The id of the interface.</summary>
+    public const ulong TypeId = 0xfa7b10fc78148e2bUL;
+
+    /// <summary>Calls Rounder. Owns its reference, unless that is borrowed. Dispose it when done.</summary>
+    public readonly struct Client : global::Wetware.Rpc.ICapabilityClient<Client>, global::Wetware.Capnp.IPointerReader<Client>, global::Wetware.Capnp.IPointerBuilder<Client>
+    {
+        /// <summary>Views a reference as this interface.</summary>
+        public Client(global::Wetware.Rpc.Capability capability) => Capability = capability;
+
+        /// <summary>The id of the interface.</summary>
+        public static ulong InterfaceId => TypeId;
+
+        /// <summary>The reference that the calls use.</summary>
+        public global::Wetware.Rpc.Capability Capability { get; }
+
+        /// <summary>Views a reference as this interface.</summary>
+        public static Client From(global::Wetware.Rpc.Capability capability) => new(capability);
+
+        /// <summary>Creates a client of a local object. The object is disposed with its last reference.</summary>
+        public static Client Serve(IServer server) => new(global::Wetware.Rpc.Capability.Serve(server));
+
+        /// <summary>Starts a request of push. Fill it in and send it.</summary>
+        public global::Wetware.Rpc.StreamRequest<global::Wetware.Rpc.Tests.Guide.Rounder.PushParams.Builder> PushRequest() => new(Capability.NewRequest(TypeId, 0));
+
+        /// <summary>Calls push.</summary>
+        public global::System.Threading.Tasks.ValueTask PushAsync(double celsius, global::System.Threading.CancellationToken cancellationToken = default)
+        {
+            var request = PushRequest();
+            request.Params.Celsius = celsius;
+            return request.SendAsync(cancellationToken);
+        }
+
+        /// <summary>Starts a request of done. Fill it in and send it.</summary>
+        public global::Wetware.Rpc.Request<global::Wetware.Rpc.Tests.Guide.Rounder.DoneParams.Builder, global::Wetware.Rpc.Tests.Guide.Rounder.DoneResults.Reader, global::Wetware.Rpc.NoPipeline> DoneRequest() => new(Capability.NewRequest(TypeId, 1));
+
+        /// <summary>Calls done.</summary>
+        public global::Wetware.Rpc.Answer<global::Wetware.Rpc.Tests.Guide.Rounder.DoneResults.Reader, global::Wetware.Rpc.NoPipeline> Done(global::System.Threading.CancellationToken cancellationToken = default) => DoneRequest().Send(cancellationToken);
+
+        /// <summary>Starts a request of read. Fill it in and send it.</summary>
+        public global::Wetware.Rpc.Request<global::Wetware.Rpc.Tests.Guide.Rounder.ReadParams.Builder, global::Wetware.Rpc.Tests.Guide.Rounder.ReadResults.Reader, global::Wetware.Rpc.NoPipeline> ReadRequest() => new(Capability.NewRequest(TypeId, 2));
+
+        /// <summary>Calls read.</summary>
+        public global::Wetware.Rpc.Answer<global::Wetware.Rpc.Tests.Guide.Rounder.ReadResults.Reader, global::Wetware.Rpc.NoPipeline> Read(global::Wetware.Rpc.Tests.Guide.Sink.Client sink, global::System.Threading.CancellationToken cancellationToken = default)
+        {
+            var request = ReadRequest();
+            request.Params.SetSink(sink);
+            return request.Send(cancellationToken);
+        }
+
+        /// <summary>
+        /// The calls of push to a new sink, as a sequence. start makes the call that passes the sink to the sender, and select copies an item out of the parameters.
+        /// The sequence ends when that call has returned, and the sender has released the sink.
+        /// </summary>
+        public static global::System.Collections.Generic.IAsyncEnumerable<TItem> ReadPushAsync<TItem, TResults, TPipeline>(global::System.Func<Client, global::Wetware.Rpc.Answer<TResults, TPipeline>> start, global::System.Func<global::Wetware.Rpc.Tests.Guide.Rounder.PushParams.Reader, TItem> select, global::System.Threading.CancellationToken cancellationToken = default)
+            where TResults : struct, global::Wetware.Capnp.IStructReader<TResults>
+            where TPipeline : struct, global::Wetware.Rpc.IPipeline<TPipeline>
+        {
+            var signals = new (ulong, ushort)[] { (global::Wetware.Rpc.Tests.Guide.Rounder.TypeId, 1), };
+            return global::Wetware.Rpc.StreamSink.ReadAsync((global::Wetware.Rpc.Tests.Guide.Rounder.TypeId, 0), signals, sink => start(new(sink)).Untyped, select, cancellationToken);
+        }
+
+        /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>
+        public Client AddRef() => new(Capability.AddRef());
+
+        /// <summary>Releases the reference.</summary>
+        public void Dispose() => Capability.Dispose();
+
+        static Client global::Wetware.Capnp.IPointerReader<Client>.Read(global::Wetware.Capnp.PointerReader pointer) => new(global::Wetware.Rpc.Capability.Read(pointer));
+
+        static Client global::Wetware.Capnp.IPointerBuilder<Client>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(global::Wetware.Rpc.Capability.Read(pointer.AsReader()));
+    }
+
+    /// <summary>Implement this to serve Rounder. Calls of methods that are not implemented fail as unimplemented.</summary>
+    public interface IServer : global::Wetware.Rpc.ICapabilityServer
+    {
+        /// <summary>Answers push.</summary>
+        global::System.Threading.Tasks.ValueTask PushAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Tests.Guide.Rounder.PushParams.Reader, global::Wetware.Rpc.StreamResult.Builder> call) => call.UnimplementedAsync();
+
+        /// <summary>Answers done.</summary>
+        global::System.Threading.Tasks.ValueTask DoneAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Tests.Guide.Rounder.DoneParams.Reader, global::Wetware.Rpc.Tests.Guide.Rounder.DoneResults.Builder> call) => call.UnimplementedAsync();
+
+        /// <summary>Answers read.</summary>
+        global::System.Threading.Tasks.ValueTask ReadAsync(global::Wetware.Rpc.CallContext<global::Wetware.Rpc.Tests.Guide.Rounder.ReadParams.Reader, global::Wetware.Rpc.Tests.Guide.Rounder.ReadResults.Builder> call) => call.UnimplementedAsync();
+
+        global::System.Threading.Tasks.ValueTask global::Wetware.Rpc.ICapabilityServer.DispatchAsync(ulong interfaceId, ushort methodId, global::Wetware.Rpc.CallContext call) => interfaceId switch
+        {
+            TypeId => DispatchAsync(this, methodId, call),
+            _ => call.UnimplementedAsync(),
+        };
+
+        /// <summary>Passes a call of one of this interface's own methods to the server.</summary>
+        static global::System.Threading.Tasks.ValueTask DispatchAsync(IServer server, ushort methodId, global::Wetware.Rpc.CallContext call) => methodId switch
+        {
+            0 => server.PushAsync(new(call)),
+            1 => server.DoneAsync(new(call)),
+            2 => server.ReadAsync(new(call)),
+            _ => call.UnimplementedAsync(),
+        };
+    }
+
+    /// <summary>The struct push$Params.</summary>
+    public static class PushParams
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0x9cdeb09826c86ec6UL;
+
+        /// <summary>Reads PushParams. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The field celsius.</summary>
+            public double Celsius => _raw.GetFloat64(0);
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                print("celsius", this.Celsius);
+            }
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes PushParams. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>The field celsius.</summary>
+            public double Celsius
+            {
+                get => _raw.GetFloat64(0);
+                set => _raw.SetFloat64(0, value);
+            }
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Rpc.Tests.Guide.Rounder.PushParams.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(1, 0);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 0)));
+        }
+    }
+
+    /// <summary>The struct done$Params.</summary>
+    public static class DoneParams
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xfa63c92a2a156b0bUL;
+
+        /// <summary>Reads DoneParams. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes DoneParams. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Rpc.Tests.Guide.Rounder.DoneParams.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 0)));
+        }
+    }
+
+    /// <summary>The struct done$Results.</summary>
+    public static class DoneResults
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0x82d03a46063a6bbeUL;
+
+        /// <summary>Reads DoneResults. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes DoneResults. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Rpc.Tests.Guide.Rounder.DoneResults.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 0)));
+        }
+    }
+
+    /// <summary>The struct read$Params.</summary>
+    public static class ReadParams
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xae8c6ed210b8536dUL;
+
+        /// <summary>Reads ReadParams. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>Whether sink is set.</summary>
+            public bool HasSink => _raw.HasPointer(0);
+
+            /// <summary>The field sink.</summary>
+            public global::Wetware.Rpc.Tests.Guide.Sink.Client Sink => _raw.GetPointer(0).Get<global::Wetware.Rpc.Tests.Guide.Sink.Client>();
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+                if (HasSink) print("sink", _raw.GetPointer(0));
+            }
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes ReadParams. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>Whether sink is set.</summary>
+            public bool HasSink => _raw.HasPointer(0);
+
+            /// <summary>The field sink.</summary>
+            public global::Wetware.Rpc.Tests.Guide.Sink.Client Sink => _raw.GetPointer(0).Get<global::Wetware.Rpc.Tests.Guide.Sink.Client>();
+
+            /// <summary>Sets the capability. The message adds a reference.</summary>
+            public void SetSink(global::Wetware.Rpc.Tests.Guide.Sink.Client value) => global::Wetware.Rpc.Capability.Write(_raw.GetPointer(0), value.Capability);
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Rpc.Tests.Guide.Rounder.ReadParams.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 1);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 1)));
+        }
+
+        /// <summary>The capabilities in a ReadParams that has not arrived yet.</summary>
+        public readonly struct Pipeline : global::Wetware.Rpc.IPipeline<Pipeline>
+        {
+            private readonly global::Wetware.Rpc.Answer _answer;
+            private readonly global::Wetware.Rpc.PipelinePath _path;
+
+            /// <summary>The struct at a path of an answer's results.</summary>
+            public Pipeline(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path)
+            {
+                _answer = answer;
+                _path = path;
+            }
+
+            /// <summary>The field sink.</summary>
+            public global::Wetware.Rpc.Tests.Guide.Sink.Client Sink => new(_answer.GetCapability(_path.Field(0)));
+
+            static Pipeline global::Wetware.Rpc.IPipeline<Pipeline>.Of(global::Wetware.Rpc.Answer answer, global::Wetware.Rpc.PipelinePath path) => new(answer, path);
+        }
+    }
+
+    /// <summary>The struct read$Results.</summary>
+    public static class ReadResults
+    {
+        /// <summary>The id of the type.</summary>
+        public const ulong TypeId = 0xb9b6cd7c56d64f32UL;
+
+        /// <summary>Reads ReadResults. Valid while its message is open.</summary>
+        public readonly struct Reader : global::Wetware.Capnp.IStructReader<Reader>, global::Wetware.Capnp.IPrintable
+        {
+            private readonly global::Wetware.Capnp.StructReader _raw;
+
+            /// <summary>Views a struct as this type.</summary>
+            public Reader(global::Wetware.Capnp.StructReader raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructReader Raw => _raw;
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
+
+            void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
+            {
+            }
+
+            static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
+
+            static Reader global::Wetware.Capnp.IPointerReader<Reader>.Read(global::Wetware.Capnp.PointerReader pointer) => new(pointer.GetStruct());
+        }
+
+        /// <summary>Writes ReadResults. Valid until its message is reset or disposed.</summary>
+        public readonly struct Builder : global::Wetware.Capnp.IStructBuilder<Builder>
+        {
+            private readonly global::Wetware.Capnp.StructBuilder _raw;
+
+            /// <summary>Views a struct as this type. It must have room for all fields.</summary>
+            public Builder(global::Wetware.Capnp.StructBuilder raw) => _raw = raw;
+
+            /// <summary>The struct without its type.</summary>
+            public global::Wetware.Capnp.StructBuilder Raw => _raw;
+
+            /// <summary>A reader of the current content.</summary>
+            public global::Wetware.Rpc.Tests.Guide.Rounder.ReadResults.Reader AsReader() => new(_raw.AsReader());
+
+            /// <summary>The content, for logs and debuggers.</summary>
+            public override string ToString() => AsReader().ToString();
+
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(0, 0);
+
+            static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
+
+            static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 0)));
         }
     }
 }

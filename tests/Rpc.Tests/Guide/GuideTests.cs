@@ -100,6 +100,48 @@ public sealed class GuideTests : IDisposable
         Assert.Equal(3, log.Count(line => line == "Station/watch succeeded"));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_two_way_stream_ends_also_if_its_source_fails(bool fails)
+    {
+        await using var pair = Pair.InMemory(new RounderServer());
+        using var rounder = pair.Client.Bootstrap<Rounder.Client>();
+        var readings = AsyncEnumerable.Range(0, 2000).Select(i => fails && i == 1500 ? throw new IOException() : i + 0.25);
+        List<double> seen = [];
+        var failure = await Record.ExceptionAsync(() => RoundAsync(rounder, readings, seen, _limit.Token));
+        Assert.Equal(fails, failure is IOException);
+        Assert.Equal(Enumerable.Range(0, fails ? 1500 : 2000).Select(i => (double)i), seen);
+    }
+
+    private static async Task RoundAsync(
+        Rounder.Client rounder,
+        IAsyncEnumerable<double> readings,
+        List<double> seen,
+        CancellationToken cancellationToken
+    )
+    {
+        var sending = SendAsync();
+        await foreach (var value in Sink.Client.ReadPushAsync(sink => rounder.Read(sink), push => push.Celsius, cancellationToken))
+        {
+            seen.Add(value);
+        }
+
+        await sending;
+
+        async Task SendAsync()
+        {
+            try
+            {
+                await rounder.SendAllAsync(readings, rounder.PushAsync, cancellationToken);
+            }
+            finally
+            {
+                await rounder.Done(cancellationToken).WhenDoneAsync();
+            }
+        }
+    }
+
     private static async Task UseAsync(CapnpClientFactory<Weather.Client> clients, CancellationToken cancellationToken)
     {
         using var weather = clients.CreateClient();

@@ -12,3 +12,9 @@ interface Station {
 interface Sink {
   push @0 (celsius :Float64) -> stream;
 }
+
+interface Rounder {
+  push @0 (celsius :Float64) -> stream;
+  done @1 () -> ();
+  read @2 (sink :Sink) -> ();
+}

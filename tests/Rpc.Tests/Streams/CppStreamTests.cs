@@ -22,7 +22,11 @@ public sealed class CppStreamTests
         async Task CompareAsync(UploadProgram.Step[] steps)
         {
             await using var connection = await cpp.ConnectAsync();
-            await using var pair = await Pair.SocketAsync(new StoreServer(), new IPEndPoint(IPAddress.Loopback, 0));
+            await using var pair = await Pair.SocketAsync(
+                new StoreServer(),
+                new IPEndPoint(IPAddress.Loopback, 0),
+                serving: new() { RelaysDisconnects = true }
+            );
             using Store.Client theirs = connection.Bootstrap<Store.Client>(),
                 ours = pair.Client.Bootstrap<Store.Client>();
             var expected = await new UploadProgram(theirs, streams).RunAsync(steps);
@@ -34,7 +38,7 @@ public sealed class CppStreamTests
 
     /// <summary>The chunk in the middle or the last one fails, through a pipeline or not, and with pauses or not.</summary>
     [Fact]
-    public async Task A_cpp_client_learns_of_a_failed_chunk_from_its_closing_call_and_can_then_clean_up()
+    public async Task A_cpp_client_learns_of_a_failed_chunk_from_its_closing_call_and_from_its_repetition()
     {
         var program = await CppServer.BuildAsync();
         using var listener = RpcListener.Listen(new IPEndPoint(IPAddress.Loopback, 0));
@@ -43,7 +47,10 @@ public sealed class CppStreamTests
         var running = Programs.RunAsync(program, ["client", listener.EndPoint.ToString()!]);
         await using var connection = RpcConnection.Start(Transports.FromSocket(await accepting), new() { Bootstrap = store });
         int[] failing = [3, 3, 3, 3, 9, 9, 9, 9];
-        Assert.Equal(string.Concat(failing.Select(static n => $"remote exception: append {n} failed\n{n} chunks\n")), await running);
+        Assert.Equal(
+            string.Concat(failing.Select(static n => $"remote exception: append {n} failed\nremote exception: append {n} failed\n")),
+            await running
+        );
     }
 
     [Fact]

@@ -2,7 +2,7 @@ using Wetware.Rpc.Flow;
 
 namespace Wetware.Rpc.Tests.Streams;
 
-/// <summary>After a streaming call has failed, its caller's plain calls report that, until the caller has seen it.</summary>
+/// <summary>After a streaming call has failed, its caller's plain calls report that, however often they are repeated.</summary>
 public sealed class FailedStreamTests
 {
     [Theory]
@@ -21,7 +21,7 @@ public sealed class FailedStreamTests
 
         await FailsAsync(flush.WhenDoneAsync(), 1, RpcErrorType.Overloaded);
         await FailsAsync(finish.WhenDoneAsync(), 1, RpcErrorType.Overloaded);
-        Assert.Equal(1u, await FinishAsync(resolved, 5));
+        Assert.Equal(1u, await CleanUpAsync(resolved, 5));
         Assert.Equal("0: finish 5\n", route.Store.TakeLog());
     }
 
@@ -37,7 +37,7 @@ public sealed class FailedStreamTests
         resolved.Finish(2, Act.Succeed, false).Dispose();
 
         await FailsAsync(FinishAsync(resolved, 3), 0);
-        Assert.Equal(0u, await FinishAsync(route.Upload, 4));
+        Assert.Equal(0u, await CleanUpAsync(route.Upload, 4));
         Assert.Equal("0: append 0\n0: finish 4\n", route.Store.TakeLog());
     }
 
@@ -48,7 +48,7 @@ public sealed class FailedStreamTests
         await using var route = new Route(hops);
         await route.ResolveAsync();
         await FailsAsync(AppendForEverAsync(), 0);
-        Assert.Equal(0u, await FinishAsync(route.Upload, 9));
+        Assert.Equal(0u, await CleanUpAsync(route.Upload, 9));
         Assert.Equal("0: append 0\n0: finish 9\n", route.Store.TakeLog());
 
         async Task AppendForEverAsync()
@@ -68,7 +68,7 @@ public sealed class FailedStreamTests
         Forget(route.Upload.AppendAsync(0, Act.Fail, false));
         var resolved = await route.ResolveAsync();
         await FailsAsync(route.Upload.Capability.WhenStreamIdleAsync(), 0);
-        Assert.Equal(0u, await FinishAsync(resolved, 1));
+        Assert.Equal(0u, await CleanUpAsync(resolved, 1));
     }
 
     [Theory]
@@ -103,13 +103,8 @@ public sealed class FailedStreamTests
         Assert.Equal(1u, await FinishAsync(route.Upload, 3));
         await FailsAsync(PlainChunkAsync(failing, 4, Act.Succeed), 0);
         await FailsAsync(FinishAsync(failing, 5), 0);
-        Assert.Equal(1u, await FinishAsync(failing, 6));
-
-        // A second stream of that peer fails its end like the first.
-        await PlainChunkAsync(failing, 7, Act.Succeed);
-        await FailsAsync(PlainChunkAsync(failing, 8, Act.Fail), 8);
-        await FailsAsync(FinishAsync(failing, 9), 8);
-        Assert.Equal("0: append 0\n0: append 1\n0: finish 2\n0: finish 3\n0: finish 6\n0: append 7\n0: append 8\n", route.Store.TakeLog());
+        await FailsAsync(FinishAsync(failing, 6), 0);
+        Assert.Equal("0: append 0\n0: append 1\n0: finish 2\n0: finish 3\n", route.Store.TakeLog());
     }
 
     [Fact]
@@ -149,7 +144,7 @@ public sealed class FailedStreamTests
 
         var error = await Assert.ThrowsAsync<RpcException>(() => FinishAsync(upload, 2));
         Assert.Equal(RpcErrorType.Overloaded, error.Type);
-        Assert.Equal(1u, await FinishAsync(upload, 3));
+        await Assert.ThrowsAsync<RpcException>(() => FinishAsync(upload, 3));
     }
 
     [Fact]
@@ -169,7 +164,7 @@ public sealed class FailedStreamTests
 
         var error = await Assert.ThrowsAsync<RpcException>(() => FinishAsync(upload, 2));
         Assert.Equal(RpcErrorType.Overloaded, error.Type);
-        Assert.Equal(0u, await FinishAsync(upload, 3));
+        Assert.Equal(0u, await CleanUpAsync(upload, 3));
     }
 
     /// <summary>Such a server behaves like one of release 0.8.0.</summary>
@@ -181,9 +176,9 @@ public sealed class FailedStreamTests
         using var client = pair.Client.Bootstrap<Upload.Client>();
         await client.Capability.NewRequest(interfaceId: 1, methodId: 0).SendStreamingAsync();
         using var finish = client.Capability.NewRequest(interfaceId: 1, methodId: 1).Send();
-        server.Chunk.SetException(new IOException("append 0 failed"));
+        server.Chunk.SetException(new RpcException("append 0 failed"));
         await FailsAsync(finish.WhenDoneAsync(), 0);
-        await client.Capability.NewRequest(interfaceId: 1, methodId: 1).Send().WhenDoneAsync();
+        await FailsAsync(client.Capability.NewRequest(interfaceId: 1, methodId: 1).Send().WhenDoneAsync(), 0);
     }
 
     [Theory]
@@ -237,6 +232,16 @@ public sealed class FailedStreamTests
 
     private static Task<uint> FinishAsync(Upload.Client upload, uint n) =>
         upload.Finish(n, Act.Succeed, false).ThenAsync(static results => results.Chunks);
+
+    /// <summary>Checks that a repeated end fails too, and then calls through a new reference.</summary>
+    private static async Task<uint> CleanUpAsync(Upload.Client upload, uint n)
+    {
+        await Assert.ThrowsAsync<RpcException>(() => FinishAsync(upload, 99));
+        using var fresh = upload.AddRef();
+        var chunks = await FinishAsync(fresh, n);
+        await Assert.ThrowsAsync<RpcException>(() => FinishAsync(upload, 99));
+        return chunks;
+    }
 
     private static Task PlainChunkAsync(Upload.Client upload, uint n, Act act, bool waits = false) =>
         PlainChunk.Send(upload, n, act, waits).WhenDoneAsync();

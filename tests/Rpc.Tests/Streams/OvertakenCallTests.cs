@@ -42,7 +42,8 @@ public sealed class OvertakenCallTests
 
         Assert.Equal("append 1 failed", (await Assert.ThrowsAsync<RpcException>(() => second.WhenDoneAsync())).Message);
         Assert.Equal(1, ended);
-        await route.Upload.Finish(4, Act.Succeed, false).WhenDoneAsync();
+        using var fresh = route.Upload.AddRef();
+        await fresh.Finish(4, Act.Succeed, false).WhenDoneAsync();
         Assert.Equal("0: finish 4\n", route.Store.TakeLog());
     }
 }

@@ -49,7 +49,7 @@ public sealed class SinkTests : IAsyncDisposable
         var feed = Serve(place, static async (sink, count, stop) =>
         {
             await PushAsync(sink, count, stop);
-            throw new IOException("the sensor is broken");
+            throw new RpcException("the sensor is broken");
         });
         Assert.Equal("the sensor is broken", (await Assert.ThrowsAsync<RpcException>(() => ReadAsync(feed, 3))).Message);
         Assert.Equal([0u, 1u, 2u], _read);

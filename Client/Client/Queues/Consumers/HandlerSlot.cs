@@ -61,6 +61,13 @@ internal sealed class HandlerSlot : LeaseSlot
         return Lease!;
     }
 
+    /// <summary>Hands the payload to code that may keep it. The slot then does not reuse its buffer.</summary>
+    public ReadOnlyMemory<byte> DetachPayload()
+    {
+        _buffer = [];
+        return Lease!.Payload;
+    }
+
     /// <summary>Starts to handle the slot's message, on the thread pool.</summary>
     public void Start() => _started.Set();
 

@@ -32,8 +32,11 @@ public readonly struct QueueMessage
 
     internal QueueMessage(HandlerSlot slot, int version) => (_slot, _version) = (slot, version);
 
-    /// <summary>The payload. The next message reuses its memory, so copy what must outlive the handler.</summary>
-    public ReadOnlyMemory<byte> Payload => Current.Payload;
+    /// <summary>The payload. Its memory may be kept after the handler has returned, so the next message needs a new buffer.</summary>
+    public ReadOnlyMemory<byte> Payload => _constructed?.Payload ?? Slot.DetachPayload();
+
+    /// <summary>The payload, in a buffer that the next message reuses. It causes no allocation.</summary>
+    public ReadOnlySpan<byte> PayloadSpan => Current.Payload.Span;
 
     /// <inheritdoc cref="Lease.Headers"/>
     public IReadOnlyDictionary<string, string> Headers => Current.Headers;

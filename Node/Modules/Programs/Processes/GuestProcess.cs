@@ -37,6 +37,9 @@ internal sealed class GuestProcess : IDisposable
 
     public ServerId Server { get; init; }
 
+    /// <inheritdoc cref="Rpc.RpcOptions.OnError"/>
+    public Action<string, Exception>? OnCallError { get; init; }
+
     public required PeerMemory PeerMemory { get; init; }
 
     public uint Parent { get; }
@@ -137,7 +140,8 @@ internal sealed class GuestProcess : IDisposable
             using var vat = _spec.HasSocket
                 ? new GuestVat(
                     new BootContextServer(this, _spec.Session, _spec.NewExecutor(Pid), _spec.HasExecutor, leases),
-                    PeerMemory.NewPeer(Group.Budget.Account)
+                    PeerMemory.NewPeer(Group.Budget.Account),
+                    OnCallError
                 )
                 : null;
             using var wasi = new WasiProcess(

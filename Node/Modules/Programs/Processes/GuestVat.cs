@@ -24,12 +24,16 @@ internal sealed class GuestVat : IDisposable
         WaitingCallBytesMax = 64 << 20,
         SendQueueBytesMax = 64 << 20,
         PeerCallsMax = 4096,
+        RelaysDisconnects = true,
+
+        // A program answers nothing while it computes.
+        SilenceMax = null,
     };
 
     private readonly RpcConnection _connection;
     private readonly Action _end;
 
-    public GuestVat(BootContextServer context, MemoryQuota memory)
+    public GuestVat(BootContextServer context, MemoryQuota memory, Action<string, Exception>? onError)
     {
         _end = context.End;
         var pipes = new PipeOptions(
@@ -47,6 +51,7 @@ internal sealed class GuestVat : IDisposable
             {
                 Bootstrap = bootstrap,
                 Memory = memory,
+                OnError = onError,
                 Origin = Activity.Current,
             }
         );

@@ -16,4 +16,7 @@ internal static partial class Log
 
     [LoggerMessage(1602, LogLevel.Warning, "{Trouble}")]
     public static partial void CodeNotCached(ILogger logger, string trouble);
+
+    [LoggerMessage(12602, LogLevel.Warning, "a call from a program has failed with error {Id}")]
+    public static partial void CallFailed(ILogger logger, string id, Exception failure);
 }

@@ -246,6 +246,7 @@ internal sealed class ProcessTable(ProcessOptions options, ILogger logger, JobSu
             {
                 Server = Server,
                 PeerMemory = PeerMemory,
+                OnCallError = (id, failure) => Log.CallFailed(logger, id, failure),
                 Folders = [.. options.Folders, .. spec.Folders],
                 Shares = Shares,
             };

@@ -99,7 +99,9 @@ internal sealed class Proposal : Completion<Outcome>
     /// <summary>Releases the proposal. The Raft loop and the waiter each call this once.</summary>
     public void Release()
     {
-        if (Interlocked.Decrement(ref _holders) == 0 && _completions is not null)
+        var holders = Interlocked.Decrement(ref _holders);
+        Invariant.Check(holders >= 0);
+        if (holders == 0 && _completions is not null)
         {
             _completions = null;
             _recipient = default;

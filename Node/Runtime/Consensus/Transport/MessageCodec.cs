@@ -94,7 +94,7 @@ internal static class MessageCodec
         for (var i = 0; i < entries.Count; i++)
         {
             var read = entries[i];
-            var entry = new Entry(new Term(read.Term), new LogIndex(read.Index), (EntryType)read.Type, read.Data.Memory);
+            var entry = new Entry(new Term(read.Term), new LogIndex(read.Index), (EntryType)read.Type, read.Data.DangerousGetMemory());
             envelope.Entries[i] = EntryMemory.IsReused(entry) ? entry : entry with { Data = LargeArrays.Copy(entry.Data.Span) };
         }
 

@@ -64,7 +64,7 @@ internal sealed class ForwardedCommands
         // A malformed list must fail before any of its commands counts as in progress.
         for (var i = 0; i < wire.Count; i++)
         {
-            _commands.Add(wire[i].Memory);
+            _commands.Add(wire[i].DangerousGetMemory());
         }
 
         foreach (var command in _commands)

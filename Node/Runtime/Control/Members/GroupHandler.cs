@@ -27,13 +27,13 @@ internal sealed class GroupHandler(RaftLoop loop, WriteAheadLog log, GroupRouter
 
         // Every member has group 1, and relays only the polls that wait at its leader.
         var group = Require(peer, wire.Group, allowsFirst: kind == RequestKind.AwaitReady);
-        var request = new GroupRequest(group, kind, wire.Bytes.Memory)
+        var request = new GroupRequest(group, kind, wire.Bytes.DangerousGetMemory())
         {
             Subject = wire.Queue,
             Offset = wire.Offset,
             WaitMilliseconds = wire.Milliseconds,
         };
-        var outcome = await router.ServeAsync(request, call.Cancellation).ConfigureAwait(false);
+        var outcome = await router.ServeAsync(request, call.BorrowedCancellation).ConfigureAwait(false);
         OutcomeCodec.Write(call.Results.InitOutcome(), outcome);
     }
 

@@ -188,6 +188,8 @@ internal sealed class ConnectionServer(
                 SendQueueBytesMax = Limits.SendQueueBytesMax,
                 Memory = memory,
                 Pace = pace,
+                RelaysDisconnects = true,
+                OnError = (id, failure) => Log.HandlerFailed(logger, remote, id, failure),
             };
             connection = RpcConnection.Start(secured.Transport, options);
         }

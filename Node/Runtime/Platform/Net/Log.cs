@@ -35,6 +35,9 @@ internal static partial class Log
     [LoggerMessage(391, LogLevel.Warning, "connection from {Remote} is slowed down: more than {Rate} calls per second fail or pile up")]
     public static partial void Paused(ILogger logger, string remote, int rate);
 
+    [LoggerMessage(12601, LogLevel.Warning, "a call from {Remote} has failed with error {Id}")]
+    public static partial void HandlerFailed(ILogger logger, string remote, string id, Exception failure);
+
     [LoggerMessage(392, LogLevel.Warning, "new connections from {Address} wait in a line: more than {Rate} of them fail in a second")]
     public static partial void BacksOff(ILogger logger, IPAddress address, int rate);
 }

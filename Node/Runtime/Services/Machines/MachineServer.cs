@@ -45,7 +45,8 @@ internal sealed class MachineServer(
     {
         var name = _lastName is var last && Ascii.Equals(call.Params.Name.Utf8, last) ? last : _lastName = PeerText.Read(call.Params.Name);
         var reply = PooledBuffer.Rent();
-        var outcome = await CallAsync(name, call.Params.Request.Memory, call.Params.Stale, reply, call.Cancellation).ConfigureAwait(false);
+        var outcome = await CallAsync(name, call.Params.Request.DangerousGetMemory(), call.Params.Stale, reply, call.BorrowedCancellation)
+            .ConfigureAwait(false);
         OutcomeCodec.Write(call.Results.InitOutcome(), outcome);
         reply.Return();
     }

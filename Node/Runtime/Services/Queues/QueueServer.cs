@@ -63,7 +63,13 @@ internal sealed class QueueServer(
     {
         var group = GroupOf(call.Params.Group);
         var reply = PooledBuffer.Rent();
-        var sending = ProposeAsync(group, call.Params.Command.Memory, key: null, RecipientOf(call.Untyped, reply), call.Cancellation);
+        var sending = ProposeAsync(
+            group,
+            call.Params.Command.DangerousGetMemory(),
+            key: null,
+            RecipientOf(call.Untyped, reply),
+            call.BorrowedCancellation
+        );
         var outcome = await sending.ConfigureAwait(false);
         OutcomeCodec.Write(call.Results.InitOutcome(), outcome);
         call.Results.Level = (ushort)queues.LevelOf(group);
@@ -177,7 +183,13 @@ internal sealed class QueueServer(
     {
         var group = GroupOf(call.Params.Group);
         var reply = PooledBuffer.Rent();
-        var asking = QueryAsync(group, call.Params.Stale, call.Params.Query.Memory, RecipientOf(call.Untyped, reply), call.Cancellation);
+        var asking = QueryAsync(
+            group,
+            call.Params.Stale,
+            call.Params.Query.DangerousGetMemory(),
+            RecipientOf(call.Untyped, reply),
+            call.BorrowedCancellation
+        );
         var answer = await asking.ConfigureAwait(false);
         call.Results.SetReply(answer.Span);
         reply.Return();
@@ -191,7 +203,7 @@ internal sealed class QueueServer(
             Subject = call.Params.Queue,
             WaitMilliseconds = call.Params.Milliseconds,
         };
-        call.Results.Ready = await WaitAsync(request, call.Cancellation).ConfigureAwait(false);
+        call.Results.Ready = await WaitAsync(request, call.BorrowedCancellation).ConfigureAwait(false);
     }
 
     public async ValueTask AwaitOffsetAsync(
@@ -204,7 +216,7 @@ internal sealed class QueueServer(
             Offset = call.Params.Offset,
             WaitMilliseconds = call.Params.Milliseconds,
         };
-        call.Results.Reached = await WaitAsync(request, call.Cancellation).ConfigureAwait(false);
+        call.Results.Reached = await WaitAsync(request, call.BorrowedCancellation).ConfigureAwait(false);
     }
 
     public async ValueTask AwaitChangesAsync(

@@ -19,7 +19,7 @@ internal sealed class RelayedCircuit(Stream peer, Relay.Bytes.Client back, Relay
 
     public async ValueTask WriteAsync(CallContext<Relay.Bytes.WriteParams.Reader, StreamResult.Builder> call)
     {
-        var bytes = call.Params.Bytes.Memory;
+        var bytes = call.Params.Bytes.DangerousGetMemory();
         if (bytes.Length > Limits.PieceBytesMax)
         {
             throw new RpcException($"a piece has at most {Limits.PieceBytesMax} bytes");

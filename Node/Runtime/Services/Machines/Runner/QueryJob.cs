@@ -71,7 +71,9 @@ internal sealed class QueryJob : Completion<Outcome?>, IMachineJob
 
     public void Release()
     {
-        if (Interlocked.Decrement(ref _holders) == 0)
+        var holders = Interlocked.Decrement(ref _holders);
+        Invariant.Check(holders >= 0);
+        if (holders == 0)
         {
             _query!.Return();
             _query = null;

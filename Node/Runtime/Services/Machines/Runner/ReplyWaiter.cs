@@ -52,7 +52,7 @@ internal sealed class ReplyWaiter : Completion<Outcome>
 
     public void Return()
     {
-        Invariant.Check(_events == 0);
+        Invariant.Check(_events == 0 && _table is not null);
         _table = null;
         _recipient = default;
         Reply = default;

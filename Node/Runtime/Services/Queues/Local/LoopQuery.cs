@@ -1,3 +1,4 @@
+using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Protocol;
 using Wetware.Queue;
@@ -59,6 +60,7 @@ internal sealed class LoopQuery
 
     public void Return()
     {
+        Invariant.Check(Request.State is not null);
         _fetched.ForEach(static read => read.Release());
         _fetched.Clear();
         _mayWait = false;

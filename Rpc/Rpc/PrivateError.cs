@@ -1,0 +1,16 @@
+using System.Security.Cryptography;
+
+namespace Wetware.Rpc;
+
+/// <summary>An exception that no peer may read. It is logged once, under an id that peers get in its place. Safe for concurrent use.</summary>
+internal sealed class PrivateError(Exception cause)
+{
+    private const int IdDigits = 12;
+
+    private Exception? _cause = cause;
+
+    public string Id { get; } = RandomNumberGenerator.GetHexString(IdDigits, lowercase: true);
+
+    /// <summary>Returns the exception to the first caller, which logs it; afterwards null.</summary>
+    public Exception? TakeCause() => Interlocked.Exchange(ref _cause, null);
+}
