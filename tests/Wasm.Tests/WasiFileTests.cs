@@ -9,6 +9,7 @@ public sealed class WasiFileTests : IDisposable
     private const int Create = 1;
     private const int Folder = 2;
     private const int Truncate = 8;
+    private const int Locked = 1 << 15;
     private const int InodeWord = 1;
     private const int LinksWord = 3;
     private const int ModifiedWord = 6;
@@ -39,6 +40,28 @@ public sealed class WasiFileTests : IDisposable
         Assert.Equal(Errno.NotDir, _guest.Rename(Root, "file", Root, "new/"));
         Assert.Equal(Errno.NoEnt, _guest.Link("file", Root, "new/"));
         Assert.Equal(Errno.Success, _guest.Rename(Root, "dir/", Root, "new//"));
+    }
+
+    [Fact]
+    public void A_locked_file_excludes_every_other_open_until_it_is_closed()
+    {
+        var path = Path.Combine(_top.FullName, "file");
+        using (var other = new WasiProbe(new WasiOptions { Preopens = [new Preopen("/", _top.FullName, true)] }))
+        {
+            Assert.Equal(Errno.Success, other.Open(Root, "file", Locked));
+            Assert.Equal(Errno.Busy, _guest.Open(Root, "file"));
+            Assert.Equal(Errno.Busy, _guest.Open(Root, "file", Locked | Truncate));
+            Assert.Throws<IOException>(() => File.ReadAllText(path));
+        }
+
+        Assert.Equal("text", File.ReadAllText(path));
+        Assert.Equal(Errno.Success, _guest.Open(Root, "file"));
+        Assert.Equal(Errno.Success, _guest.Open(Root, "file"));
+        Assert.Equal(Errno.Busy, _guest.Open(Root, "file", Locked));
+        Assert.Equal(Errno.Success, _guest.Open(Root, "new", Locked | Create));
+        Assert.Equal(Errno.Busy, _guest.Open(Root, "new"));
+        Assert.Equal(Errno.Success, _guest.Open(Root, ".", Locked | Folder));
+        Assert.Equal(Errno.Inval, _guest.Open(Root, ".", Locked | Folder | Create));
     }
 
     [Fact]

@@ -44,7 +44,9 @@ internal static class Errnos
             1 => Errno.Perm,
             2 => Errno.NoEnt,
             13 => Errno.Access,
-            16 => Errno.Busy,
+
+            // EWOULDBLOCK, which is 11 on Linux and 35 on macOS, means that the file is locked.
+            11 or 16 or 35 => Errno.Busy,
             17 => Errno.Exist,
             18 => Errno.XDev,
             20 => Errno.NotDir,

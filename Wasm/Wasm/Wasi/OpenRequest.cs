@@ -13,6 +13,12 @@ internal readonly struct OpenRequest(int how, Rights rights, int flags)
     private const int Exclusive = 4;
     private const int Truncate = 8;
 
+    /// <summary>
+    /// An extension of WASI, which has no locks. The file is opened as with <see cref="FileShare.None"/>, so this open and any other
+    /// exclude each other with <see cref="Errno.Busy"/>. A folder is not locked: a guest opens one to learn whether the flag is known.
+    /// </summary>
+    private const int Locked = 1 << 15;
+
     private bool Writes => rights.HasFlag(Rights.Write);
 
     private bool Reads => rights.HasFlag(Rights.Read) || !Writes;
@@ -21,7 +27,7 @@ internal readonly struct OpenRequest(int how, Rights rights, int flags)
     public Errno? Refusal(ResolvedPath place, FileType? type) =>
         type switch
         {
-            _ when Has(MustBeFolder) && how != MustBeFolder => Errno.Inval,
+            _ when Has(MustBeFolder) && (how & ~Locked) != MustBeFolder => Errno.Inval,
             not null when Has(Create | Exclusive) => Errno.Exist,
             FileType.SymbolicLink => Errno.Loop,
             FileType.Directory => Writes || Has(Create) || Has(Truncate) ? Errno.IsDir : null,
@@ -84,14 +90,20 @@ internal readonly struct OpenRequest(int how, Rights rights, int flags)
     /// Opens or creates the file. A symbolic link might have appeared at the path since it was checked. Neither an exclusive creation nor a
     /// PinnedPath, which holds each component open, follows that link.
     /// </summary>
-    private static Microsoft.Win32.SafeHandles.SafeFileHandle OpenFile(ResolvedPath place, FileMode mode, FileAccess access, bool isNew)
+    private Microsoft.Win32.SafeHandles.SafeFileHandle OpenFile(ResolvedPath place, FileMode mode, FileAccess access, bool isNew)
     {
-        const FileShare Shared = FileShare.ReadWrite | FileShare.Delete;
+        var share = FileShare.ReadWrite | FileShare.Delete;
+        if (Has(Locked))
+        {
+            // In POSIX, an open file can be renamed and deleted. Windows needs to be told.
+            share = OperatingSystem.IsWindows() ? FileShare.Delete : FileShare.None;
+        }
+
         try
         {
             if (isNew)
             {
-                return File.OpenHandle(place.Host, FileMode.CreateNew, access, Shared);
+                return File.OpenHandle(place.Host, FileMode.CreateNew, access, share);
             }
         }
         catch (IOException) when (mode != FileMode.CreateNew && place.Status is not null)
@@ -100,7 +112,7 @@ internal readonly struct OpenRequest(int how, Rights rights, int flags)
         }
 
         using var file = new PinnedPath(place.Parent, place.Inside.AsSpan(Math.Max(0, place.Inside.Length - 1)));
-        return File.OpenHandle(file.Name, mode, access, Shared);
+        return File.OpenHandle(file.Name, mode, access, share);
     }
 
     private bool Has(int wanted) => (how & wanted) == wanted;
