@@ -128,6 +128,12 @@ internal sealed class CrawlCommand
         await using var client = await connector.ConnectAsync(stop).ConfigureAwait(false);
         var crawls = client.Session.Crawls;
         await (marker?.PrepareAsync(crawls, stop) ?? Task.CompletedTask).ConfigureAwait(false);
+        var startTimeout = connector.Timeout;
+        if (unfinished is null)
+        {
+            startTimeout = await CompileWait.BeginAsync(plan.Request, crawls, connector.Timeout, stop).ConfigureAwait(false);
+        }
+
         var id = unfinished
             ?? await (
                 plan.IsRetry
@@ -138,7 +144,7 @@ internal sealed class CrawlCommand
                         list.Read().ToAsyncEnumerable(),
                         plan.NeedsBodies,
                         crawls,
-                        connector.Timeout,
+                        startTimeout,
                         stop
                     )
             ).ConfigureAwait(false);

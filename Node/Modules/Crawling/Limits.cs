@@ -33,9 +33,9 @@ internal static class Limits
 
     /// <summary>
     /// The maximum total size in bytes of the programs of a crawl. Every node keeps them in the replicated state. Larger programs are
-    /// refused.
+    /// refused. A program in C# has 6 to 12 MB, most of which is .NET.
     /// </summary>
-    public const int CrawlRomBytesMax = 8 << 20;
+    public const int CrawlRomBytesMax = 32 << 20;
 
     /// <summary>
     /// The maximum number of crawls of one account: three quarters of the number that the whole cluster can hold. Further ones are refused.

@@ -101,7 +101,7 @@ public sealed class ItemTests : IDisposable
         var root = site.Urls.First();
         await using var one = await StartAsync("1");
         await using var two = await StartAsync("2", one.Addresses[0].ToString());
-        var items = await CrawlAsync(two, one, root, Roms.Padded(Roms.Extract, 8 << 20));
+        var items = await CrawlAsync(two, one, root, Roms.Padded(Roms.Extract, 32 << 20));
         Assert.Equal(s_pages.Length + 1, items.Count);
         Assert.All(items.Values, item => Assert.Equal("", item.ExtractError));
         await ReleasedAsync(one, two);
@@ -160,9 +160,9 @@ public sealed class ItemTests : IDisposable
         );
         Assert.StartsWith("the module was rejected: ", refused.Message, StringComparison.Ordinal);
         refused = await Assert.ThrowsAnyAsync<WetwareException>(() =>
-            node.Session.Crawls.StartAsync(new CrawlRequest(["http://127.0.0.1:1/"]) { Rom = new byte[(8 << 20) + 1] }, Limit)
+            node.Session.Crawls.StartAsync(new CrawlRequest(["http://127.0.0.1:1/"]) { Rom = new byte[(32 << 20) + 1] }, Limit)
         );
-        Assert.Equal("the programs of a crawl have at most 8388608 bytes", refused.Message);
+        Assert.Equal("the programs of a crawl have at most 33554432 bytes", refused.Message);
         Assert.Empty(await node.Session.Crawls.ListAsync(Limit));
     }
 
