@@ -12,12 +12,12 @@ internal static class RomLinker
     public const string Gate = "rom_gate";
 
     /// <exception cref="LinkException">The runtime's imports or exports are not the expected ones.</exception>
-    public static byte[] Link(RuntimePack runtime, ProgramAssemblies assemblies)
+    public static byte[] Link(RuntimePack runtime, ProgramAssemblies assemblies, SortedDictionary<string, string> properties)
     {
         var module = new LinkedModule(runtime);
         RuntimeImports.Supply(module);
         AddGate(module, assemblies.UsesSocket);
-        AddStart(module, assemblies);
+        AddStart(module, assemblies, properties);
         return new ModuleWriter(module).Write();
     }
 
@@ -55,7 +55,7 @@ internal static class RomLinker
         gate.Emit(Op.Unreachable);
     }
 
-    private static void AddStart(LinkedModule module, ProgramAssemblies assemblies)
+    private static void AddStart(LinkedModule module, ProgramAssemblies assemblies, SortedDictionary<string, string> properties)
     {
         var start = module.Add(Start, ":");
 
@@ -63,7 +63,7 @@ internal static class RomLinker
         var shared = start.NewLocal();
         start.Int(SharedBlock.Bytes).Call("_emscripten_stack_alloc").Emit(Op.LocalTee, shared).Emit(Op.GlobalSet, module.SharedGlobal);
         start.Call("__wasm_call_ctors");
-        StartRuntime(start, assemblies);
+        StartRuntime(start, assemblies, properties);
 
         var startup = start.NewLocal();
         start.Text("Wetware.Rom").Call("mono_wasm_assembly_load").Text("Wetware.Rom").Text("Startup");
@@ -75,7 +75,7 @@ internal static class RomLinker
         start.Get(startup).Text("Run").Int(1).Call("mono_wasm_assembly_find_method").Get(shared).Call("mono_wasm_invoke_jsexport");
     }
 
-    private static void StartRuntime(Code start, ProgramAssemblies assemblies)
+    private static void StartRuntime(Code start, ProgramAssemblies assemblies, SortedDictionary<string, string> properties)
     {
         // These features compile hot code to new WebAssembly modules, which only JavaScript can load.
         foreach (var feature in new[] { "traces", "interp-entry", "jit-call" })
@@ -89,14 +89,14 @@ internal static class RomLinker
         }
 
         // The arguments are the debug level, and the runtime's properties: their count, names and values.
-        start.Int(0).Int(2);
-        PushTexts(start, "APP_CONTEXT_BASE_DIRECTORY", "RUNTIME_IDENTIFIER");
-        PushTexts(start, "/", "browser-wasm");
+        start.Int(0).Int(properties.Count);
+        PushTexts(start, [.. properties.Keys]);
+        PushTexts(start, [.. properties.Values]);
         start.Call("mono_wasm_load_runtime");
     }
 
     /// <summary>Pushes the address of an array of C strings.</summary>
-    private static void PushTexts(Code code, params string[] texts)
+    private static void PushTexts(Code code, string[] texts)
     {
         var array = code.NewLocal();
         code.Int(texts.Length * sizeof(int)).Call(RuntimeImports.Allocate).Set(array);

@@ -9,6 +9,8 @@ internal sealed class RuntimePack
     /// <summary>The version against whose source the imports and exports were checked. Wetware.Rom.targets names it too.</summary>
     public const string Version = "11.0.1";
 
+    private static readonly string[] s_assemblyFolders = ["runtimes/browser-wasm/native", "runtimes/browser-wasm/lib/net11.0"];
+
     private readonly string _folder;
 
     /// <exception cref="LinkException">The folder has another version.</exception>
@@ -33,6 +35,14 @@ internal sealed class RuntimePack
 
     public ModuleDefinition Module { get; }
 
+    /// <summary>The assemblies of .NET, before trimming.</summary>
+    public List<Mono.Cecil.ModuleDefinition> Assemblies =>
+        field ??= [
+            .. s_assemblyFolders
+                .SelectMany(folder => Directory.GetFiles(Path.Combine(_folder, folder), "*.dll").Order(StringComparer.Ordinal))
+                .Select(static path => Mono.Cecil.ModuleDefinition.ReadModule(path, new() { InMemory = true })),
+        ];
+
     /// <summary>The runtime's licence, and those of the code that it contains.</summary>
     public byte[] ReadNotices() =>
         [
@@ -41,7 +51,5 @@ internal sealed class RuntimePack
             .. File.ReadAllBytes(Path.Combine(_folder, "THIRD-PARTY-NOTICES.TXT")),
         ];
 
-    public bool HasAssembly(string file) =>
-        File.Exists(Path.Combine(_folder, "runtimes/browser-wasm/lib/net11.0", file))
-        || File.Exists(Path.Combine(_folder, "runtimes/browser-wasm/native", file));
+    public bool HasAssembly(string file) => Assemblies.Exists(assembly => assembly.Name == file);
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using System.Runtime.ExceptionServices;
 using System.Runtime.InteropServices;
 using System.Text;
 using Wetware.Rom.Files;
@@ -12,7 +13,7 @@ internal static unsafe class Startup
 {
     private const int UnhandledExitCode = 1;
 
-    private static FileSystem? s_files;
+    public static FileSystem Files => field ??= new();
 
     /// <summary>Runs the program, and exits.</summary>
     public static void Run(SharedBlock* shared)
@@ -28,6 +29,7 @@ internal static unsafe class Startup
         }
         catch (Exception unhandled)
         {
+            ExceptionHandling.RaiseAppDomainUnhandledExceptionEvent(unhandled);
             Console.Error.WriteLine($"Unhandled exception. {unhandled}");
             Environment.ExitCode = UnhandledExitCode;
         }
@@ -37,7 +39,7 @@ internal static unsafe class Startup
 
     /// <summary>Answers a system call of the runtime's C library.</summary>
     /// <param name="call">The <see cref="Syscall"/>, followed by its arguments. The result replaces the first word.</param>
-    public static void Answer(long* call) => call[0] = (s_files ??= new()).Answer((Syscall)call[0], call + 1);
+    public static void Answer(long* call) => call[0] = Files.Answer((Syscall)call[0], call + 1);
 
     [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "The trimmer keeps the entry point, and the method that it calls.")]
     private static int RunMain(string program, string[] arguments)

@@ -25,9 +25,13 @@ public sealed record LockOptions
     public int Permits { get; init; } = 1;
 
     /// <summary>
-    /// What others see of the holder, such as its address: at most 1,024 bytes of UTF-8. By default, "host name:process id".
+    /// What others see of the holder, such as its address: at most 1,024 bytes of UTF-8. By default, "host name:process id", or "rom"
+    /// in a WebAssembly program, which has neither.
     /// </summary>
-    public string Owner { get; init; } = string.Create(CultureInfo.InvariantCulture, $"{Environment.MachineName}:{Environment.ProcessId}");
+    public string Owner { get; init; } =
+        OperatingSystem.IsBrowser()
+            ? "rom"
+            : string.Create(CultureInfo.InvariantCulture, $"{Environment.MachineName}:{Environment.ProcessId}");
 
     /// <summary>
     /// The extra time that an attempt with a finite wait allows for the cluster to answer, on top of that wait. At most an hour, by default

@@ -15,10 +15,41 @@ internal sealed unsafe class FileSystem
     // WASI's lookup flag.
     private const int Follow = 1;
 
+    // WASI's flag O_DIRECTORY of path_open, and Wetware's own flag that opens a file as FileShare.None does.
+    private const int MustBeFolder = 2;
+    private const int Locked = 1 << 15;
+
     private readonly OpenDescriptors _descriptors = new();
     private string _directory = "/";
+    private bool _hostLocks;
+    private bool _locksNextOpen;
 
     private GrantedFolders Folders => field ??= new();
+
+    /// <summary>Makes the next open of a file exclude all others, by this program or another.</summary>
+    /// <returns>False if the host cannot lock files.</returns>
+    public bool TryLockNextOpen(string path)
+    {
+        // Without a granted folder, the open is denied anyway.
+        if (!_hostLocks && Folders.Find(path) is var (folder, _))
+        {
+            // A host that does not know the flag refuses it for a folder, although it may ignore it for a file.
+            int opened;
+            var name = (byte)'.';
+            var errno = Native.Call(NativeFunction.PathOpen, folder, 0, (long)&name, 1, MustBeFolder | Locked, 0, 0, 0, (long)&opened);
+            if (errno == Errno.Invalid)
+            {
+                return false;
+            }
+
+            Native.Check(errno, NativeFunction.PathOpen);
+            Native.Require(NativeFunction.FdClose, opened);
+            _hostLocks = true;
+        }
+
+        _locksNextOpen = true;
+        return true;
+    }
 
     public int Answer(Syscall call, long* arguments)
     {
@@ -89,7 +120,7 @@ internal sealed unsafe class FileSystem
     private int Open(string path, int flags)
     {
         // Each pair is a flag of POSIX and its equivalent: O_CREAT, O_DIRECTORY, O_EXCL and O_TRUNC; then O_APPEND and O_SYNC.
-        var how = Map(0x40, 1) | Map(0x10000, 2) | Map(0x80, 4) | Map(0x200, 8);
+        var how = Map(0x40, 1) | Map(0x10000, MustBeFolder) | Map(0x80, 4) | Map(0x200, 8);
         var descriptorFlags = Map(0x400, 1) | Map(0x101000, 16);
         const int NoFollow = 0x20000;
 
@@ -103,9 +134,22 @@ internal sealed unsafe class FileSystem
             1 => All & ~Reading,
             _ => All,
         };
+        if (_locksNextOpen)
+        {
+            how |= Locked;
+            _locksNextOpen = false;
+        }
+
         int opened;
         var lookup = (flags & NoFollow) == 0 ? Follow : 0;
         var result = CallAt(NativeFunction.PathOpen, [], path, [lookup], [how, rights, All, descriptorFlags, (long)&opened]);
+
+        // .NET takes this error for a sharing violation.
+        if (result == Result(Errno.Busy))
+        {
+            return Result(Errno.Again);
+        }
+
         return result < 0 ? result : opened;
 
         int Map(int posix, int wasi) => (flags & posix) != 0 ? wasi : 0;

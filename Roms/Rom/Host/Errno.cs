@@ -6,6 +6,7 @@ internal enum Errno
     Success = 0,
     Access = 2,
     Again = 6,
+    Busy = 10,
     Invalid = 28,
     NoEntry = 44,
     NotImplemented = 52,

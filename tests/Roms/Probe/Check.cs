@@ -15,19 +15,19 @@ internal static class Check
         }
     }
 
-    public static void Throws<T>(Action action, [CallerArgumentExpression(nameof(action))] string what = "")
+    public static T Throws<T>(Action action, [CallerArgumentExpression(nameof(action))] string what = "")
         where T : Exception
     {
         try
         {
             action();
         }
-        catch (T)
+        catch (T expected)
         {
-            return;
+            return expected;
         }
 
-        That(false, $"{what} should throw {typeof(T).Name}");
+        throw new InvalidOperationException($"failed: {what} should throw {typeof(T).Name}");
     }
 
     public static async Task<T> ThrowsAsync<T>(Func<Task> action, [CallerArgumentExpression(nameof(action))] string what = "")
