@@ -11,6 +11,8 @@ internal sealed class PrivateError(Exception cause)
 
     public string Id { get; } = RandomNumberGenerator.GetHexString(IdDigits, lowercase: true);
 
+    public bool IsLogged => Volatile.Read(ref _cause) is null;
+
     /// <summary>Returns the exception to the first caller, which logs it; afterwards null.</summary>
     public Exception? TakeCause() => Interlocked.Exchange(ref _cause, null);
 }

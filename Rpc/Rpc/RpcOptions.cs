@@ -109,8 +109,8 @@ public sealed record RpcOptions
     public bool SendTraces { get; init; }
 
     /// <summary>
-    /// Logs an exception of a handler that is not meant for its caller, with the id that the caller gets in its place. It runs on the
-    /// thread pool. Null writes to standard error, or in a host to its log.
+    /// Logs an exception of a handler that is not meant for its caller, with the id that the caller gets in its place. It must not
+    /// block. Null writes to standard error, or in a host to its log.
     /// </summary>
     public Action<string, Exception>? OnError { get; init; }
 

@@ -35,7 +35,7 @@ public sealed class ErrorTests
             await using var route = new Route("local");
             var error = await FailAsync(route.Connect(target, Logging));
             Assert.Equal(type, error.Type);
-            await LoggedAsync(error, thrown);
+            Assert.True(IsLogged(error, thrown));
         }
 
         Assert.Equal(Secret, (await FailAsync(served)).Message);
@@ -52,7 +52,7 @@ public sealed class ErrorTests
         await Eventually.TrueAsync(() => remote.Hook.Innermost() is Hooks.ImportHook);
         opening.SetException(thrown);
         await Eventually.TrueAsync(() => remote.Hook.Error is not null);
-        await LoggedAsync(remote.Hook.Error!, thrown);
+        await Eventually.TrueAsync(() => IsLogged(remote.Hook.Error!, thrown));
     }
 
     [Fact]
@@ -95,9 +95,9 @@ public sealed class ErrorTests
     private static Task<RpcException> FailAsync(Capability target) =>
         Assert.ThrowsAsync<RpcException>(() => target.NewRequest(1, 1).Send().WhenDoneAsync());
 
-    private async Task LoggedAsync(RpcException told, Exception cause)
+    private bool IsLogged(RpcException told, Exception cause)
     {
         Assert.DoesNotContain(Secret, told.ToString(), StringComparison.Ordinal);
-        await Eventually.TrueAsync(() => _log.Any(line => line.Cause == cause && told.Message.EndsWith(line.Id, StringComparison.Ordinal)));
+        return _log.Any(line => line.Cause == cause && told.Message.EndsWith(line.Id, StringComparison.Ordinal));
     }
 }

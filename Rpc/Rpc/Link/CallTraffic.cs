@@ -103,6 +103,11 @@ internal sealed class CallTraffic(LinkCore core)
             core.Options.Pace?.Failed();
         }
 
+        if (error is not null && !call.IsCanceled)
+        {
+            ErrorDisclosure.Log(error, core.Options);
+        }
+
         lock (core.Gate)
         {
             if (core.Tables.Closed is null && !call.IsForgotten && !call.IsReturned)
