@@ -26,6 +26,6 @@ internal static partial class Log
     [LoggerMessage(1706, LogLevel.Error, "disposing an RPC server, canceling a call or other work without a caller failed")]
     public static partial void CleanupFailed(ILogger logger, Exception failure);
 
-    [LoggerMessage(1707, LogLevel.Error, "a call of {Peer} has failed with error {Id}")]
+    [LoggerMessage(12603, LogLevel.Error, "a call of {Peer} has failed with error {Id}")]
     public static partial void HandlerFailed(ILogger logger, string peer, string id, Exception failure);
 }
