@@ -7,7 +7,7 @@ namespace Wetware.Cli.Crawling;
 
 /// <summary>
 /// Manages the files of a crawl: the file of <c>--out</c>, the list of URLs that are missing from it, and the data for <c>--retry</c>.
-/// Invariant: a run replaces an earlier output only if it has finished and passed the completeness checks of its RowAudit.
+/// Invariant: the file of <c>--out</c> is written only by a run that has finished and passed the checks of its RowAudit.
 /// </summary>
 internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
 {
@@ -138,7 +138,7 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
     public List<string> Commit(CrawlStatus status, bool isBrokenOff)
     {
         var isComplete = IsComplete(status);
-        var keepsEarlier = !isComplete && Output is { IsAtomic: true } && File.Exists(Output.Target);
+        var isPartial = !isComplete && Output is { IsAtomic: true };
         var canRetry = _retry is not null && (plan.NeedsResponses ? _hasResponses : _missing > 0 || !Audit.IsPassed) && !isBrokenOff;
         if (_list is not null)
         {
@@ -152,13 +152,13 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
 
         if (isComplete || status.Pages > 0)
         {
-            Output?.Commit(keepsEarlier ? Partial : "");
+            Output?.Commit(isPartial ? Partial : "");
         }
 
-        if (Output is { IsAtomic: true } && !keepsEarlier)
+        if (Output is { IsAtomic: true } && isComplete)
         {
             File.Delete(IndexPages.PathOf(Output.Target));
-            if (isComplete && plan.Request.Extract.Names.Count > 0)
+            if (plan.Request.Extract.Names.Count > 0)
             {
                 Audit.Indexes.Write(Output.Target);
             }
@@ -186,9 +186,15 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
             _isUncompared ? [$"the earlier {plan.File} is not from such a crawl, or is damaged, so this run was not compared with it"] : []
         );
         notes.AddRange(status.Pages > 0 || Audit.Lost > 0 ? Audit.Notes : []);
-        notes.AddRange(
-            keepsEarlier ? [$"{plan.File} is unchanged{(status.Pages > 0 ? $"; this run is in {Output!.Target}{Partial}" : "")}"] : []
-        );
+        if (isPartial && File.Exists(Output!.Target))
+        {
+            notes.Add($"{plan.File} is unchanged{(status.Pages > 0 ? $"; this run is in {Output.Target}{Partial}" : "")}");
+        }
+        else if (isPartial && status.Pages > 0)
+        {
+            notes.Add($"{plan.File} is not written; this run is in {Output!.Target}{Partial}");
+        }
+
         return notes;
     }
 

@@ -8,7 +8,7 @@ namespace Wetware.Cli.Crawling;
 
 /// <summary>
 /// Classifies why a URL is missing from the output or is incomplete in it, from its result alone. Invariant: only the harmless reasons are
-/// listed here. Any other reason, including one that a later release adds, makes the URL a suspect for <see cref="LossEvidence"/>.
+/// listed here. Any other reason, including one that a later release adds, loses the URL.
 /// </summary>
 internal sealed class MissingRows(CrawlRequest request)
 {

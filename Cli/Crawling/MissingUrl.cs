@@ -9,8 +9,6 @@ internal sealed record MissingUrl(string Url, int Status, MissingKind Kind, stri
         : this(item.Url, item.Status, kind, reason, item.Referrer)
     {
         FinalUrl = item.FinalUrl;
-        Depth = item.Depth;
-        IsStart = item is { Depth: 0, IsGuess: false };
         IsDiverted = item.IsRedirectTemporary && item.FinalUrl != item.Url;
         ContentType = item.Outcome == PageOutcome.Page ? item.ContentType : null;
         Links = LinksOf(item);
@@ -18,10 +16,6 @@ internal sealed record MissingUrl(string Url, int Status, MissingKind Kind, stri
     }
 
     public string FinalUrl { get; } = Url;
-
-    public long Depth { get; }
-
-    public bool IsStart { get; }
 
     /// <summary>Whether the URL is temporarily redirected.</summary>
     public bool IsDiverted { get; }

@@ -17,7 +17,7 @@ internal sealed class RowAudit
     private readonly BodyChanges? _bodyChanges;
     private readonly Walls _walls;
     private readonly RowSources _sources;
-    private readonly LossEvidence _evidence;
+    private readonly WithdrawnPages _withdrawn;
     private readonly ulong _archivedBefore;
     private readonly WaitingRooms _rooms = new();
     private readonly RowTotals _totals;
@@ -46,8 +46,8 @@ internal sealed class RowAudit
         _changes = earlier is null ? null : new(earlier, _missing, plan.Request.Extract.Each.Length == 0);
         _bodyChanges = bodies is null || _rules.Drop is not null ? null : new(bodies);
         _walls = new(plan.Request, _missing);
-        _sources = new(plan.Request, _missing);
-        _evidence = new(plan, _missing, _sources, earlier, bodies);
+        _sources = new(plan.Request);
+        _withdrawn = new(plan, _missing, _sources, earlier);
         _archivedBefore = bodies?.Count ?? 0;
     }
 
@@ -70,7 +70,7 @@ internal sealed class RowAudit
         _lost
             .GroupBy(static one => one.Kind)
             .OrderBy(static same => same.Key)
-            .Select(same => $"lost {Urls((ulong)same.Count())}{Explain(same.Key)}, such as {Example(same)} ({Advise(same.Key)})")
+            .Select(same => $"lost {Urls((ulong)same.Count())}{Explain(same.Key)}, such as {Example(same)} ({Advise(same)})")
             .Concat(_unlisted.Select(static one => $"{one.Count} {one.Reason}"))
             .Select(loss => $"{(IsLossAccepted ? "accepted" : "incomplete")}: {loss}")
             .Concat(Faults.Select(static fault => $"incomplete: {fault}"))
@@ -80,11 +80,9 @@ internal sealed class RowAudit
     {
         get
         {
-            // A site's usual failures must not hide a page that has changed.
-            foreach (var same in _excused.GroupBy(static one => one.Kind is MissingKind.Changed or MissingKind.Wall))
+            if (_excused.Count > 0)
             {
-                var what = same.Key ? "gave less than expected, which may be the site's intent" : "failed without a sign of lost rows";
-                yield return $"{Urls((ulong)same.Count())} {what}, such as {Example(same)}";
+                yield return $"{Urls((ulong)_excused.Count)} gave less than expected, which may be the site's intent, such as {Example(_excused)}";
             }
 
             if (_smallDrop is not null)
@@ -163,8 +161,8 @@ internal sealed class RowAudit
             .. _walls.Finish(),
         ];
         var held = all.GroupBy(static one => one.Url, StringComparer.Ordinal).Select(same => Merge([.. same])).ToList();
-        var lost = _evidence.FindLost(held.FindAll(static one => one.IsLost), _fields.Count > 0 && _totals.LacksField);
-        held = held.ConvertAll(one => !one.IsLost || _rules.IsStrict || lost.Contains(one.Url) ? one : Excuse(one));
+        var withdrawn = _withdrawn.Among(held.Where(one => one.IsLost && !_rules.IsStrict));
+        held = held.ConvertAll(one => withdrawn.Contains(one.Url) ? Excuse(one) : one);
         _lost.AddRange(held.Where(static one => one.IsLost));
         _expected = Math.Max(_expected, Lost);
         return held;
@@ -184,13 +182,22 @@ internal sealed class RowAudit
             _ => " to other failures, which the site has not called final",
         };
 
-    private string Advise(MissingKind kind) =>
-        kind switch
-        {
-            MissingKind.Outage => "--host-wait waits longer",
-            MissingKind.Login => "sign in again",
-            _ => "--exclude leaves out a URL that you do not need",
-        } + (IsLossAccepted ? "" : $"; --accept-loss {Lost + Unlisted} accepts this run");
+    private string Advise(IGrouping<MissingKind, MissingUrl> same)
+    {
+        var statuses = string.Join(',', same.Select(static one => one.Status).Where(static status => status >= 400).Distinct().Order());
+        string[] parts =
+        [
+            same.Key switch
+            {
+                MissingKind.Outage => "--host-wait waits longer",
+                MissingKind.Login => "sign in again",
+                _ => "--exclude leaves out a URL that you do not need",
+            },
+            statuses.Length == 0 || same.Key == MissingKind.Login ? "" : $"--accept-status {statuses} accepts such answers",
+            IsLossAccepted ? "" : $"--accept-loss {Lost + Unlisted} accepts this run",
+        ];
+        return string.Join("; ", parts.Where(static part => part.Length > 0));
+    }
 
     /// <summary>Chooses one of the entries that several checks have made for a URL. It is a suspect if any of them says so.</summary>
     private MissingUrl Merge(List<MissingUrl> same)
@@ -217,7 +224,7 @@ internal sealed class RowAudit
     private MissingUrl Excuse(MissingUrl suspect)
     {
         _excused.Add(suspect);
-        return suspect with { Kind = suspect.Kind == MissingKind.Failed ? MissingKind.Answered : MissingKind.Warning };
+        return suspect with { Kind = MissingKind.Warning };
     }
 
     private void CheckDrop()

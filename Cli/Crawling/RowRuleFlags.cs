@@ -28,9 +28,7 @@ internal sealed class RowRuleFlags
         Description = "Replace the earlier file although its rows or values fall by this much. [default: 50%]",
         HelpName = "count|share",
     };
-    private readonly Option<bool> _strict = SharedOptions.Strict(
-        "Count each URL that fails or looks like a wall as lost, and fail if the rows fall by over 20%."
-    );
+    private readonly Option<bool> _strict = SharedOptions.Strict("Also fail if a page seems withdrawn, or the rows fall by over 20%.");
 
     public Option[] Options => [_require, _rows, _loss, _drop, _strict];
 

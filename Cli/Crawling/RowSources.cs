@@ -3,14 +3,12 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Cli.Crawling;
 
 /// <summary>Finds the pages of a run that give rows, and those through which the crawl has found them. It holds digests, and no URL.</summary>
-internal sealed class RowSources(CrawlRequest request, MissingRows missing)
+internal sealed class RowSources(CrawlRequest request)
 {
     private readonly bool _hasFields = request.Extract.Names.Count > 0;
     private readonly bool _hasOneRowEach = request.Extract.Each.Length == 0;
     private readonly Dictionary<long, Page> _pages = [];
     private readonly Dictionary<long, long> _indexes = [];
-    private readonly HashSet<long> _shapes = [];
-    private readonly HashSet<long> _folders = [];
 
     /// <summary>Each page with the shapes of the URLs that the crawl has found on it, except further pages of a list.</summary>
     private readonly HashSet<(long Page, long Shape)> _links = [];
@@ -24,9 +22,6 @@ internal sealed class RowSources(CrawlRequest request, MissingRows missing)
 
     /// <summary>The fewest links on a page that gives rows: an estimate of the site's navigation.</summary>
     public long LinksMin { get; private set; } = long.MaxValue;
-
-    /// <summary>The most links from a start URL to a page that gives rows.</summary>
-    public long DepthMax { get; private set; }
 
     public IndexPages Indexes => new(_indexes);
 
@@ -50,12 +45,9 @@ internal sealed class RowSources(CrawlRequest request, MissingRows missing)
         )
         {
             Shape = Row.DigestOf(UrlShape.Narrow(item.FinalUrl)),
-            Folder = item.Depth > 0 ? Row.DigestOf(UrlShape.Folder(item.FinalUrl)) : 0,
-            Depth = item.Depth,
             Values = rows.Values,
             Rows = rows.Digest,
             Links = MissingUrl.LinksOf(item),
-            IsNamed = missing.IsNamed(item.FinalUrl),
         };
         _pages[page.Url] = page;
         _pages[page.FinalUrl] = page;
@@ -71,15 +63,12 @@ internal sealed class RowSources(CrawlRequest request, MissingRows missing)
         {
             Count++;
             LinksMin = Math.Min(LinksMin, page.Links);
-            DepthMax = Math.Max(DepthMax, page.Depth);
-            Learn(page);
 
             // A page with several rows is a list itself.
             var index = _hasOneRowEach || page.Values <= request.Extract.Names.Count ? _pages.GetValueOrDefault(page.Referrer) : page;
             while (index is not null && _indexes.TryAdd(index.Url, index.Title))
             {
                 _indexes[index.FinalUrl] = index.Title;
-                Learn(index);
                 index = _pages.GetValueOrDefault(index.Referrer);
             }
         }
@@ -103,41 +92,20 @@ internal sealed class RowSources(CrawlRequest request, MissingRows missing)
     /// <summary>The digest of a URL's rows; 0 if it has none.</summary>
     public long RowsOf(string url) => _pages.GetValueOrDefault(Row.DigestOf(url))?.Rows ?? 0;
 
-    /// <summary>Whether a URL has the shape of one that gives rows or leads to them.</summary>
-    public bool Resembles(string url) => _shapes.Contains(ShapeOf(Row.DigestOf(UrlShape.Narrow(url)), missing.IsNamed(url)));
-
-    /// <summary>Whether such a URL, other than a start URL, is in a folder of <see cref="UrlShape.Folder"/>.</summary>
-    public bool HasFolder(string folder) => _folders.Contains(Row.DigestOf(folder));
-
-    /// <summary>URLs on different sides of <c>--extract-on</c> do not resemble each other.</summary>
-    private static long ShapeOf(long narrow, bool isNamed) => isNamed ? ~narrow : narrow;
-
     /// <summary>
     /// A row counts if it has over half as many values as the fullest one. With the fields name=h1 and price, the contact page has a name
     /// too, but is not what the user is after.
     /// </summary>
     private bool GivesRows(Page page) => !_hasFields || 2 * page.Values > (_hasOneRowEach ? _valuesMax : 0);
 
-    private void Learn(Page page)
-    {
-        _shapes.Add(ShapeOf(page.Shape, page.IsNamed));
-        _folders.Add(page.Folder);
-    }
-
     private sealed record Page(long Url, long FinalUrl, long Referrer, long Title)
     {
         public long Shape { get; init; }
-
-        public long Folder { get; init; }
-
-        public long Depth { get; init; }
 
         public long Rows { get; init; }
 
         public long Links { get; init; }
 
         public int Values { get; init; }
-
-        public bool IsNamed { get; init; }
     }
 }

@@ -13,9 +13,6 @@ internal static partial class UrlShape
     )]
     private static partial Regex PageNumber { get; }
 
-    [GeneratedRegex(@"[=/](0|-\d+)(&|/?$)", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
-    private static partial Regex NotPositive { get; }
-
     /// <summary>
     /// Returns a key that is equal for pages of the same kind: for "/p/red" and "/p/blue", or "/page-1" and "/page-2", but not for "/about"
     /// and "/contact".
@@ -40,9 +37,6 @@ internal static partial class UrlShape
         return $"{Of(url)} {IsNumbered(url)} {(extension.Any(char.IsAsciiDigit) ? "" : extension)} {string.Join('&', parameters.Order(StringComparer.Ordinal))}";
     }
 
-    /// <summary>A wider key than <see cref="Of(string)"/>, which is also equal for "/about" and "/contact".</summary>
-    public static string Folder(string url) => Of(url) is var shape && shape.LastIndexOf('/') is >= 0 and var end ? shape[..end] : shape;
-
     /// <summary>Whether the last part of the path has a digit.</summary>
     public static bool IsNumbered(string url) => NameOf(url).Any(char.IsAsciiDigit);
 
@@ -53,10 +47,6 @@ internal static partial class UrlShape
     /// <summary>Whether two URLs differ only in their digits, or the first adds to the second, which is not the root.</summary>
     public static bool IsSameList(string url, string list) =>
         url.Where(char.IsLetter).SequenceEqual(list.Where(char.IsLetter)) || (IsBelow(url, list) && NameOf(list).Length > 0);
-
-    /// <summary>Whether a link leads to a page before the first, as "previous" on "/jobs?page=1" may.</summary>
-    public static bool IsBeforeFirstPage(string url, string list) =>
-        NotPositive.Count(url) > NotPositive.Count(list) && (IsSameList(url, list) || PageNumber.IsMatch(url));
 
     /// <summary>Whether a URL adds to another one, as "/p/1/review" and "/p/1?buy" do to "/p/1".</summary>
     public static bool IsBelow(string url, string page) =>

@@ -56,7 +56,7 @@ public sealed class RowAuditTests : IDisposable
         var first = Product(0) with { Url = Site + "/a", FinalUrl = Site + "/wait", Items = [], IsRedirectTemporary = true, Links = links };
         var second = first with { Url = Site + "/b", Outcome = PageOutcome.Refused, Error = "redirected to a known URL", Links = 0 };
         Assert.Equal(lost, Audit([second, first], new()).Lost);
-        Assert.True(Audit([second, first, Product(1)], new()).IsPassed);
+        Assert.Equal(lost, Audit([second, first, Product(1)], new()).Lost);
     }
 
     [Fact]
@@ -147,45 +147,26 @@ public sealed class RowAuditTests : IDisposable
     }
 
     [Theory]
-    [InlineData("/p/new", "/c/mugs", 403, 1)]
-    [InlineData("/c/teas", "/", 403, 1)]
-    [InlineData("/c/mugs?page=2", "/c/mugs", 403, 1)]
-    [InlineData("/sitemap-2.xml", "/", 403, 1)]
-    [InlineData("/offers", "/", 503, 1)]
-    [InlineData("/c/mugs?page=10", "/c/mugs", 400, 1)]
-    [InlineData("/c/mugs?page=0", "/c/mugs", 403, 1)]
-    [InlineData("/c/mugs?page=0", "/c/mugs", 400, 0)]
-    [InlineData("/staff", "/", 403, 0)]
-    [InlineData("/p/", "/p/1", 403, 0)]
-    [InlineData("/cart", "/", 500, 0)]
-    [InlineData("/c/mugs?buy=2", "/c/mugs", 405, 0)]
-    [InlineData("/p/1/review", "/p/1", 401, 0)]
-    public void A_failure_is_a_loss_if_it_can_cost_rows_or_the_run_is_strict(string path, string referrer, int status, ulong lost)
+    [InlineData("/p/new", 403, 1)]
+    [InlineData("/coffee", 403, 1)]
+    [InlineData("/c/mugs?page=0", 400, 1)]
+    [InlineData("/cart", 500, 1)]
+    [InlineData("/p/1/review", 401, 1)]
+    [InlineData("/coffee", 404, 0)]
+    [InlineData("/coffee", 410, 0)]
+    public void Each_failure_is_a_loss_unless_its_URL_is_gone(string path, int status, ulong lost)
     {
         var list = Alias(Product(0), "/c/mugs") with { Items = [], Links = 40 };
-        PageItem[] all = [list, Alias(Failure(0, status), path) with { Referrer = Site + referrer }, .. ListedOn(list)];
+        PageItem[] all = [list, Alias(Failure(0, status), path) with { Referrer = Site + "/" }, .. ListedOn(list)];
         Assert.Equal(lost, Audit(all, new()).Lost);
-        Assert.Contains(path, Assert.Single(Audit(all, new()).Notes), StringComparison.Ordinal);
-        Assert.Equal(1UL, Audit(all, new() { IsStrict = true }).Lost);
-    }
+        Assert.Equal(
+            lost,
+            (ulong)Audit(all, new()).Notes.Count(note => note.Contains($"--accept-status {status} ", StringComparison.Ordinal))
+        );
 
-    [Fact]
-    public void A_streak_of_failures_beside_a_list_is_lost()
-    {
-        var list = Alias(Product(0), "/mugs") with { Items = [], Links = 40 };
-        var banned = "abcde".Select(static name => Alias(Failure(0, 403), $"/{name}"));
-        Assert.Equal(5UL, Audit([list, .. ListedOn(list), .. banned], new()).Lost);
-
+        // That an earlier run has found no rows behind it proves nothing about this one.
         Audit([list, .. ListedOn(list)], new()).Indexes.Write(_folder.File("old"));
-        Assert.True(Audit([list, .. ListedOn(list), .. banned], new(), Earlier(ResultFormat.Csv)).IsPassed);
-    }
-
-    [Fact]
-    public void Private_links_of_the_start_page_are_no_streak_if_deeper_pages_give_rows()
-    {
-        var list = Alias(Product(0), "/mugs") with { Items = [], Links = 40 };
-        var closed = "abcdef".Select(static name => Alias(Failure(0, 403), $"/{name}"));
-        Assert.True(Audit([list, .. closed, .. ListedOn(list).Select(static one => one with { Depth = 2 })], new()).IsPassed);
+        Assert.Equal(lost, Audit(all, new(), Earlier(ResultFormat.Csv)).Lost);
     }
 
     [Theory]
