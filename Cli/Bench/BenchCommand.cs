@@ -24,12 +24,15 @@ internal static class BenchCommand
         command.Add(report);
         var connect = ConnectOptions.AddTo(command);
         command.SetAction(
-            async (parsed, stop) =>
+            async (parsed, interrupted) =>
             {
+                // A closed terminal stops the run as Ctrl-C does, so that its data is removed.
+                using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupted);
+                using var hangup = Hangup.Handle(stop.Cancel);
                 var plan = options.Read(parsed);
                 var page = parsed.GetValue(report) is { } path ? new BenchPage(path, plan) : null;
                 var results = new List<BenchResult>();
-                var refusal = await RunAsync(plan, connect.Read(parsed), results, stop);
+                var refusal = await RunAsync(plan, connect.Read(parsed), results, stop.Token);
                 foreach (var line in parsed.GetValue(json) ? results.Select(one => BenchText.Json(plan, one)) : BenchText.Of(plan, results))
                 {
                     Console.WriteLine(line);

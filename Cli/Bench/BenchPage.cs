@@ -18,9 +18,10 @@ internal sealed class BenchPage
         _plan = plan;
         var load =
             plan.Rates.Length > 0 ? string.Join(' ', plan.Rates.Select(static rate => $"--rate {rate}")) : $"--in-flight {plan.InFlight}";
+        var reads = plan.Load == LoadKind.Keys ? $" --reads {plan.ReadPercent}" : "";
         var line = string.Create(
             CultureInfo.InvariantCulture,
-            $"{plan.LoadName} --bytes {plan.Bytes} {load} --duration {plan.Duration.TotalSeconds}s"
+            $"{plan.LoadName}{reads} --bytes {plan.Bytes} {load} --duration {plan.Duration.TotalSeconds}s"
         );
         _run = AreaRun.Begin(line, WetwareOptions.Version);
         var options = File.Exists(path) ? FileOptions.None : FileOptions.DeleteOnClose;

@@ -53,7 +53,9 @@ internal static class BenchText
                 + (offered < plan.Rates[^1] ? " Higher rates were not tried." : "");
         }
 
-        yield return $"All {Count(results.Sum(static one => one.Round.Operations))} operations were checked against what the cluster holds.";
+        yield return plan.Load == LoadKind.Keys
+            ? "Each get has returned the last acknowledged put, and so has each key at the end."
+            : "The cluster has stored as many messages as it has acknowledged.";
     }
 
     public static string Json(BenchPlan plan, BenchResult result)
@@ -64,6 +66,7 @@ internal static class BenchText
             {
                 load = plan.LoadName,
                 bytes = plan.Bytes,
+                readPercent = plan.Load == LoadKind.Keys ? plan.ReadPercent : (int?)null,
                 inFlight = result.Offered is null ? plan.InFlight : (int?)null,
                 offeredRate = result.Offered,
                 seconds = Math.Round(round.Time.TotalSeconds, 3),

@@ -30,13 +30,18 @@ internal sealed class OpenLoop : IDisposable
     private readonly TaskCompletionSource _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Func<ValueTask> _call;
     private readonly int _inFlightMax;
+    private readonly TimeSpan _promptMax;
     private long _start;
+
+    /// <summary>The operations that have returned within <see cref="_promptMax"/> of their time.</summary>
+    private long _prompt;
 
     // Starts at 1 for the generator itself, so that the count cannot reach zero before all operations have begun.
     private int _inFlight = 1;
 
-    private OpenLoop(Func<ValueTask> call, int inFlightMax)
+    private OpenLoop(Func<ValueTask> call, int inFlightMax, TimeSpan time)
     {
+        _promptMax = Grace(time) / 2;
         _call = call;
         _inFlightMax = inFlightMax;
     }
@@ -64,11 +69,10 @@ internal sealed class OpenLoop : IDisposable
         CancellationToken stop
     )
     {
-        using var loop = new OpenLoop(call, inFlightMax);
+        using var loop = new OpenLoop(call, inFlightMax, time);
         var count = (long)Math.Ceiling(time.TotalSeconds * perSecond);
-        var limit = time + Grace(time);
         await Task.Factory.StartNew(
-            () => loop.Generate(count, perSecond, limit, end, stop),
+            () => loop.Generate(count, perSecond, time, end, stop),
             stop,
             TaskCreationOptions.LongRunning,
             TaskScheduler.Default
@@ -79,7 +83,7 @@ internal sealed class OpenLoop : IDisposable
         // After an early end, the round counts as long as the operations that it has begun should have taken.
         var planned = end.IsCancellationRequested ? TimeSpan.FromSeconds((double)loop._latencies.Count / perSecond) : time;
         var round = new Round(loop._latencies.Count, elapsed > planned ? elapsed : planned, loop._latencies.Summarize());
-        return new(round, IsSaturated: elapsed > planned + Grace(planned));
+        return new(round, IsSaturated(planned, elapsed, Volatile.Read(ref loop._prompt) / (planned.TotalSeconds * perSecond)));
     }
 
     public void Dispose() => _latencies.Dispose();
@@ -102,12 +106,19 @@ internal sealed class OpenLoop : IDisposable
     [DllImport("libc", EntryPoint = "usleep")]
     private static extern int SleepMicroseconds(uint microseconds);
 
-    /// <summary>Begins the operations, until the time limit or a failure.</summary>
-    private void Generate(long count, int perSecond, TimeSpan limit, CancellationToken end, CancellationToken stop)
+    /// <summary>
+    /// Tells a stall at the end of a round from a rate that is too high. In a round of 10 s, both can delay the last answer by 1 s. But
+    /// the stall delays only the last operations, while a system that is 10 % too slow is 0.25 s behind after a quarter of them.
+    /// </summary>
+    internal static bool IsSaturated(TimeSpan planned, TimeSpan elapsed, double promptShare) =>
+        elapsed > planned + Grace(planned) && promptShare < 0.5;
+
+    /// <summary>Begins the operations, until a failure. The time limit ends only a round that is saturated.</summary>
+    private void Generate(long count, int perSecond, TimeSpan time, CancellationToken end, CancellationToken stop)
     {
         _start = Stopwatch.GetTimestamp();
         var begun = 0L;
-        while (begun < count && !_drained.Task.IsFaulted && !end.IsCancellationRequested && Stopwatch.GetElapsedTime(_start) <= limit)
+        while (begun < count && !_drained.Task.IsFaulted && !end.IsCancellationRequested && IsInTime())
         {
             stop.ThrowIfCancellationRequested();
             var due = _start + (long)((double)begun * Stopwatch.Frequency / perSecond);
@@ -124,6 +135,11 @@ internal sealed class OpenLoop : IDisposable
         }
 
         Leave();
+
+        bool IsInTime() =>
+            Stopwatch.GetElapsedTime(_start) is var elapsed
+            && elapsed <= time + s_timeout
+            && !IsSaturated(time, elapsed, (double)Volatile.Read(ref _prompt) / count);
     }
 
     private async Task CallAsync(long due)
@@ -131,7 +147,13 @@ internal sealed class OpenLoop : IDisposable
         try
         {
             await _call();
-            _latencies.Add(Stopwatch.GetTimestamp() - due);
+            var now = Stopwatch.GetTimestamp();
+            _latencies.Add(now - due);
+            if (Stopwatch.GetElapsedTime(due, now) <= _promptMax)
+            {
+                Interlocked.Increment(ref _prompt);
+            }
+
             Leave();
         }
         catch (Exception failure)
@@ -148,6 +170,6 @@ internal sealed class OpenLoop : IDisposable
         }
     }
 
-    /// <summary>A round. It is saturated if not all of its operations had returned when its <see cref="Grace"/> ended.</summary>
+    /// <summary>A round. It is saturated if it has outlasted its <see cref="Grace"/>, and most of its operations were late.</summary>
     internal sealed record Result(Round Round, bool IsSaturated);
 }

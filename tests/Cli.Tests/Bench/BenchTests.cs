@@ -17,10 +17,10 @@ public sealed class BenchTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [InlineData("publish")]
-    [InlineData("end-to-end")]
-    [InlineData("keys")]
-    public async Task A_load_reports_each_rate_and_leaves_nothing_also_after_an_interrupt(string load)
+    [InlineData("publish", "HUP")]
+    [InlineData("end-to-end", "INT")]
+    [InlineData("keys", "INT")]
+    public async Task A_load_reports_each_rate_and_leaves_nothing_also_after_an_interrupt(string load, string signal)
     {
         using var node = new WwNode("a", _folder.FullPath);
         await node.StartAsync();
@@ -32,11 +32,12 @@ public sealed class BenchTests : IDisposable
         Assert.Equal((load, 4096, 10), (first.GetProperty("load").GetString(), Number("bytes"), Number("offeredRate")));
         Assert.InRange(Number("operations"), 1, 10);
         Assert.Contains("<p class=verdict>", await File.ReadAllTextAsync(report, Stop), StringComparison.Ordinal);
+        Assert.Equal(load == "keys", (await File.ReadAllTextAsync(report, Stop)).Contains("--reads", StringComparison.Ordinal));
         Assert.Empty(await DataAsync(node));
 
         using var running = new WwWatch([.. bench, "--duration", "1h"]);
         await Patience.Until(() => DataAsync(node), static data => data.Length > 0, "the benchmark's data");
-        Assert.Equal(130, await running.InterruptAsync());
+        Assert.Equal(130, await running.InterruptAsync(signal));
         Assert.Empty(await DataAsync(node));
 
         int Number(string name) => first.GetProperty(name).GetInt32();

@@ -1,11 +1,19 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Wetware.Measuring.Loops;
 using Wetware.Measuring.Reports;
 
 namespace Wetware.Cli.Tests.Bench;
 
 public sealed class ReportTests
 {
+    [Theory]
+    [InlineData(10.1, 0.1, false)]
+    [InlineData(11, 0.9, false)]
+    [InlineData(11, 0.25, true)]
+    public void A_stall_at_the_end_of_a_round_is_no_saturation(double seconds, double promptShare, bool isSaturated) =>
+        Assert.Equal(isSaturated, OpenLoop.IsSaturated(TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(seconds), promptShare));
+
     [Fact]
     public void A_report_opens_with_its_verdict_and_one_plot_and_says_what_is_better()
     {

@@ -36,9 +36,9 @@ internal sealed class WwWatch : IDisposable
 
     /// <summary>Ctrl-C.</summary>
     /// <returns>Its exit code.</returns>
-    public async Task<int> InterruptAsync()
+    public async Task<int> InterruptAsync(string signal = "INT")
     {
-        Signals.Send("INT", _process.Id);
+        Signals.Send(signal, _process.Id);
         return await EndAsync();
     }
 
