@@ -27,7 +27,10 @@ internal static class BackupCommand
             Description = "Writes the rest of an interrupted backup to standard output: its id, and the bytes that have arrived.",
             HelpName = "id:bytes",
         };
-        var partial = new Option<bool>("--partial") { Description = "Leave out the placement groups that do not answer, and name them." };
+        var partial = new Option<bool>("--partial")
+        {
+            Description = "Succeed although groups do not answer, blobs are missing or data is damaged, and name those.",
+        };
         resume.Validators.Add(given =>
         {
             if (

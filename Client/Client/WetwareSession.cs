@@ -262,7 +262,9 @@ public sealed class WetwareSession
     /// <summary>Opens a copy of the replicated state. It includes everything that was acknowledged before the call.</summary>
     /// <param name="id">The id of an earlier copy on the same node, to continue with it; zero for a new one.</param>
     /// <param name="cancellationToken">Ends the attempt.</param>
-    /// <exception cref="WetwareException">The node refused the call, was lost, has no quorum, or no longer has the copy.</exception>
+    /// <exception cref="WetwareException">
+    /// The node refused the call, was lost, has no quorum, or no longer has the copy. Or the copy would lack data.
+    /// </exception>
     public Task<RemoteBackup> OpenBackupAsync(ulong id = 0, CancellationToken cancellationToken = default) =>
         RpcFailures.TranslateAsync(
             async () =>
@@ -279,8 +281,8 @@ public sealed class WetwareSession
         );
 
     /// <summary>
-    /// Opens a copy of the replicated state without the placement groups that do not answer, which its <see cref="RemoteBackup.Warnings"/>
-    /// name. Those groups are empty after a restore.
+    /// Opens a copy of the replicated state although placement groups do not answer, blobs are missing or data is damaged. Its
+    /// <see cref="RemoteBackup.Warnings"/> name those. Missing groups are empty after a restore.
     /// </summary>
     /// <exception cref="WetwareException">The node refused the call or was lost, or group 1 has no quorum.</exception>
     public Task<RemoteBackup> OpenPartialBackupAsync(CancellationToken cancellationToken = default) =>

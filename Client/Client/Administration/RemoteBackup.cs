@@ -25,10 +25,7 @@ public sealed class RemoteBackup : IDisposable
     /// <summary>The size of the copy in bytes.</summary>
     public long Bytes { get; }
 
-    /// <summary>
-    /// What is missing from the copy, one line each: messages and values that the node knows to be damaged, and pinned blobs that no node
-    /// has provided. At cluster level 1 (the oldest data format), all pinned blobs are missing.
-    /// </summary>
+    /// <summary>Notes on the copy, one line each. Those of a partial copy name its missing groups and blobs, and its damaged data.</summary>
     public IReadOnlyList<string> Warnings { get; internal init; } = [];
 
     /// <summary>Fetches some of the bytes.</summary>

@@ -8,6 +8,7 @@ using Wetware.Host.Control.Backup;
 using Wetware.Host.Replication;
 using Wetware.Host.Services;
 using Wetware.Host.Services.Queues;
+using Wetware.Host.Services.Queues.Local;
 using Wetware.Host.Services.Queues.Relay;
 using Wetware.Host.Services.Queues.Splits;
 using Wetware.Host.Sessions;
@@ -47,8 +48,14 @@ internal sealed class OfflineCluster : IDisposable
     /// <summary>The groups that are listed in the state of group 1, but whose state was not loaded.</summary>
     public IReadOnlyList<GroupId> Missing => [.. Places.Select(static place => place.Id).Except(_groups.Keys).Order()];
 
-    private IEnumerable<GroupPlace> Places =>
-        First.List(Encoding.UTF8.GetBytes(PlaceKeys)).Select(static key => GroupPlace.Decode(key.Value.Span)).OfType<GroupPlace>();
+    private IEnumerable<GroupPlace> Places => PlacesOf(First.Queues);
+
+    /// <summary>The groups that a state lists. Only that of group 1 has any.</summary>
+    public static IEnumerable<GroupPlace> PlacesOf(ReplicatedQueues state) =>
+        OfflineGroup
+            .List(state, Encoding.UTF8.GetBytes(PlaceKeys))
+            .Select(static key => GroupPlace.Decode(key.Value.Span))
+            .OfType<GroupPlace>();
 
     /// <summary>
     /// Takes ownership of a group's state. If that group already has one, the later state is kept and the other is disposed.

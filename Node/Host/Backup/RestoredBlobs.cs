@@ -4,6 +4,7 @@ using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Host.Control.Backup;
 using Wetware.Host.Services.Blobs;
+using Wetware.Host.Services.Queues.Local;
 using Wetware.Host.Sessions;
 using Wetware.Raft.Log;
 
@@ -34,10 +35,19 @@ internal sealed class RestoredBlobs(string dataFolder, long bytesMax)
     }
 
     /// <summary>The number of blobs that a state pins, but whose content is not stored.</summary>
-    public static int CountMissing(OfflineGroup first, Func<Cid, bool> isHeld) =>
-        first
-            .List(Encoding.UTF8.GetBytes(PinKeys))
-            .Count(pin => Cid.TryParse(Encoding.UTF8.GetString(pin.Key.Span[PinKeys.Length..]), out var root) && !isHeld(root));
+    public static int CountMissing(OfflineGroup first, Func<Cid, bool> isHeld) => PinsOf(first.Queues).Count(root => !isHeld(root));
+
+    /// <summary>The roots of the blobs that a state pins. Only that of group 1 has any.</summary>
+    public static IEnumerable<Cid> PinsOf(ReplicatedQueues state)
+    {
+        foreach (var pin in OfflineGroup.List(state, Encoding.UTF8.GetBytes(PinKeys)))
+        {
+            if (Cid.TryParse(Encoding.UTF8.GetString(pin.Key.Span[PinKeys.Length..]), out var root))
+            {
+                yield return root;
+            }
+        }
+    }
 
     public bool Holds(Cid root) => _folder.Holds(root);
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Core;
+using Wetware.Core.Multiformats;
 using Wetware.Host.Access;
 using Wetware.Host.Consensus;
 using Wetware.Host.Consensus.Membership;
@@ -27,6 +28,10 @@ public sealed class Verifier
     private readonly Action<string, long, long>? _progress;
     private readonly List<string> _found = [];
     private readonly List<string> _problems = [];
+
+    // What the state of group 1 names. A backup must have all of it, while a data folder has only its node's share.
+    private readonly HashSet<Cid> _pins = [];
+    private readonly SortedSet<GroupId> _groups = [];
     private int _format;
     private bool _hasRevocations;
 
@@ -56,18 +61,7 @@ public sealed class Verifier
             }
             else
             {
-                using var backup = SnapshotFile.Open(path);
-                foreach (var group in backup.Groups.Reverse())
-                {
-                    verifier.VerifyState(backup.Groups.Count == 1 ? "backup" : $"group {group.Group}", group);
-                }
-
-                if (backup.Attachment is { } blobs)
-                {
-                    blobs.Verify(done => progress?.Invoke("blobs", done, blobs.Reference.Bytes));
-                    var count = BlobArchiveFormat.Read(blobs).Count(static record => record.Block is null);
-                    verifier.Say($"blobs     {count} pinned, {blobs.Reference.Bytes} bytes");
-                }
+                verifier.VerifyBackup(path);
             }
         }
         catch (Exception failure) when (failure is LogException or StorageException or InvalidDataException)
@@ -77,6 +71,35 @@ public sealed class Verifier
         }
 
         return verifier;
+    }
+
+    private void VerifyBackup(string path)
+    {
+        using var backup = SnapshotFile.Open(path);
+        foreach (var group in backup.Groups.Reverse())
+        {
+            VerifyState(backup.Groups.Count == 1 ? "backup" : $"group {group.Group}", group);
+            _groups.Remove(group.Group);
+        }
+
+        if (backup.Attachment is { } blobs)
+        {
+            blobs.Verify(done => _progress?.Invoke("blobs", done, blobs.Reference.Bytes));
+            var roots = BlobArchiveFormat
+                .Read(blobs)
+                .Where(static record => record.Block is null)
+                .Select(static record => record.Cid)
+                .ToList();
+            Say($"blobs     {roots.Count} pinned, {blobs.Reference.Bytes} bytes");
+            _pins.ExceptWith(roots);
+        }
+
+        _problems.AddRange(_groups.Select(static group => $"the backup lacks group {group}"));
+        _problems.AddRange(_pins.Take(NamedMax).Select(static root => $"the backup lacks the pinned blob {root}"));
+        if (_pins.Count > NamedMax)
+        {
+            _problems.Add($"the backup lacks {_pins.Count - NamedMax} more pinned blobs");
+        }
     }
 
     private void VerifyFolder(string path, string? identityFile)
@@ -255,6 +278,13 @@ public sealed class Verifier
             using var machine = new GroupState(scratch.Payloads);
             machine.Load(state)();
             _hasRevocations |= machine.Queues.Current.Stats(machine.Queues.Current.Find(RevocationBook.Queue))?.Accepted > 0;
+            _pins.UnionWith(RestoredBlobs.PinsOf(machine.Queues));
+            _groups.UnionWith(
+                OfflineCluster
+                    .PlacesOf(machine.Queues)
+                    .Where(static place => place.IsFounded || place.Epoch > 0)
+                    .Select(static place => place.Id)
+            );
             var repair = machine.Queues.Current.Repair;
             repair.SearchAll();
             _problems.AddRange(

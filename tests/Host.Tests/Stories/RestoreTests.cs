@@ -259,7 +259,7 @@ public sealed class RestoreTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_backup_has_the_pinned_blobs_and_names_those_that_are_lost()
+    public async Task A_backup_has_the_pinned_blobs_and_only_a_partial_one_can_lack_some()
     {
         byte[][] contents = [new byte[700_000], new byte[600_000], [], [1, 2, 3]];
         new Random(1).NextBytes(contents[0]);
@@ -270,9 +270,13 @@ public sealed class RestoreTests : IAsyncLifetime
             await Node.Blobs.PinAsync(ids[^1], 1, Limit);
         }
 
-        File.Delete(Path.Combine(_cluster.Data(0), "blobs", ids[^1].ToString()));
-        Assert.Contains(ids[^1].ToString(), Assert.Single(await BackUpAsync()), StringComparison.Ordinal);
+        Assert.Empty(await BackUpAsync());
         Assert.Empty(Verifier.Verify(BackupFile).Problems);
+
+        File.Delete(Path.Combine(_cluster.Data(0), "blobs", ids[^1].ToString()));
+        Assert.Matches($"{ids[^1]}.*--partial", (await Assert.ThrowsAnyAsync<WetwareException>(() => BackUpAsync())).Message);
+        Assert.Contains(ids[^1].ToString(), Assert.Single(await BackUpAsync(isPartial: true)), StringComparison.Ordinal);
+        Assert.Equal([$"the backup lacks the pinned blob {ids[^1]}"], Verifier.Verify(BackupFile).Problems);
 
         var small = _cluster.Options(1) with { BlobBytesMax = 1 << 19 };
         await RefusesAsync(() => Task.FromResult(Restorer.Restore(BackupFile, small)), FailureReason.Exhausted);
@@ -286,7 +290,8 @@ public sealed class RestoreTests : IAsyncLifetime
             Assert.Equal(content, copy.ToArray());
         }
 
-        Assert.Contains(ids[^1].ToString(), Assert.Single(await BackUpAsync()), StringComparison.Ordinal);
+        await Node.Blobs.RemoveAsync(ids[^1], Limit);
+        Assert.Empty(await BackUpAsync());
         var bytes = await File.ReadAllBytesAsync(BackupFile, Limit);
         bytes[100_000] ^= 1;
         await File.WriteAllBytesAsync(BackupFile, bytes, Limit);
@@ -304,7 +309,10 @@ public sealed class RestoreTests : IAsyncLifetime
             await founder.WhenReadyAsync(Limit);
             var blobs = founder.Session.Blobs;
             await blobs.PinAsync(await blobs.PutAsync(new MemoryStream([1]), cancellationToken: Limit), 1, Limit);
-            Assert.Equal(level == 1, (await BackUpAsync(founder.Session)).Any(static line => line.Contains("ww upgrade finalize")));
+            Assert.Equal(
+                level == 1,
+                (await BackUpAsync(founder.Session, isPartial: level == 1)).Any(static line => line.Contains("ww upgrade finalize"))
+            );
         }
 
         Directory.Delete(options.DataFolder, recursive: true);
@@ -350,11 +358,12 @@ public sealed class RestoreTests : IAsyncLifetime
     }
 
     /// <returns>The warnings.</returns>
-    private async Task<IReadOnlyList<string>> BackUpAsync(WetwareSession? session = null)
+    private async Task<IReadOnlyList<string>> BackUpAsync(WetwareSession? session = null, bool isPartial = false)
     {
         // The pieces end at odd places in the headers, chunks and blocks.
         const int PieceBytes = 20_011;
-        using var backup = await (session ?? Node).OpenBackupAsync(0, Limit);
+        session ??= Node;
+        using var backup = await (isPartial ? session.OpenPartialBackupAsync(Limit) : session.OpenBackupAsync(0, Limit));
         await using var file = File.Create(BackupFile);
         while (file.Length < backup.Bytes)
         {

@@ -68,7 +68,11 @@ public sealed class LastCopyTests
         await cluster.RestartAsync(cluster.Nodes[0], Limit);
         var session = (await cluster.RestartAsync(cluster.Nodes[0], Limit)).Session;
 
-        using var backup = await session.OpenBackupAsync(0, Limit);
+        Assert.Matches(
+            "key 'bad'.*--partial",
+            (await Assert.ThrowsAnyAsync<WetwareException>(() => session.OpenBackupAsync(0, Limit))).Message
+        );
+        using var backup = await session.OpenPartialBackupAsync(Limit);
         Assert.Contains("key 'bad'", Assert.Single(backup.Warnings), StringComparison.Ordinal);
         Assert.Equal(
             FailureReason.Storage,

@@ -178,6 +178,7 @@ public sealed class LostGroupTests
             new WetwareOptions { DataFolder = node.Options.DataFolder + ".restored" }
         );
         await File.WriteAllBytesAsync(file, await backup.ReadAsync(0, (int)backup.Bytes, Limit), Limit);
+        Assert.Equal(["the backup lacks group 2"], Verifier.Verify(file).Problems);
         Assert.Contains("group 2", Assert.Single(Restorer.Run(file, options, null).Damage), StringComparison.Ordinal);
         await using var restored = await WetwareNode.StartAsync(options, null, Limit);
         Assert.Equal("near", Assert.Single(await restored.Session.Queues.ListAsync(Limit)).Name);

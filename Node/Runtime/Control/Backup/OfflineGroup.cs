@@ -142,10 +142,12 @@ internal sealed class OfflineGroup(PayloadOptions payloads) : IDisposable
     }
 
     /// <summary>Lists the reserved (internal) keys that start with a prefix.</summary>
-    public List<KeyValue> List(ReadOnlyMemory<byte> prefix)
+    public List<KeyValue> List(ReadOnlyMemory<byte> prefix) => List(Queues, prefix);
+
+    public static List<KeyValue> List(ReplicatedQueues state, ReadOnlyMemory<byte> prefix)
     {
         var all = new List<KeyValue>();
-        while (Queues.Ask(QueueQuery.List(prefix, all.LastOrDefault().Key, isReserved: true)).Keys is [_, ..] page)
+        while (state.Ask(QueueQuery.List(prefix, all.LastOrDefault().Key, isReserved: true)).Keys is [_, ..] page)
         {
             all.AddRange(page);
         }

@@ -9,6 +9,8 @@ internal static class BackupDamage
     /// <summary>The maximum number of damaged items of one group that get a warning each.</summary>
     private const int NamedMax = 16;
 
+    private const string Damaged = "damaged in the backup";
+
     /// <summary>How long the search for damage in one group can delay a backup. Then the search ends, with a warning.</summary>
     private static readonly TimeSpan s_searchMax = TimeSpan.FromMinutes(1);
 
@@ -48,14 +50,17 @@ internal static class BackupDamage
         bool IsInTime() => replica.Replica.Loop.Time.GetElapsedTime(started) < s_searchMax;
     }
 
+    /// <summary>Whether a warning of a group's copy names damage. Other nodes send their warnings as text.</summary>
+    public static bool IsDamage(string warning) => warning.EndsWith(Damaged, StringComparison.Ordinal);
+
     /// <summary>One warning for each known damaged message or value, up to <c>NamedMax</c>, and one with the number of the rest.</summary>
     public static List<string> WarningsOf(QueueMachine state)
     {
         var repair = state.Repair;
-        List<string> lines = [.. repair.List(0, NamedMax).Select(static damaged => $"{damaged.Name} is damaged in the backup")];
+        List<string> lines = [.. repair.List(0, NamedMax).Select(static damaged => $"{damaged.Name} is {Damaged}")];
         if (repair.Count > NamedMax)
         {
-            lines.Add($"at least {repair.Count - NamedMax} more messages and values are damaged in the backup");
+            lines.Add($"at least {repair.Count - NamedMax} more messages and values are {Damaged}");
         }
 
         return lines;

@@ -34,8 +34,8 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
     public ReplicaCopies Own { get; } = new(backups, queues);
 
     /// <summary>
-    /// Opens a new backup if <c>id</c> is zero, and otherwise reopens the backup with that id. A partial backup leaves out the groups that
-    /// do not answer.
+    /// Opens a new backup if <c>id</c> is zero, and otherwise reopens the backup with that id. Only a partial backup can lack groups or blobs,
+    /// or have damaged data.
     /// </summary>
     /// <exception cref="WetwareException">A group has no leader or cannot store its state, or the backup is gone.</exception>
     public async Task<BackupCopy> OpenAsync(ulong id, bool isPartial, CancellationToken stop)
@@ -51,11 +51,20 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
         {
             if (id == 0)
             {
+                // A blob that is pinned in the copied state is in one of the two lists, unless it came and went between them.
+                var before = await pinned.Pins.ListAsync().ConfigureAwait(false);
                 warnings.AddRange(await OpenNewAsync(opened, isPartial, stop).ConfigureAwait(false));
                 warnings.AddRange(opened.OrderBy(static part => part.Key).SelectMany(static part => part.Value.Warnings));
+                var after = await pinned.Pins.ListAsync().ConfigureAwait(false);
+                var roots = after.Concat(before).Select(static pin => pin.Cid).Distinct().ToList();
                 var blobs = await BlobArchive
-                    .OpenAsync(pinned.Pins, pinned.Exchange, queues.First.Group.Status.Level, stop)
+                    .OpenAsync(roots, pinned.Exchange, queues.First.Group.Status.Level, stop)
                     .ConfigureAwait(false);
+                if (!isPartial)
+                {
+                    RequireWhole([.. warnings.Where(BackupDamage.IsDamage), .. blobs.Warnings]);
+                }
+
                 warnings.AddRange(blobs.Warnings);
                 if (blobs.Data.Bytes > 0)
                 {
@@ -91,6 +100,17 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
     }
 
     public void Dispose() => _kept.Dispose();
+
+    private static void RequireWhole(List<string> gaps)
+    {
+        if (gaps.Count > 0)
+        {
+            throw new WetwareException(
+                $"no backup was made, because it would not be whole: {string.Join("; ", gaps.Take(3))}{(gaps.Count > 3 ? "; and more" : "")}. "
+                    + "Repair or remove that data, or back up the rest with 'ww backup --partial' (OpenPartialBackupAsync)"
+            );
+        }
+    }
 
     private static async Task<ulong> HashAsync(BackupCopy[] parts, CancellationToken stop)
     {

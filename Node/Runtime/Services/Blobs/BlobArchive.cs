@@ -27,17 +27,21 @@ internal sealed class BlobArchive
     /// <summary>Which blobs are left out, and why.</summary>
     public IReadOnlyList<string> Warnings => _warnings;
 
-    /// <summary>Reads all pinned blobs once. Those that no node provides are left out, so that they do not fail the backup.</summary>
-    /// <param name="book">The pins.</param>
+    /// <summary>Reads all pinned blobs once. Those that no node provides are left out, and named in <see cref="Warnings"/>.</summary>
+    /// <param name="pins">The roots of the blobs.</param>
     /// <param name="exchange">Finds the blocks.</param>
     /// <param name="level">
     /// The cluster level (format version). At level 1 no blobs are included, because the Wetware release of that level cannot restore them.
     /// </param>
     /// <param name="stop">Cancels the reading.</param>
-    public static async Task<BlobArchive> OpenAsync(PinStore book, BlockExchange exchange, int level, CancellationToken stop)
+    public static async Task<BlobArchive> OpenAsync(
+        IReadOnlyCollection<Cid> pins,
+        BlockExchange exchange,
+        int level,
+        CancellationToken stop
+    )
     {
         var archive = new BlobArchive(exchange);
-        var pins = await book.ListAsync().ConfigureAwait(false);
         var missing = 0;
         if (level < Protocol.FeatureLevel.BlobsInBackups && pins.Count > 0)
         {
@@ -47,7 +51,7 @@ internal sealed class BlobArchive
             return archive;
         }
 
-        foreach (var root in pins.Select(static pin => pin.Cid))
+        foreach (var root in pins)
         {
             try
             {
