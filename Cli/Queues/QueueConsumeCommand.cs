@@ -36,10 +36,12 @@ internal static class QueueConsumeCommand
             framed,
             json,
         };
+        var pipe = new PipeGuard(command, count);
         Conflicts.Refuse(command, framed, hex);
         Conflicts.Refuse(command, framed, json);
         return QueuesCommand.WithPartitions(command, queue, async (parsed, queues, found, timeout, stop) =>
         {
+            pipe.Require(parsed, "is acked");
             MessageText? text = parsed.GetValue(framed) ? null : new MessageText(parsed.GetValue(json), parsed.GetValue(hex));
             var all = parsed.GetValue(count) is > 0 and var some ? some : ulong.MaxValue;
             var idle = parsed.GetValue(wait) is { } seconds ? TimeSpan.FromSeconds(Math.Min(seconds, WaitSecondsMax)) : (TimeSpan?)null;

@@ -53,6 +53,7 @@ internal static class QueuePeekCommand
             hex,
             json,
         };
+        var pipe = new PipeGuard(command, count);
         Conflicts.Refuse(command, from, since);
         return QueuesCommand.WithPartitions(command, queue, async (parsed, queues, all, timeout, stop) =>
         {
@@ -62,6 +63,11 @@ internal static class QueuePeekCommand
             {
                 await PrintAsync(ScanAsync(all, start, timeout, stop), parsed.GetValue(count), text).ConfigureAwait(false);
                 return;
+            }
+
+            if (parsed.GetValue(readerName) is not null)
+            {
+                pipe.Require(parsed, "counts as read for --reader");
             }
 
             var found = QueuesCommand.Only(all);

@@ -76,7 +76,7 @@ public sealed class QueueCommandTests(LiveNode live) : IClassFixture<LiveNode>
         await queues.Commands.ExecuteAsync(QueueCommand.Transact([.. messages]), limit);
         Assert.Matches("(?s)READY +WAITING.* 1024 +7 ", (await RunAsync("queue", "ls")).Succeeded().Output);
 
-        using (new WwWatch("queue", "peek", "quiet", "--follow", "--group", "g", "--join", live.Nodes[0].Address))
+        using (new WwWatch("queue", "peek", "quiet", "--follow", "--reader", "g", "--all", "--join", live.Nodes[0].Address))
         {
             using var patience = CancellationTokenSource.CreateLinkedTokenSource(limit);
             patience.CancelAfter(TimeSpan.FromMinutes(2));
@@ -99,9 +99,25 @@ public sealed class QueueCommandTests(LiveNode live) : IClassFixture<LiveNode>
         (await RunAsync("queue", "create", "piped", "--attempts", "1")).Succeeded();
         (await InShellAsync("""printf 'a\377\r\nb\rc' | "$@" """, "queue", "pub", "piped")).Succeeded();
         // The loop ends when the pipe has no reader.
-        var closed = await InShellAsync("""{ (while echo; do :; done) 2>/dev/null; "$@"; } | true""", "queue", "sub", "piped");
+        var closed = await InShellAsync("""{ (while echo; do :; done) 2>/dev/null; "$@"; } | true""", "queue", "sub", "piped", "--all");
         Assert.Contains("the output was closed", closed.Error, StringComparison.Ordinal);
         Assert.Equal(["61ff", "620d63"], (await RunAsync("queue", "sub", "piped", "--hex", "--count", "2")).Succeeded().OutputLines);
+    }
+
+    [Fact]
+    public async Task A_pipe_gets_messages_for_good_only_if_their_number_is_given()
+    {
+        (await RunAsync("queue", "create", "headed")).Succeeded();
+        (await InShellAsync("""seq 5 | "$@" """, "queue", "pub", "headed")).Succeeded();
+        (await RunAsync("queue", "sub", "headed", "--wait", "0")).Refused(2, "add --count");
+        (await RunAsync("queue", "peek", "headed", "--reader", "audit")).Refused(2, "add --count");
+        Assert.Equal(5, (await RunAsync("queue", "peek", "headed")).Succeeded().OutputLines.Count);
+        Assert.Equal(["1"], (await RunAsync("queue", "sub", "headed", "--count", "1")).Succeeded().OutputLines);
+
+        const string ToFile = """file=$(mktemp); "$@" > "$file"; cat "$file"; rm "$file" """;
+        Assert.Equal(["2", "3", "4", "5"], (await InShellAsync(ToFile, "queue", "sub", "headed", "--wait", "0")).Succeeded().OutputLines);
+        (await RunAsync("queue", "pub", "headed", "6")).Succeeded();
+        Assert.Equal(["6"], (await RunAsync("queue", "sub", "headed", "--wait", "0", "--all")).Succeeded().OutputLines);
     }
 
     [Fact]
