@@ -13,18 +13,13 @@ namespace Wetware.Cli.Changes;
 
 /// <summary>
 /// The options of a command that shows the predicted effects of a change before it makes the change: <c>--dry-run</c>, and a confirmation
-/// flag such as <c>--force</c>. A change with a critical effect is called dangerous, and needs that flag. If all such effects are
-/// advisory, the command needs the flag only with <c>--strict</c>. Otherwise it asks at a terminal, and warns in a script.
+/// flag such as <c>--force</c>. A change with a critical effect is called dangerous, and needs that flag.
 /// </summary>
 internal sealed class ChangeOptions
 {
     private readonly Option<bool> _dry = new("--dry-run") { Description = "Print the effects, and change nothing." };
-    private readonly Option<bool> _strict = SharedOptions.Strict(
-        "Refuse each dangerous change that no flag confirms, instead of asking or warning."
-    );
     private readonly ResultLine _result;
     private readonly ConfirmationFlag? _confirmation;
-    private bool _hasUserAgreed;
 
     /// <summary>Adds the options to a command.</summary>
     public ChangeOptions(Command command, ResultLine result, ConfirmationFlag? confirmation = null)
@@ -35,7 +30,7 @@ internal sealed class ChangeOptions
         if (confirmation is not null)
         {
             command.Add(confirmation);
-            command.Add(_strict);
+            command.Add(SharedOptions.Strict("Changes nothing here: each dangerous change needs its flag."));
         }
     }
 
@@ -53,7 +48,7 @@ internal sealed class ChangeOptions
 
     public bool IsDry(ParseResult parsed) => parsed.GetValue(_dry);
 
-    public bool IsConfirmed(ParseResult parsed) => _hasUserAgreed || (_confirmation is not null && parsed.GetValue(_confirmation));
+    public bool IsConfirmed(ParseResult parsed) => _confirmation is not null && parsed.GetValue(_confirmation);
 
     public MemberClient MembersOf(ParseResult parsed, WetwareSession session) =>
         IsConfirmed(parsed) ? session.Members.Forced : session.Members;
@@ -66,9 +61,7 @@ internal sealed class ChangeOptions
     public async Task<bool> ShowAsync(ParseResult parsed, Task<Assessment> assessing)
     {
         var assessment = await AwaitAsync(parsed, assessing);
-        return IsUnconfirmed(parsed, assessment)
-            ? assessment.NeedsConfirmation(isStrict: false) || Require(parsed, assessment)
-            : Show(parsed, assessment);
+        return IsUnconfirmed(parsed, assessment) || Show(parsed, assessment);
     }
 
     /// <summary>
@@ -77,14 +70,9 @@ internal sealed class ChangeOptions
     /// </summary>
     public async Task ShowLeftOutAsync(ParseResult parsed, Task<Assessment> assessing)
     {
-        if (
-            assessing.IsCompletedSuccessfully
-            && await assessing is var assessment
-            && assessment.NeedsConfirmation(isStrict: false)
-            && !IsConfirmed(parsed)
-        )
+        if (assessing.IsCompletedSuccessfully && await assessing is var assessment && assessment.IsDangerous && !IsConfirmed(parsed))
         {
-            Show(parsed, new(assessment.Effects.Where(static effect => effect.Severity < ConditionSeverity.Critical || effect.IsAdvisory)));
+            Show(parsed, new(assessment.Effects.Where(static effect => effect.Severity < ConditionSeverity.Critical)));
         }
     }
 
@@ -111,12 +99,6 @@ internal sealed class ChangeOptions
     {
         if (IsUnconfirmed(parsed, assessment))
         {
-            if (!assessment.NeedsConfirmation(parsed.GetValue(_strict)))
-            {
-                WarnOrAsk(parsed, assessment);
-                return true;
-            }
-
             var first = assessment.Effects[0];
             var more = assessment.Effects.Count(static effect => effect.Severity == ConditionSeverity.Critical) - 1;
             string[] parts =
@@ -145,7 +127,7 @@ internal sealed class ChangeOptions
             string[] lines =
             [
                 .. assessment.Effects.Select(Line).DefaultIfEmpty("no effects"),
-                $"nothing was changed{RefusalOf(parsed, assessment)}",
+                $"nothing was changed{RefusalOf(assessment)}",
             ];
             _result.Print(parsed, AssessmentDisplay.Json(assessment), string.Join(Environment.NewLine, lines));
             return false;
@@ -165,42 +147,14 @@ internal sealed class ChangeOptions
         assessment.IsDangerous && !IsDry(parsed) && !IsConfirmed(parsed);
 
     /// <summary>The end of a dry run's last line, which says what the real change needs.</summary>
-    private string RefusalOf(ParseResult parsed, Assessment assessment)
+    private string RefusalOf(Assessment assessment)
     {
         if (assessment.Effects.Any(effect => effect.Severity == ConditionSeverity.Critical && effect.Kind == Forbids))
         {
             return "; the change is refused";
         }
 
-        if (!assessment.IsDangerous || _confirmation is null)
-        {
-            return "";
-        }
-
-        var condition = assessment.NeedsConfirmation(parsed.GetValue(_strict)) ? "" : " if the command has --strict";
-        return $"; the change is refused without {_confirmation.Name}{condition}";
-    }
-
-    /// <exception cref="CommandException">The user at the terminal has not agreed.</exception>
-    private void WarnOrAsk(ParseResult parsed, Assessment assessment)
-    {
-        if (Console.IsInputRedirected || Console.IsErrorRedirected)
-        {
-            Show(
-                parsed,
-                new(assessment.Effects.Select(static one => one.IsAdvisory ? one with { Severity = ConditionSeverity.Warning } : one))
-            );
-            return;
-        }
-
-        Show(parsed, assessment);
-        Console.Error.Write("Continue? [y/N] ");
-        using var blocking = Interruption.Blocking();
-        _hasUserAgreed = Console.ReadLine()?.Trim().ToUpperInvariant() is "Y" or "YES";
-        if (!_hasUserAgreed)
-        {
-            throw new CommandException($"nothing was changed; {_confirmation?.Name} confirms the change without a question");
-        }
+        return assessment.IsDangerous && _confirmation is not null ? $"; the change is refused without {_confirmation.Name}" : "";
     }
 
     private async Task<Assessment> AwaitAsync(ParseResult parsed, Task<Assessment> assessing)

@@ -149,7 +149,7 @@ internal static class DeadCommand
         );
         var dead = counts.Sum();
         var message = $"no offset is given, so all {dead} dead messages of queue '{queue.Name}' would be lost";
-        return new(dead > 0 ? [new(EffectKind.DataLost, ConditionSeverity.Critical, subject, message) { IsAdvisory = true }] : []);
+        return new(dead > 0 ? [new(EffectKind.DataLost, ConditionSeverity.Critical, subject, message)] : []);
     }
 
     private static async Task<long> CountAsync(MessageQueue queue, bool includesMoved, CancellationToken stop) =>

@@ -119,10 +119,10 @@ public record RuntimeOptions
     public int ExpectedNodes { get; init; }
 
     /// <summary>
-    /// Whether a likely mistake is an error instead of a warning: in the options, in the wiring of the host, or in an operator's change that
-    /// is not confirmed. Recommended for new applications. A later release can add checks to it.
+    /// Whether wiring of the host that can be right, but is probably a mistake, is an error instead of a warning. Nothing that protects data
+    /// or access depends on it.
     /// </summary>
-    [Setting("Fail instead of warning if the options or an unconfirmed change look like a mistake.")]
+    [Setting("Fail instead of warning if the wiring of a host looks like a mistake.")]
     public bool Strict { get; init; }
 
     /// <summary>

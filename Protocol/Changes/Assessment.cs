@@ -30,11 +30,6 @@ public sealed class Assessment
     /// <summary>The effects, the most severe first; empty if the change does nothing worth knowing.</summary>
     public IReadOnlyList<Effect> Effects { get; }
 
-    /// <summary>Whether an effect is critical. With the strict option, each such change needs a confirmation.</summary>
+    /// <summary>Whether an effect is critical. Such a change needs a confirmation.</summary>
     public bool IsDangerous => Effects is [{ Severity: ConditionSeverity.Critical }, ..];
-
-    /// <summary>Whether the change is refused unless it is confirmed.</summary>
-    /// <param name="isStrict">Whether the node or the command has the strict option.</param>
-    public bool NeedsConfirmation(bool isStrict) =>
-        Effects.Any(effect => effect.Severity == ConditionSeverity.Critical && (isStrict || !effect.IsAdvisory));
 }

@@ -13,9 +13,4 @@ public sealed record Effect(EffectKind Kind, ConditionSeverity Severity, string 
 {
     /// <summary>How an operator can avoid it; empty if there is nothing to do.</summary>
     public string Remedy { get; init; } = "";
-
-    /// <summary>
-    /// Whether a critical effect is what the request asks for, or is only suspected. It needs a confirmation only with the strict option.
-    /// </summary>
-    public bool IsAdvisory { get; init; }
 }

@@ -19,7 +19,6 @@ internal static class EffectCodec
             wire.SetSubject(effect.Subject);
             wire.SetMessage(effect.Message);
             wire.SetRemedy(effect.Remedy);
-            wire.IsAdvisory = effect.IsAdvisory;
         }
     }
 
@@ -30,13 +29,7 @@ internal static class EffectCodec
         {
             var kind = Enum.IsDefined((EffectKind)wire.Kind) ? (EffectKind)wire.Kind : EffectKind.Unchecked;
             var severity = (ConditionSeverity)Math.Min(wire.Severity, (byte)ConditionSeverity.Critical);
-            effects.Add(
-                new(kind, severity, wire.Subject.ToString(), wire.Message.ToString())
-                {
-                    Remedy = wire.Remedy.ToString(),
-                    IsAdvisory = wire.IsAdvisory,
-                }
-            );
+            effects.Add(new(kind, severity, wire.Subject.ToString(), wire.Message.ToString()) { Remedy = wire.Remedy.ToString() });
         }
 
         return new(effects);

@@ -4096,7 +4096,7 @@ public static class ChangeEffect
         /// <summary>The field remedy.</summary>
         public global::Wetware.Capnp.TextReader Remedy => _raw.GetPointer(2).GetText();
 
-        /// <summary>A critical effect that needs a confirmation only with the strict option.</summary>
+        /// <summary>Unused: each critical effect needs a confirmation.</summary>
         public bool IsAdvisory => _raw.GetBool(24);
 
         /// <summary>The content, for logs and debuggers.</summary>
@@ -4196,7 +4196,7 @@ public static class ChangeEffect
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownRemedy() => _raw.GetPointer(2).Disown();
 
-        /// <summary>A critical effect that needs a confirmation only with the strict option.</summary>
+        /// <summary>Unused: each critical effect needs a confirmation.</summary>
         public bool IsAdvisory
         {
             get => _raw.GetBool(24);

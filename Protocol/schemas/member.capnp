@@ -114,7 +114,7 @@ struct ChangeEffect {
   remedy @4 :Text;
 
   isAdvisory @5 :Bool;
-  # A critical effect that needs a confirmation only with the strict option.
+  # Unused: each critical effect needs a confirmation.
 }
 
 struct Release {

@@ -135,10 +135,10 @@ public sealed class MemberClient
         );
 
     /// <summary>Replaces the policy of the cluster. Returns when that is replicated. Nodes apply it within seconds.</summary>
-    /// <param name="text">The policy in TOML; empty for none, which needs <see cref="Forced"/> on a strict node.</param>
+    /// <param name="text">The policy in TOML; empty for none, which needs <see cref="Forced"/>.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="WetwareException">
-    /// The policy is invalid. Or it lacks the section of a listed peer, or would open the cluster of a strict node: then the reason is
+    /// The policy is invalid. Or it lacks the section of a listed peer, or would open the cluster: then the reason is
     /// <see cref="FailureReason.Conflict"/>, and the message says who would gain which rights.
     /// </exception>
     public Task SetPolicyAsync(string text, CancellationToken cancellationToken = default) =>

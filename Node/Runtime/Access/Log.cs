@@ -38,9 +38,6 @@ internal static partial class Log
     [LoggerMessage(94, LogLevel.Error, "the new policy is invalid, so the last one still applies: {Reason}")]
     public static partial void PolicyInvalid(ILogger logger, string reason);
 
-    [LoggerMessage(3181, LogLevel.Warning, "an operator's change goes ahead without a confirmation, which Strict would require: {Effect}")]
-    public static partial void ChangeUnconfirmed(ILogger logger, string effect);
-
     [LoggerMessage(95, LogLevel.Information, "the authority has another key: {Peer} can sign certificates too")]
     public static partial void Succeeded(ILogger logger, string peer);
 

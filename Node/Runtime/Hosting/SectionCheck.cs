@@ -21,8 +21,8 @@ internal static class SectionCheck
     ];
 
     /// <summary>
-    /// Refuses a configuration in which <c>Join</c> is empty or misplaced. Other stray keys are refused only with the strict option, or if
-    /// the host has the <see cref="OnBuilder"/> marker service.
+    /// Refuses a configuration in which <c>Join</c> is empty or misplaced. So is one whose section <c>Wetware</c> the node does not read.
+    /// Keys in misspelt sections are refused if the host has the <see cref="OnBuilder"/> marker service.
     /// </summary>
     /// <param name="options">The options of the node.</param>
     /// <param name="host">The services of the host, with its configuration and its log.</param>
@@ -39,7 +39,7 @@ internal static class SectionCheck
 
         if (options is not { Section: IConfigurationSection section, Join: [], Discover: [], ExpectedNodes: 0 })
         {
-            ReportUnread(options, host);
+            RefuseUnread(options, host);
             return options;
         }
 
@@ -80,17 +80,17 @@ internal static class SectionCheck
         }
         else
         {
-            ReportUnread(options, host);
+            RefuseUnread(options, host);
         }
 
         return options;
     }
 
     /// <summary>
-    /// Warns if the node does not read the usual section, and that has values which the node has not got in another way, such as from a
-    /// callback that reads the configuration.
+    /// Refuses values in the usual section if the node does not read it, and has not got them in another way, such as from a callback that
+    /// reads the configuration.
     /// </summary>
-    private static void ReportUnread(RuntimeOptions options, IServiceProvider host)
+    private static void RefuseUnread(RuntimeOptions options, IServiceProvider host)
     {
         if (options.Section is IConfigurationSection read && IsUsual(read.Path))
         {
@@ -103,16 +103,10 @@ internal static class SectionCheck
             return;
         }
 
-        var problem =
+        throw new WetwareOptionsException(
             $"the node does not read the section '{Usual}', so '{string.Join("', '", keys)}' has no effect; "
-            + "call AddWetware or AddWetwareRuntime on the builder, and not on its Services";
-        var isOfCluster = options is { Join: [], Discover: [], ExpectedNodes: 0 } && keys.Any(static key => SectionOf(key) is not null);
-        if (isOfCluster || options.Strict || Client.Hosting.HostedConnection.IsConfiguredStrict(host))
-        {
-            throw new WetwareOptionsException(problem);
-        }
-
-        Startup.Log.UnreadSection(host.GetRequiredService<ILoggerFactory>().CreateLogger(Usual), problem);
+                + "call AddWetware or AddWetwareRuntime on the builder, and not on its Services"
+        );
     }
 
     /// <summary>Refuses a key such as Wetwar:Allow or WETWARE_DATAFOLDER, unless its option has a value from elsewhere.</summary>
@@ -172,7 +166,7 @@ internal static class SectionCheck
     private static IEnumerable<char> Letters(string path) => path.ToUpperInvariant().Where(static one => !char.IsDigit(one));
 
     /// <summary>
-    /// A marker service that turns on the strict checks. It is present if the node was added through <c>IHostApplicationBuilder</c>, which
+    /// A marker service that turns on the check for stray keys. It is present if the node was added through <c>IHostApplicationBuilder</c>, which
     /// always reads the section <c>Wetware</c>.
     /// </summary>
     public sealed record OnBuilder(RuntimeOptions Defaults);

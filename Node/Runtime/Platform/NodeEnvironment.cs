@@ -29,10 +29,6 @@ internal sealed class NodeEnvironment : IAsyncDisposable
         Stopping = _stop.Token;
         Server = ServerId.Create(Time.GetUtcNow(), NewSeed());
         Folder = Own(DataFolder.Open(options.DataFolder));
-        if (Folder.LockObstacle is { } obstacle)
-        {
-            Storage.Log.FolderUnlocked(logger, Folder.FullPath, obstacle);
-        }
     }
 
     public RuntimeOptions Options { get; }

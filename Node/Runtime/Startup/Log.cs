@@ -104,7 +104,4 @@ internal static partial class Log
 
     [LoggerMessage(3190, LogLevel.Information, "Wetware is ready: the node is at {Addresses}{Dashboard}")]
     public static partial void HostReady(ILogger logger, string addresses, string dashboard);
-
-    [LoggerMessage(3191, LogLevel.Warning, "{Problem}. With the option Strict, this fails the start")]
-    public static partial void UnreadSection(ILogger logger, string problem);
 }

@@ -11,7 +11,7 @@ public sealed class OrderHandler(IRemoteMachine<Order, string, long> sales, Ware
         var order = message.Value;
         await warehouse.ReserveAsync(order, cancellationToken);
 
-        // A message can be delivered twice. With this key, a repeat within an hour has no effect.
+        // A message can be delivered twice. With this key, a repeat has no effect.
         var total = await sales.ExecuteAsync(order, idempotencyKey: order.Id, cancellationToken);
         logger.LogInformation("booked order {Id}; {Total} sold", order.Id, total);
     }

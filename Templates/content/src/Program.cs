@@ -15,7 +15,9 @@ var wetware = builder.AddWetwareRuntime();
 wetware
     .AddQueue<Order>("orders", new() { AttemptsMax = 25, DeadLetters = "failed-orders" })
     .AddHandler<OrderHandler>(new() { Concurrency = 1024, Timeout = TimeSpan.FromMinutes(1) });
-wetware.AddMachine<Sales>("sales");
+
+// An order's idempotency key must outlive its retries. A week also leaves time to retry a failed order by hand.
+wetware.AddMachine<Sales>("sales", machine => machine with { IdempotencyKeyLifetime = TimeSpan.FromDays(7) });
 builder.Services.AddHttpClient().AddSingleton<Warehouse>();
 
 // Each process gets an instance id, by which alerts tell the copies apart. OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES override both.

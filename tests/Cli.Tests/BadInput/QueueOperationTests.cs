@@ -155,21 +155,26 @@ public sealed class QueueOperationTests(LiveNode live) : IClassFixture<LiveNode>
     }
 
     [Theory]
-    [InlineData("script", "\"$@\" < /dev/null", 0, "warning: no offset is given")]
-    [InlineData("strict", "WW_STRICT=true \"$@\"", 1, "repeat the command with --yes")]
-    [InlineData("confirmed", "\"$@\" --strict --yes", 0, "removed: 1 messages")]
-    [InlineData("agreed", "echo y | TERM=dumb script -qec \"${*@Q}\" /dev/null", 0, "Continue?")]
-    [InlineData("declined", "echo n | TERM=dumb script -qec \"${*@Q}\" /dev/null", 1, "nothing was changed")]
-    public async Task Dropping_all_dead_messages_warns_in_a_script_and_asks_at_a_terminal(string name, string shell, int code, string says)
+    [InlineData("script", "", 1, "repeat the command with --yes")]
+    [InlineData("confirmed", "--yes", 0, "removed: 1 messages")]
+    [InlineData("strict", "--strict --yes", 0, "removed: 1 messages")]
+    public async Task Dropping_all_dead_messages_needs_the_flag(string name, string flags, int code, string says)
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux() && File.Exists("/usr/bin/script"), "script provides the terminal");
         var limit = TestContext.Current.CancellationToken;
         await using var client = await WetwareClient.ConnectAsync([live.Nodes[0].Address], WetwareClientOptions.Default, limit);
         var queue = await client.Session.Queues.OpenAsync(name, new(AttemptsMax: 1), limit);
         await queue.PublishAsync("tea"u8.ToArray(), default, limit);
         await (await queue.ConsumeAsync(null, limit).FirstAsync(limit)).FailAsync("no cup", default, limit);
 
-        var ended = await Ww.RunUnderAsync(["bash", "-c", shell, "bash"], "queue", "dead", "drop", name, "--join", live.Nodes[0].Address);
+        var ended = await Ww.RunAsync([
+            "queue",
+            "dead",
+            "drop",
+            name,
+            .. flags.Split(' ', StringSplitOptions.RemoveEmptyEntries),
+            "--join",
+            live.Nodes[0].Address,
+        ]);
 
         Assert.True(ended.Code == code, ended.ToString());
         Assert.Contains(says, ended.Output + ended.Error, StringComparison.Ordinal);

@@ -66,19 +66,16 @@ public sealed class FirstRunTests : IDisposable
     }
 
     [Theory]
-    [InlineData("ww", false, true)]
-    [InlineData("ww", true, true)]
-    [InlineData("shop", true, false)]
-    public void An_older_entry_point_reports_the_keys_that_have_no_effect(string actual, bool isStrict, bool isReported)
+    [InlineData("ww", true)]
+    [InlineData("shop", false)]
+    public void An_older_entry_point_refuses_the_keys_that_have_no_effect(string actual, bool isRefused)
     {
         using var host = NewBuilder(("Wetware:Namespace", "shop"), ("Wetware:OfTheApplication", "1")).Build();
-        var options = WetwareOptions.Default with { Namespace = actual, Strict = isStrict };
 
-        var failure = Record.Exception(() => SectionCheck.Run(options, host.Services));
+        var failure = Record.Exception(() => SectionCheck.Run(WetwareOptions.Default with { Namespace = actual }, host.Services));
 
-        Assert.Equal(isStrict && isReported, failure is WetwareOptionsException);
-        var said = failure?.Message ?? string.Concat(_warnings.Lines);
-        Assert.Equal(isReported, said.Contains("so 'Wetware:Namespace' has no effect", StringComparison.Ordinal));
+        Assert.Equal(isRefused, failure is not null);
+        Assert.Equal(isRefused, failure?.Message.Contains("so 'Wetware:Namespace' has no effect", StringComparison.Ordinal) == true);
     }
 
     private HostApplicationBuilder NewBuilder(params (string Key, string? Value)[] settings)

@@ -123,12 +123,13 @@ public sealed class AssessmentTests : IAsyncDisposable
         await RefusedAsync(session.Members.RemoveAsync(old, s_patience), "the only copy of blob");
         Assert.Equal(["program store"], (await session.Members.DrainAsync(old, s_patience)).Effects.Select(Subject));
         Assert.False((await session.Members.CanStopAsync(old)).CanStop);
-        await session.Members.RemoveAsync(old, s_patience);
+        await RefusedAsync(session.Members.RemoveAsync(old, s_patience), "which no longer runs there");
+        await session.Members.Forced.RemoveAsync(old, s_patience);
         Assert.Single(await session.Members.ListAsync());
     }
 
     [Fact]
-    public async Task A_dead_member_with_a_folder_is_removed_without_force()
+    public async Task A_dead_member_with_a_folder_is_removed_only_by_force()
     {
         await using var one = await _cluster.StartClosedAsync("one");
         await using var two = await _cluster.StartClosedAsync("two", one);
@@ -148,7 +149,8 @@ public sealed class AssessmentTests : IAsyncDisposable
         await three.DisposeAsync();
 
         Assert.Contains("program store", (await session.DryRun.RemoveMemberAsync(old)).Effects.Select(Subject));
-        await session.Members.RemoveAsync(old, s_patience);
+        await RefusedAsync(session.Members.RemoveAsync(old, s_patience), "--force");
+        await session.Members.Forced.RemoveAsync(old, s_patience);
         Assert.Equal(2, (await session.Members.ListAsync()).Count);
     }
 

@@ -49,10 +49,8 @@ internal sealed class ProgramDependents(ModuleContext node, FolderFinder folders
             var usesFolder = runsThere && program.Spec.FolderBytes > 0;
             if ((usesFolder && answer is null) || own.Exists(static folder => folder.HasFiles != false))
             {
-                // The loss is certain only if the node reports files that the program still uses.
                 var hasFiles = own.Exists(static folder => folder.HasFiles == true);
-                var effect = OfFolder(program, loss, runsThere, isLeftOver: hasFiles && !runsThere);
-                effects.Add(effect with { IsAdvisory = answer is null || !hasFiles || !runsThere });
+                effects.Add(OfFolder(program, loss, runsThere, isLeftOver: hasFiles && !runsThere));
             }
             else if (usesFolder && !(loss.Kind == LossKind.Drain && program is { Spec.Count: 0, Node.IsNone: true }))
             {

@@ -73,15 +73,11 @@ internal sealed class BlobDependents(Func<bool, ReservedKeys> pins, BlobService 
         {
             _ when !copies.IsHeld && !copies.IsComplete => new(
                 EffectKind.Unchecked,
-                ConditionSeverity.Warning,
+                loss.Kind == LossKind.Removal ? ConditionSeverity.Critical : ConditionSeverity.Warning,
                 subject,
                 $"the copies of blob {pin.Cid} are unknown, because member {loss.Name} and other nodes do not say what they hold"
             ),
-            LossKind.Removal => new(EffectKind.DataLost, ConditionSeverity.Critical, subject, fact)
-            {
-                Remedy = remedy,
-                IsAdvisory = !copies.IsHeld,
-            },
+            LossKind.Removal => new(EffectKind.DataLost, ConditionSeverity.Critical, subject, fact) { Remedy = remedy },
             _ when !copies.IsHeld => new(EffectKind.NotMoved, ConditionSeverity.Warning, subject, fact) { Remedy = remedy },
             _ when !copies.HasOtherNodes => new(EffectKind.NotMoved, ConditionSeverity.Warning, subject, fact) { Remedy = "add a node" },
             _ => new(EffectKind.Moved, ConditionSeverity.Info, subject, $"the only copy of blob {pin.Cid} moves to another node"),

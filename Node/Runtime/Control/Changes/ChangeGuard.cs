@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Host.Access;
@@ -13,7 +12,7 @@ namespace Wetware.Host.Control.Changes;
 /// <summary>
 /// Makes an operator's changes, unless their assessment (a prediction of their effects) has a critical effect and the operator has not
 /// forced them. The assessment and the change are two steps, so two changes at the same moment can have an effect that neither has alone.
-/// An advisory effect stops a change only on a strict node. Safe for concurrent use.
+/// Safe for concurrent use.
 /// </summary>
 internal sealed class ChangeGuard(
     RaftGroup first,
@@ -23,9 +22,7 @@ internal sealed class ChangeGuard(
     RevocationBook revocations,
     BlobDependents blobs,
     IReadOnlyList<IDependents> dependents,
-    TimeProvider time,
-    bool isStrict,
-    ILogger logger
+    TimeProvider time
 )
 {
     private const string InCode = "or with Members.Forced in C#";
@@ -89,16 +86,11 @@ internal sealed class ChangeGuard(
         }
     }
 
-    private void RequireHarmless(Assessment assessment, string flag)
+    private static void RequireHarmless(Assessment assessment, string flag)
     {
-        if (assessment.NeedsConfirmation(isStrict))
-        {
-            throw new WetwareException(FailureReason.Conflict, Refusal.Of(assessment, $"{flag}, {InCode}"));
-        }
-
         if (assessment.IsDangerous)
         {
-            Host.Access.Log.ChangeUnconfirmed(logger, assessment.Effects[0].Message);
+            throw new WetwareException(FailureReason.Conflict, Refusal.Of(assessment, $"{flag}, {InCode}"));
         }
     }
 
@@ -112,14 +104,14 @@ internal sealed class ChangeGuard(
         try
         {
             var assessment = new Assessment(await members.AskDependentsAsync(member, LossKind.Removal, limit.Token).ConfigureAwait(false));
-            if (assessment.NeedsConfirmation(isStrict) && first.Directory.Find(member) is { } known)
+            if (assessment.IsDangerous && first.Directory.Find(member) is { } known)
             {
                 // Copy the blobs now and assess again: a node that has just joined may not have received its copies yet.
                 await blobs.DrainAsync(known.Peer, limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 assessment = new(await members.AskDependentsAsync(member, LossKind.Removal, stop).ConfigureAwait(false));
             }
 
-            return assessment.NeedsConfirmation(isStrict)
+            return assessment.IsDangerous
                 ? Verdict.Refused(Refusal.Of(assessment, $"--force, with ?force=true over HTTP, {InCode}"))
                 : null;
         }

@@ -25,8 +25,6 @@ internal sealed class UncheckedPrograms(Func<bool, ReservedKeys> keys) : IDepend
     {
         var count = (await keys(isLinear).ListAsync("spec/").WaitAsync(stop).ConfigureAwait(false)).Count;
         var message = $"this node lacks the programs module, so it has not checked {count} detached programs and their private folders";
-        return count == 0
-            ? []
-            : [new(EffectKind.Unchecked, severity, "programs", message) { Remedy = "ask a node that has the module", IsAdvisory = true }];
+        return count == 0 ? [] : [new(EffectKind.Unchecked, severity, "programs", message) { Remedy = "ask a node that has the module" }];
     }
 }

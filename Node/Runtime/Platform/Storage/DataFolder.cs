@@ -50,8 +50,8 @@ internal sealed class DataFolder : IDisposable
     /// <summary>The absolute path of the folder.</summary>
     public string FullPath { get; }
 
-    /// <summary>Why the file system has not locked the folder; null if it has.</summary>
-    public string? LockObstacle => FileLock.FindObstacle(_lock.SafeFileHandle);
+    /// <summary>Whether other users can reach the files. Ask after <see cref="Close"/>, which corrects the modes if it can.</summary>
+    public bool IsExposed => FolderModes.IsOpen(FullPath) && FolderModes.IsOpen(Path.Combine(FullPath, LockName));
 
     public string LogFolder => Path.Combine(FullPath, "log");
 
@@ -114,7 +114,7 @@ internal sealed class DataFolder : IDisposable
     }
 
     /// <summary>Opens the folder for this process. Creates it if it does not exist.</summary>
-    /// <exception cref="StorageException">The folder cannot be created or written, or another process uses it.</exception>
+    /// <exception cref="StorageException">The folder cannot be created, written or locked, or another process uses it.</exception>
     public static DataFolder Open(string path)
     {
         var full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
@@ -125,6 +125,15 @@ internal sealed class DataFolder : IDisposable
             DiskSync.CreateFolder(full);
             var hadLock = File.Exists(Path.Combine(full, LockName));
             var held = PrivateFile.Hold(Path.Combine(full, LockName));
+            if (FileLock.FindObstacle(held.SafeFileHandle) is { } obstacle)
+            {
+                held.Dispose();
+                throw new StorageException(
+                    $"data folder {full}: its file system takes no locks ({obstacle}), so a second node could destroy its data; "
+                        + "move the folder to a local disk"
+                );
+            }
+
             // Listed only after taking the lock. Otherwise, the files of another process could be taken for those of this one.
             var before = Directory.EnumerateFileSystemEntries(full).Where(entry => hadLock || Path.GetFileName(entry) != LockName);
             return new DataFolder(full, held, before.ToHashSet(StringComparer.Ordinal), absent);

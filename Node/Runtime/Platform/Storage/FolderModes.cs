@@ -57,6 +57,9 @@ internal static class FolderModes
     public static bool IsPublic(string folder) =>
         !OperatingSystem.IsWindows() && File.GetUnixFileMode(folder).HasFlag(UnixFileMode.StickyBit);
 
+    /// <summary>Whether the mode of a file or folder lets other users in.</summary>
+    public static bool IsOpen(string entry) => !OperatingSystem.IsWindows() && (File.GetUnixFileMode(entry) & Others) != 0;
+
     /// <summary>The whole content of a folder, without links, because they may lead outside.</summary>
     public static IEnumerable<string> Within(string folder) =>
         Directory.Exists(folder) ? Directory.EnumerateFileSystemEntries(folder, "*", s_within) : [];

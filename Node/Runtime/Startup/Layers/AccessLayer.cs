@@ -16,6 +16,14 @@ internal sealed class AccessLayer
     {
         var options = env.Options;
         Report(env, env.Folder.FullPath, env.Folder.Close());
+        if (env.Folder.IsExposed && !options.Open)
+        {
+            throw new WetwareOptionsException(
+                $"data folder {env.Folder.FullPath}: other users could read it, and its modes cannot be changed. Give it to this user, or "
+                    + "move it to a file system that keeps modes; --open admits everybody (option Open)"
+            );
+        }
+
         var identity = options.IdentityFile ?? env.Folder.IdentityFile;
         HasNewKey = !File.Exists(identity);
         Key = env.Own(IdentityFile.LoadOrCreate(identity, options.KeyType, options.Crypto, isOfNode: true));

@@ -51,9 +51,7 @@ internal sealed class ChangeLayer
             revocations,
             pins,
             all,
-            env.Time,
-            env.Options.Strict,
-            env.Logger
+            env.Time
         );
 
         IEnumerable<PeerId> ListedMembers() =>
