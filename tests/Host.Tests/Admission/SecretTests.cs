@@ -65,10 +65,10 @@ public sealed class SecretTests : IAsyncDisposable
         var empty = await WetwareNode.StartAsync(plain, _log, Limit);
         if (foundAfterSeconds == 0)
         {
-            // It has founded an empty cluster, gives that up, and starts again.
+            // It has founded an empty cluster, gives that up, and starts again. Without a wait, it could found yet another one.
             await RefusedAsync(empty.Completion, "the one of this node has no data");
             await empty.DisposeAsync();
-            empty = await WetwareNode.StartAsync(plain, _log, Limit);
+            empty = await WetwareNode.StartAsync(plain with { FoundAfter = TimeSpan.FromSeconds(30) }, _log, Limit);
         }
 
         if (secret is null)

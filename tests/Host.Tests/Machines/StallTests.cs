@@ -298,6 +298,12 @@ public sealed class StallTests : IAsyncDisposable
         {
             Saved++;
             Thread.Sleep(SaveTime);
+        }
+
+        /// <summary>Only a copy waits. The state itself is also saved for its checks, at times that depend on the last restart.</summary>
+        public void SaveCopy()
+        {
+            Save();
             Saves.Wait();
         }
 
@@ -375,13 +381,15 @@ public sealed class StallTests : IAsyncDisposable
 
     private sealed class CopiedBook(Hooks hooks, bool forgets = false) : Book(hooks)
     {
+        private readonly Hooks _hooks = hooks;
+
         protected override Pages CopyState() =>
             new()
             {
                 Sum = forgets ? 0 : State.Sum,
                 Marks = State.Marks,
                 Index = State.Index is { } index ? new(index, index.Comparer) : null,
-                Saving = State.Saving,
+                Saving = _hooks.SaveCopy,
             };
     }
 
