@@ -200,6 +200,14 @@ internal static class FeatureLevel
     /// </summary>
     public const int ClosedTypes = ClusterLevel.Eleventh;
 
+    /// <summary>
+    /// No command of a machine fails half-way: its message can be as large as any, and an invalid effect stops the machine.
+    /// </summary>
+    public const int WholeCommands = ClusterLevel.Eleventh;
+
+    /// <summary>During the grace period after a long stop, leases skip the messages that have outlived their time to live.</summary>
+    public const int SkippedOverdue = ClusterLevel.Eleventh;
+
     /// <summary>All replicas of a machine can take the state of one of them, which travels through the log.</summary>
     public const int AdoptedStates = ClusterLevel.Eleventh;
 

@@ -297,6 +297,16 @@ internal sealed class MessageLifecycle(QueueState owner)
         Kill(queue, slot, new(last?.Error, last?.Stack?.Text));
     }
 
+    /// <summary>Delays a ready message until a time. That is neither an attempt nor a delivery.</summary>
+    public void SetAside(LiveQueue queue, int slot, ulong until)
+    {
+        Invariant.Check(queue.Lanes is null && _messages.Read(slot).State == MessageState.Ready && until > owner.Clock);
+        _timers.Remove(queue, slot);
+        queue.Line.Remove(slot);
+        _messages.Unseal(slot);
+        Schedule(queue, slot, until - owner.Clock);
+    }
+
     /// <summary>Makes a dead message ready and resets its attempts. It does not expire any more.</summary>
     public void Revive(LiveQueue queue, int slot)
     {

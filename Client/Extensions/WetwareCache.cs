@@ -178,7 +178,7 @@ internal sealed class WetwareCache(KeyClient keys, string prefix, TimeProvider t
     /// </remarks>
     private bool LastsLongEnough(KeyEntry entry, long wroteAt)
     {
-        if (wroteAt == Never || entry is not { Clock: > 0, Deadline: { } deadline })
+        if (wroteAt == Never || entry is not { Clock: > 0, Expires: { } deadline })
         {
             return false;
         }

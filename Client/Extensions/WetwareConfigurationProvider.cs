@@ -134,7 +134,7 @@ internal sealed class WetwareConfigurationProvider(KeyClient keys, WetwareConfig
                     }
 
                     break;
-                case KeyChangeKind.Put when change.Key.Length > source.Prefix.Length && !change.IsOverdue:
+                case KeyChangeKind.Put when change.Key.Length > source.Prefix.Length:
                     values[change.Key[source.Prefix.Length..].Replace('/', ':')] = new(
                         Encoding.UTF8.GetString(change.Value.Span),
                         change.Deadline

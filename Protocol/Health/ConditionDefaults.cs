@@ -97,6 +97,10 @@ internal static class ConditionDefaults
                 "start its members or repair their links, or see 'ww group recover --help'"
             ),
             ConditionKind.OutboxBlocked => (ConditionSeverity.Warning, "consume that queue, raise its limits, or repair its group"),
+            ConditionKind.MessageUndeliverable => (
+                ConditionSeverity.Warning,
+                "'ww queue dead ls' says why; raise the queue's limit and retry the message, or drop it"
+            ),
             _ => (ConditionSeverity.Warning, "use the node's own release of 'ww'"),
         };
 }

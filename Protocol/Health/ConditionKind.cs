@@ -138,6 +138,9 @@ public enum ConditionKind
     /// <summary>Committed messages cannot be passed on to their queue in another placement group.</summary>
     OutboxBlocked = 42,
 
+    /// <summary>A committed message of a transaction or a state machine is a dead letter, because its queue can never take it.</summary>
+    MessageUndeliverable = 43,
+
     /// <summary>A recurring publish cannot publish an occurrence that is due.</summary>
     RecurringBlocked = 45,
 

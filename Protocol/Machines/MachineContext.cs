@@ -47,6 +47,9 @@ public abstract class MachineContext
     /// </summary>
     internal virtual bool RejectsBadReplies => false;
 
+    /// <summary>The most bytes of a published message, with its headers.</summary>
+    internal virtual int MessageBytesMax => Queues.QueueLimits.PayloadBytesMax;
+
     /// <summary>Whether the command was validated by <see cref="IObjectCodec.ValidatorAt"/>, and must be read in the same way.</summary>
     internal bool ReadsWhole { get; set; }
 
@@ -78,7 +81,7 @@ public abstract class MachineContext
 
     /// <summary>Publishes a message exactly once, in order. A queue that does not exist is created with the default options.</summary>
     /// <exception cref="ArgumentException">
-    /// No queue can have the name, or the payload is over <see cref="MachineLimits.CommandBytesMax"/>.
+    /// No queue can have the name, or the payload is over <see cref="Queues.QueueLimits.PayloadBytesMax"/>.
     /// </exception>
     public abstract void Publish(string queue, ReadOnlySpan<byte> payload);
 

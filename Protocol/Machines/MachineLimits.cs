@@ -8,7 +8,7 @@ public static class MachineLimits
     /// <summary>The maximum length of a machine's or timer's name, in UTF-8 bytes.</summary>
     public const int NameBytesMax = 255;
 
-    /// <summary>The maximum bytes of a command, a query or a published message. A larger one is refused before it is sent.</summary>
+    /// <summary>The maximum bytes of a command or a query. A larger one is refused before it is sent.</summary>
     public const int CommandBytesMax = 1 << 20;
 
     /// <summary>

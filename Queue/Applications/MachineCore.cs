@@ -53,6 +53,9 @@ public sealed class MachineCore
     /// <summary>From cluster level 11 on, this byte precedes <see cref="FieldsPrefix"/>. It stands for <see cref="IObjectCodec.HasClosedTypes"/>.</summary>
     private const byte TypesPrefix = 7;
 
+    /// <summary>From cluster level 11 on, this byte precedes <see cref="TypesPrefix"/>. It stands for <see cref="MachineEffects.HasWholeCommands"/>.</summary>
+    private const byte WholePrefix = 8;
+
     /// <summary>
     /// Once a reply has this many bytes, the remaining commands of its request are not applied. So the reply stays small enough for its
     /// command session to store it for retries.
@@ -98,7 +101,7 @@ public sealed class MachineCore
         /// <summary>The replica stops. This holds until the first entry which shows that the cluster has reached level 8.</summary>
         StopMachine,
 
-        /// <summary>Only that call ends, and its earlier effects stay.</summary>
+        /// <summary>Only that call ends, and its earlier effects stay. This holds until <see cref="MachineEffects.HasWholeCommands"/>.</summary>
         EndCall,
     }
 
@@ -242,6 +245,11 @@ public sealed class MachineCore
             EnableRejectedEffects();
         }
 
+        if (!_effects.HasWholeCommands && ShowsWholeCommands(entry))
+        {
+            _effects.HasWholeCommands = true;
+        }
+
         if (Codec is { JudgesFields: false } && LevelShownBy(entry) >= FeatureLevel.JudgedFields)
         {
             Codec.JudgesFields = true;
@@ -342,6 +350,11 @@ public sealed class MachineCore
         var digest = hashedLater is null ? _machine.Digest() : null;
         using (var output = new BinaryWriter(own, Encoding.UTF8, leaveOpen: true))
         {
+            if (_effects.HasWholeCommands)
+            {
+                output.Write(WholePrefix);
+            }
+
             if (Codec is { HasClosedTypes: true })
             {
                 output.Write(TypesPrefix);
@@ -451,6 +464,11 @@ public sealed class MachineCore
             _ => LevelShownBy(entry) >= FeatureLevel.WholeValues,
         };
 
+    private static bool ShowsWholeCommands(ReadOnlySpan<byte> entry) =>
+        MachineRequest.IsIn(entry)
+        && (MachineRequest.Read(entry) is { Kind: MachineRequestKind.Admitted } commands ? commands.ValidatedLevel() : LevelShownBy(entry))
+            >= FeatureLevel.WholeCommands;
+
     /// <summary>A level that the cluster had reached when an entry was proposed; 0 if the entry does not show one.</summary>
     private static uint LevelShownBy(ReadOnlySpan<byte> entry)
     {
@@ -504,6 +522,12 @@ public sealed class MachineCore
         if (format == RecordsPrefix)
         {
             Records.Load(RecordStream.Read(input));
+            format = input.ReadByte();
+        }
+
+        if (format == WholePrefix)
+        {
+            _effects.HasWholeCommands = true;
             format = input.ReadByte();
         }
 

@@ -105,8 +105,16 @@ internal sealed class MachineEffects : MachineContext
     /// </summary>
     public bool TakesOptions { get; set; }
 
-    /// <summary>Whether the last refused effect was a message with unsupported or invalid options. That never stops the machine.</summary>
+    /// <summary>
+    /// Whether the log has shown that the cluster has reached <see cref="FeatureLevel.WholeCommands"/>. Before that, a refused effect ends
+    /// only its call, and what that call has changed stays: money is withdrawn, and its payout is never sent.
+    /// </summary>
+    public bool HasWholeCommands { get; set; }
+
+    /// <summary>Whether the last refused effect was a message with unsupported or invalid options.</summary>
     public bool HasRefusedOptions { get; private set; }
+
+    internal override int MessageBytesMax => HasWholeCommands ? QueueLimits.PayloadBytesMax : MachineLimits.CommandBytesMax;
 
     internal override bool IsValidated => _isValidated;
 
@@ -155,10 +163,10 @@ internal sealed class MachineEffects : MachineContext
 
     /// <summary>
     /// Returns the broken rule if <c>failure</c> is, or wraps, the exception that this context threw for the last invalid effect. Otherwise
-    /// returns null.
+    /// returns null, and the failure stops the machine. With <see cref="HasWholeCommands"/>, each failure does.
     /// </summary>
     public string? RuleBehind(Exception? failure) =>
-        failure is null || _refusal is not var (thrown, rule) ? null
+        failure is null || HasWholeCommands || _refusal is not var (thrown, rule) ? null
         : failure == thrown ? rule
         : RuleBehind(failure.InnerException);
 
@@ -290,11 +298,11 @@ internal sealed class MachineEffects : MachineContext
             byte[] options = [];
             if (length < 0)
             {
-                options = input.ReadBytes(Math.Min(-length, MessageOptions.FixedBytes + MachineLimits.CommandBytesMax));
+                options = input.ReadBytes(Math.Min(-length, MessageOptions.FixedBytes + QueueLimits.PayloadBytesMax));
                 length = input.ReadInt32();
             }
 
-            Add(queue, input.ReadBytes(Math.Min(length, MachineLimits.CommandBytesMax)), options, LogIndex.Zero);
+            Add(queue, input.ReadBytes(Math.Min(length, QueueLimits.PayloadBytesMax)), options, LogIndex.Zero);
         }
     }
 
@@ -339,9 +347,9 @@ internal sealed class MachineEffects : MachineContext
     private void Publish(string queue, ReadOnlySpan<byte> payload, byte[] options)
     {
         RequireName(queue, QueueLimits.QueueNameBytesMax, "queue");
-        if (payload.Length > MachineLimits.CommandBytesMax)
+        if (payload.Length > MessageBytesMax)
         {
-            var rule = $"a published message has at most {MachineLimits.CommandBytesMax} bytes";
+            var rule = $"a published message has at most {MessageBytesMax} bytes";
             throw Refuse(new ArgumentOutOfRangeException(nameof(payload), payload.Length, rule), rule);
         }
 
@@ -356,7 +364,7 @@ internal sealed class MachineEffects : MachineContext
         if (Enums is not null)
         {
             var given = MessageOptions.Decode(options);
-            options = (given with { Headers = Enums.AddTo(given.Headers, MachineLimits.CommandBytesMax - payload.Length) }).Encode();
+            options = (given with { Headers = Enums.AddTo(given.Headers, MessageBytesMax - payload.Length) }).Encode();
         }
 
         Add(queue, payload.ToArray(), options, _index);

@@ -49,6 +49,18 @@ internal static class ClockChanges
         state.Dates = new(state.Dates.Offset);
     }
 
+    /// <summary>
+    /// Whether only the grace period keeps a message from having expired. It is then neither delivered nor deleted. A lease sets it aside
+    /// until that period ends, or the clocks are set back.
+    /// </summary>
+    public static bool IsOverdue(QueueState state, LiveQueue queue, int slot) =>
+        state.Dates.Gap > 0
+        && state.Dates.GraceEnd > state.Clock
+        && queue.Lanes is null
+        && state.Messages.Read(slot).State is not (MessageState.Leased or MessageState.Dead)
+        && Times.HasPassed(state.Messages.DeliveryOf(slot).Expires, state.Clock + state.Dates.Gap)
+        && state.Messages.OffsetOf(slot) < queue.Timeline.FindFrom(state.Dates.GapEnd, queue.NextOffset);
+
     private static (ulong Date, ulong Started, ulong Grace) Read(scoped in CommandReader command)
     {
         try
@@ -92,10 +104,11 @@ internal static class ClockChanges
         {
             foreach (var slot in queue.Timers.ToArray())
             {
-                if (state.Messages.TriesOf(slot) == DeliveryCount.Dated)
+                var isDated = state.Messages.TriesOf(slot) == DeliveryCount.Dated;
+                if (isDated || (unreal > 0 && IsSetAside(state, slot)))
                 {
                     state.Messages.Unseal(slot);
-                    state.Messages[slot].Deadline = Shift(state, state.Messages.Read(slot).Deadline, change);
+                    state.Messages[slot].Deadline = isDated ? Shift(state, state.Messages.Read(slot).Deadline, change) : state.Clock;
                     state.Timers.Update(queue, slot);
                     state.Messages.Seal(slot);
                 }
@@ -110,6 +123,12 @@ internal static class ClockChanges
             EndGrace(state);
         }
     }
+
+    private static bool IsSetAside(QueueState state, int slot) =>
+        state.Level >= FeatureLevel.SkippedOverdue
+        && state.Messages.Read(slot).State == MessageState.Delayed
+        && state.Messages.Read(slot).Deadline == state.Dates.GraceEnd
+        && state.Messages.DeliveryOf(slot).Expires > 0;
 
     /// <summary>Moves the expiry of the keys and messages from before the gap.</summary>
     private static void ShiftExpiries(QueueState state, long change)

@@ -162,6 +162,13 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
                 continue;
             }
 
+            if (state.Level >= FeatureLevel.SkippedOverdue && ClockChanges.IsOverdue(state, queue, first))
+            {
+                state.Lifecycle.SetAside(queue, first, state.Dates.GraceEnd);
+                skipped++;
+                continue;
+            }
+
             bytes += state.Messages.Read(first).Payload.Length;
             var tries = state.Messages.TriesOf(first);
             var isSuspect = sharing != LeaseSharing.Unknown && tries.Mark == LeaseMark.Suspect;

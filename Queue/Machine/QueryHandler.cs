@@ -342,7 +342,7 @@ internal sealed class QueryHandler : IDisposable
             ref readonly var message = ref state.Messages.Read(slot);
             var record = state.Letters.Find(queue, state.Messages.OffsetOf(slot));
             var isDead = message.State == MessageState.Dead || (scan.Letters && record is not null);
-            if (scan.DeadOnly ? isDead : !TimerProcessor.HasExpired(state, slot))
+            if (scan.DeadOnly ? isDead : !TimerProcessor.HasExpired(state, slot) && !ClockChanges.IsOverdue(state, queue, slot))
             {
                 bytes += message.Payload.Length + DeadLetterSnapshot.Measure(state.Letters, queue, state.Messages.OffsetOf(slot));
                 if (count > 0 && bytes > bytesMax)

@@ -173,6 +173,7 @@ internal static class DefaultMix
         NodeDrills.SkewedClockAsync,
         NodeDrills.WrongDateAsync,
         NodeDrills.BlockedOutboxAsync,
+        NodeDrills.UndeliverableMessageAsync,
         ProgramDrills.CrashingProgramAsync,
         ProgramDrills.BlockedProgramAsync,
         ProgramDrills.FullFolderAsync,

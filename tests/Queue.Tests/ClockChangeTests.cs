@@ -34,6 +34,27 @@ public sealed class ClockChangeTests
         Assert.Equal((0, 0, 0), After(1));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_message_that_has_outlived_its_time_is_skipped_and_returns_only_if_the_clock_was_wrong(bool isCorrected)
+    {
+        _replica.Do(QueueCommand.Transact(QueueOperation.Enqueue(_plain, default) with { TimeToLiveMilliseconds = 40 * Day }));
+        Restart(Start + (30 * Day));
+        Write(2);
+
+        Assert.Equal([1UL, 2], _replica.Ask(QueueQuery.Scan(_plain, 0, 10)).Entries.Select(static one => one.Offset));
+        Assert.Equal([1UL, 2], Leased());
+        Assert.Single(_replica.Lease(_retained, 1));
+        Assert.True(_replica.Stats(_plain) is { Delayed: 1, Dropped: 0 });
+
+        Restart(isCorrected ? Start + Hour : _replica.Now + Hour);
+        Assert.Equal(isCorrected, Leased().Contains(0UL));
+        Assert.Equal(isCorrected ? 0UL : 1, _replica.Stats(_plain).Dropped);
+
+        List<ulong> Leased() => [.. _replica.Lease(_plain, 10).Select(static one => one.Token.Offset)];
+    }
+
     [Fact]
     public void A_clock_that_is_corrected_in_time_costs_nothing()
     {

@@ -55,7 +55,8 @@ public sealed class DryRunClient
     /// <param name="group">The placement group (shard) that has the key; by default group 1.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<Assessment> DeleteKeyAsync(string key, GroupId group = default, CancellationToken cancellationToken = default) =>
-        await new KeyClient(new QueueClient(_source).Commands, group).GetAsync(key, cancellationToken).ConfigureAwait(false) is { } found
+        await new KeyClient(new QueueClient(_source).Commands, group).ShowingOverdue.GetAsync(key, cancellationToken).ConfigureAwait(false)
+            is { } found
             ? new([Loss($"key {key}", $"key '{key}' is deleted, with {found.Value.Length} bytes of revision {found.Revision}")])
             : new([]);
 
@@ -151,7 +152,7 @@ public sealed class DryRunClient
                             ? "has files, which would be lost"
                             : "is deleted, and the node cannot say what it holds";
                         var message = $"the private folder of program '{name}' on node {node} {state}";
-                        effects.Add(new(EffectKind.DataLost, ConditionSeverity.Critical, subject, message) { IsAdvisory = true });
+                        effects.Add(new(EffectKind.DataLost, ConditionSeverity.Critical, subject, message));
                     }
                 }
 

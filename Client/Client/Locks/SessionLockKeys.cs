@@ -33,5 +33,5 @@ internal sealed class SessionLockKeys(QueueCommands commands) : ILockKeys
         ulong from,
         (ulong Token, ushort Ahead) window,
         CancellationToken cancellationToken
-    ) => new KeyClient(commands, group) { Window = window }.FailingInOutages.WatchAsync(prefix, from, cancellationToken);
+    ) => new KeyClient(commands, group) { Window = window }.FailingInOutages.ShowingOverdue.WatchAsync(prefix, from, cancellationToken);
 }

@@ -16,6 +16,10 @@ internal sealed class MachineFailures(string name)
                 FailureReason.Invalid,
                 $"machine '{name}' failed the query: {Encoding.UTF8.GetString(reason)}"
             ),
+            MachineStatus.Rejected when reason.StartsWith("it took effect, but "u8) => new(
+                FailureReason.Invalid,
+                $"machine '{name}' has applied the command: {Encoding.UTF8.GetString(reason)}"
+            ),
             MachineStatus.Rejected => new(
                 FailureReason.Invalid,
                 $"machine '{name}' rejected the command: {Encoding.UTF8.GetString(reason)}"

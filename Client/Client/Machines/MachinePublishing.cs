@@ -18,11 +18,11 @@ public static class MachinePublishing
     /// </summary>
     /// <param name="context">The context of the machine.</param>
     /// <param name="queue">The name of the queue.</param>
-    /// <param name="payload">With the headers, at most <see cref="MachineLimits.CommandBytesMax"/> bytes.</param>
+    /// <param name="payload">With the headers, at most <see cref="QueueLimits.PayloadBytesMax"/> bytes.</param>
     /// <param name="options">
     /// Any options except <c>Key</c> and <c>IdempotencyKey</c>. A delay counts from <see cref="MachineContext.Date"/>.
     /// </param>
-    /// <exception cref="ArgumentException">An argument is invalid. If the machine does not catch this, its command is rejected.</exception>
+    /// <exception cref="ArgumentException">An argument is invalid. If the machine does not catch this, it stops.</exception>
     public static void Publish(this MachineContext context, string queue, ReadOnlySpan<byte> payload, PublishOptions options)
     {
         ArgumentNullException.ThrowIfNull(context);
@@ -42,9 +42,9 @@ public static class MachinePublishing
         var headers = HeaderCodec.Encode(
             options.Headers is null ? null : new SortedDictionary<string, string>(options.Headers.ToDictionary(), StringComparer.Ordinal)
         );
-        if (payload.Length + headers.Length > MachineLimits.CommandBytesMax)
+        if (payload.Length + headers.Length > context.MessageBytesMax)
         {
-            throw context.RefuseOptions($"a published message has at most {MachineLimits.CommandBytesMax} bytes with its headers");
+            throw context.RefuseOptions($"a published message has at most {context.MessageBytesMax} bytes with its headers");
         }
 
         var date = wait > TimeSpan.Zero ? (ulong)context.Date.ToUnixTimeMilliseconds() + Milliseconds(wait) : 0;
@@ -60,7 +60,7 @@ public static class MachinePublishing
     /// <param name="options">
     /// Any options except <c>Key</c> and <c>IdempotencyKey</c>. A delay counts from <see cref="MachineContext.Date"/>.
     /// </param>
-    /// <exception cref="ArgumentException">An argument is invalid. If the machine does not catch this, its command is rejected.</exception>
+    /// <exception cref="ArgumentException">An argument is invalid. If the machine does not catch this, it stops.</exception>
     public static void Publish<T>(
         this MachineContext context,
         string queue,

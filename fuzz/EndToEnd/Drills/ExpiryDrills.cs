@@ -16,7 +16,7 @@ internal static class ExpiryDrills
     private static readonly TimeSpan s_brief = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_hang = TimeSpan.FromSeconds(70);
 
-    /// <summary>The longest stop starts a grace period, in which only a read into a buffer hides an expired key.</summary>
+    /// <summary>The longest stop starts a grace period, in which reads skip an expired key.</summary>
     public static async Task ExpiryInStopAsync(Drill drill)
     {
         await StartAsync(drill, drill.Pick(1, 3));
@@ -153,6 +153,7 @@ internal static class ExpiryDrills
         {
             var value = new ArrayBufferWriter<byte>();
             Expect.Equal(0UL, await keys.GetAsync("brief", value));
+            Expect.That(await keys.GetAsync("brief") is null);
             Expect.That(await keys.GetAsync("lasting", value) > 0);
         }
     }

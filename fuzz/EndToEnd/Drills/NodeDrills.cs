@@ -236,6 +236,20 @@ internal static class NodeDrills
         await drill.SettleAsync();
     }
 
+    public static async Task UndeliverableMessageAsync(Drill drill)
+    {
+        await drill.StartAsync(1, groups: 2);
+        var queues = drill.Session.Queues;
+        var far = await queues.Placed(QueuePlacement.In(new(2))).OpenAsync("far", new() { BytesMax = 10 });
+        await queues.Transaction().Put("key", default).Publish(far, new byte[11]).CommitAsync();
+        await drill.Nodes[0].ShowsAsync(ConditionKind.MessageUndeliverable);
+
+        await queues.UpdateAsync("far", static options => options with { BytesMax = 11 });
+        await queues.DeadLettersOf(far).RetryAllAsync();
+        Expect.Equal(1UL, (await far.StatsAsync()).Ready);
+        await drill.SettleAsync();
+    }
+
     private sealed class FailsOnce : IWetwareModule
     {
         private int _starts;

@@ -55,6 +55,7 @@ internal static class RemedyTable
         (ConditionKind.ClockSkew, "SkewedClock", "synchronize the clocks"),
         (ConditionKind.GroupUnavailable, "Recovery", "ww group recover"),
         (ConditionKind.OutboxBlocked, "BlockedOutbox", "consume that queue"),
+        (ConditionKind.MessageUndeliverable, "UndeliverableMessage", "raise the queue's limit and retry"),
         (ConditionKind.ProgramCrashLoop, "CrashingProgram", "update or remove the program"),
         (ConditionKind.ProgramBlocked, "BlockedProgram", "update or remove the program"),
         (ConditionKind.ProgramFolderFull, "FullFolder", "ww program update --folder"),

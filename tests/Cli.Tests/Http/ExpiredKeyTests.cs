@@ -5,8 +5,7 @@ using Wetware.Testing;
 namespace Wetware.Cli.Tests.Http;
 
 /// <summary>
-/// After a long stop, expired keys are kept for a grace period. A raw value over HTTP does not show its expiry, so such a key must be
-/// reported as not found.
+/// After a long stop, expired keys are kept for a grace period, but no read returns them.
 /// </summary>
 public sealed class ExpiredKeyTests
 {
@@ -27,7 +26,7 @@ public sealed class ExpiredKeyTests
 
         await api.ExpectAsync(404, "GET /keys/code");
         await api.ExpectAsync(200, "GET /keys/pass");
-        Assert.NotNull(await node.Session.Keys.GetAsync("code"));
+        Assert.Equal("pass", Assert.Single((await api.ExpectAsync(200, "GET /keys"))["keys"].AsArray())!["key"]!.ToString());
     }
 
     private sealed class LateClock : TimeProvider

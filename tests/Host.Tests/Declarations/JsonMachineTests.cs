@@ -31,13 +31,11 @@ public sealed class JsonMachineTests
 
     [Fact]
     [Simulated]
-    public async Task Messages_have_groups_priorities_and_headers_and_bad_options_fail_only_their_command()
+    public async Task Messages_have_groups_priorities_and_headers_and_bad_options_stop_the_machine()
     {
         await using var copies = new Copies();
         var host = await copies.StartReadyAsync(static wetware => wetware.AddMachine<Sender>("sender").AddQueue<Parcel>("out"));
         var sender = host.Services.GetRequiredService<IRemoteMachine<string, string, int>>();
-        var refusal = await Assert.ThrowsAnyAsync<WetwareException>(() => sender.ExecuteAsync("delayed group", Stop));
-        Assert.Contains("a message of a group cannot have a delay", refusal.Message, StringComparison.Ordinal);
         await sender.ExecuteAsync("first", Stop);
         await sender.ExecuteAsync("second", Stop);
         await Eventually.TrueAsync(async () => (await copies.Queues.DescribeAsync("out", Stop)).Stats.Accepted == 2);
@@ -54,6 +52,9 @@ public sealed class JsonMachineTests
             await lease.AckAsync(Stop);
             break;
         }
+
+        var refusal = await Assert.ThrowsAnyAsync<WetwareException>(() => sender.ExecuteAsync("delayed group", Stop));
+        Assert.Contains("a message of a group cannot have a delay", refusal.Message, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -2,13 +2,14 @@ using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Primitives;
+using Wetware.Client;
 using Wetware.Extensions;
 using Wetware.Testing;
 
 namespace Wetware.Host.Tests.Extensions;
 
 /// <summary>
-/// The adapters for Microsoft.Extensions after a long stop of the cluster, which then keeps expired keys for a grace period.
+/// Keys, and the adapters for Microsoft.Extensions, after a long stop of the cluster, which then keeps expired keys for a grace period.
 /// </summary>
 public sealed class LongStopTests
 {
@@ -42,7 +43,6 @@ public sealed class LongStopTests
         Assert.Null(await cache.GetAsync("sliding", Limit));
         Assert.Null(await cache.GetAsync("both", Limit));
         Assert.NotNull(await cache.GetAsync("lasting", Limit));
-        Assert.NotNull(await cluster.Nodes[0].Session.Keys.GetAsync("cache/sliding", Limit));
         var buffer = new System.Buffers.ArrayBufferWriter<byte>();
         Assert.Equal(0UL, await cluster.Nodes[0].Session.Keys.GetAsync("cache/sliding", buffer, Limit));
         Assert.Equal(0, buffer.WrittenCount);
@@ -60,6 +60,36 @@ public sealed class LongStopTests
                 .Configure<WetwareAdapterOptions>(static options => options.CacheTimeout = TimeSpan.FromMinutes(2))
                 .BuildServiceProvider()
                 .GetRequiredService<IDistributedCache>();
+    }
+
+    [Fact]
+    public async Task Reads_skip_a_key_that_has_outlived_its_time_while_conditions_and_locks_keep_it()
+    {
+        var (clock, brief) = (new LateClock(), TimeSpan.FromMinutes(10));
+        await using var cluster = await TestCluster.StartAsync(
+            1,
+            (options, _) => options with { Clock = clock, KeepsDates = true },
+            null,
+            Limit
+        );
+        var keys = cluster.Nodes[0].Session.Keys;
+        var revision = await keys.PutAsync("t/brief", "1"u8.ToArray(), new() { TimeToLive = brief }, Limit);
+        await keys.PutAsync("t/later", "1"u8.ToArray(), new() { TimeToLive = TimeSpan.FromHours(8) + brief }, Limit);
+        var expires = (await keys.GetAsync("t/later", Limit))!.Expires!.Value;
+        await cluster.KillAsync(cluster.Nodes[0]);
+        clock.Shift = TimeSpan.FromHours(8);
+        keys = (await cluster.RestartAsync(cluster.Nodes[0], Limit)).Session.Keys;
+
+        Assert.Null(await keys.GetAsync("t/brief", Limit));
+        var later = Assert.Single(await keys.ListAsync("t/", Limit).ToListAsync(Limit));
+        Assert.Equal(expires, later.Expires!.Value, TimeSpan.FromSeconds(3));
+        var listing = keys.ListAndWatchAsync("t/", 0, Limit).Skip(1).TakeWhile(static change => change.Kind != KeyChangeKind.Listed);
+        Assert.Equal("t/later", Assert.Single(await listing.ToListAsync(Limit)).Key);
+        Assert.Equal(2, await keys.ShowingOverdue.ListAsync("t/", Limit).CountAsync(Limit));
+        Assert.True(await keys.DeleteAsync("t/brief", revision, Limit));
+
+        clock.Shift += 2 * brief;
+        Assert.Null(await keys.GetAsync("t/later", Limit));
     }
 
     [Theory]

@@ -1,9 +1,13 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Text;
 using System.Text.Json.Serialization;
 using Wetware.Client;
 using Wetware.Core;
+using Wetware.Protocol;
+using Wetware.Protocol.Health;
 using Wetware.Protocol.Machines;
+using Wetware.Protocol.Queues;
 using Wetware.Queue.Applications;
 using Wetware.Testing;
 
@@ -15,78 +19,76 @@ public sealed class BadEffectTests
 {
     private static readonly MachineRegistration s_sum = new("sum", static () => new ScriptedMachine { Throws = true });
 
-    [Fact]
-    public async Task Only_the_call_fails()
+    [Theory]
+    [InlineData("timer ", "the name of a timer")]
+    [InlineData("publish  a", "the name of a queue")]
+    [InlineData("publish ww/a a", "the name of a queue")]
+    [InlineData("inflate 8388609", "a published message")]
+    public void An_invalid_effect_stops_the_machine_and_fails_only_the_call_of_an_earlier_level(string command, string rule)
+    {
+        Assert.Contains(rule, Encoding.UTF8.GetString(Apply(new(s_sum), command, ClusterLevel.Tenth)), StringComparison.Ordinal);
+        Assert.Throws<MachineStoppedException>(() => Apply(new(s_sum), command, ClusterLevel.Eleventh));
+    }
+
+    [Theory]
+    [InlineData(ClusterLevel.Tenth, 0)]
+    [InlineData(ClusterLevel.Eleventh, QueueLimits.PayloadBytesMax)]
+    public void A_message_can_be_as_large_as_any_also_in_a_snapshot(int level, int kept)
+    {
+        var core = new MachineCore(s_sum);
+        Apply(core, $"inflate {QueueLimits.PayloadBytesMax}", level);
+
+        Assert.Equal(kept, Reloaded(s_sum, core).Unpublished.Sum(static message => message.Payload.Length));
+    }
+
+    [Theory]
+    [InlineData(0u, 0ul, false)]
+    [InlineData(1_000u, 1ul, false)]
+    [InlineData(1_000u, 1ul, true)]
+    public async Task A_message_reaches_its_queue_or_becomes_a_dead_letter(uint bytesMax, ulong dead, bool isInItsGroup)
     {
         var limit = TestContext.Current.CancellationToken;
         await using var cluster = await TestCluster.StartAsync(1, static (options, _) => options with { Machines = [s_sum] }, null, limit);
         var session = cluster.Nodes[0].Session;
-        (string Command, string Rule)[] cases =
-        [
-            ("timer " + new string('a', 256), "the name of a timer"),
-            ("timer ", "the name of a timer"),
-            ("publish  a", "the name of a queue"),
-            ("publish ww/a a", "the name of a queue"),
-            ("inflate", "a published message"),
-        ];
-        foreach (var (command, rule) in cases)
+        await session.DoAsync("add 1");
+        var queue = await session
+            .Queues.Placed(QueuePlacement.In(new(isInItsGroup ? 2u : 1u)))
+            .OpenAsync("large", new() { BytesMax = bytesMax }, limit);
+
+        foreach (var bytes in new[] { 10, QueueLimits.PayloadBytesMax, 10 })
         {
-            var failure = await Assert.ThrowsAnyAsync<WetwareException>(() => session.DoAsync(command));
-            Assert.Contains(rule, failure.Message, StringComparison.Ordinal);
+            await session.DoAsync($"inflate {bytes}");
         }
 
-        Assert.Equal("1", await session.DoAsync("add 1"));
+        await Eventually.TrueAsync(async () => await queue.StatsAsync(limit) is var stats && (stats.Ready, stats.Dead) == (3 - dead, dead));
+        await Eventually.TrueAsync(() =>
+            cluster.Nodes[0].Conditions.Count(static one => one.Kind == ConditionKind.MessageUndeliverable) == (int)dead
+        );
     }
 
     [Theory]
-    [InlineData("timer ", false)]
-    [InlineData("poison", true)]
-    public void An_entry_from_before_level_8_or_an_own_exception_stops_the_machine(string command, bool isEighth)
-    {
-        var (core, body) = (new MachineCore(s_sum), new ArrayBufferWriter<byte>());
-        core.Apply(new(1), 1, new MachineRequest(MachineRequestKind.Switch, Number: 1).Encode());
-        var opened = core.Apply(new(2), 1, new MachineRequest(MachineRequestKind.OpenSession, Number: 7).Encode());
-        var request = new MachineRequest(MachineRequestKind.Admitted, BinaryPrimitives.ReadUInt64LittleEndian(opened[1..]), 1);
-        (CommandTag.Plain with { RejectsBadEffects = isEighth }).Write(body, System.Text.Encoding.UTF8.GetBytes(command));
-
-        Assert.Throws<MachineStoppedException>(() => core.Apply(new(3), 1, request.Encode(body.WrittenSpan)).ToArray());
-    }
-
-    [Fact]
-    public async Task A_refusal_in_a_timer_or_a_switch_ends_only_that_method()
-    {
-        var limit = TestContext.Current.CancellationToken;
-        await using var cluster = await TestCluster.StartAsync(
-            1,
-            static (options, _) => options.Hosting(static () => new Careless()),
-            null,
-            limit
-        );
-        var session = cluster.Nodes[0].Session;
-        await session.DoAsync("");
-
-        Assert.Equal(["switch", "timer"], await session.MessagesAsync("before", 2));
-        Assert.Equal("", await session.DoAsync(""));
-    }
+    [InlineData("timer ", ClusterLevel.Seventh)]
+    [InlineData("poison", ClusterLevel.Tenth)]
+    public void An_entry_from_before_level_8_or_an_own_exception_stops_the_machine(string command, int level) =>
+        Assert.Throws<MachineStoppedException>(() => Apply(new(s_sum), command, level));
 
     [Theory]
     [InlineData(7u)]
     [InlineData(8u)]
-    public void A_refusal_in_a_timer_stops_the_machine_only_below_level_8_also_after_a_snapshot(uint level)
+    [InlineData(10u)]
+    [InlineData(11u)]
+    public void A_refusal_in_a_timer_stops_the_machine_except_from_level_8_to_10_also_after_a_snapshot(uint level)
     {
-        var build = new MachineRegistration("sum", static () => new Careless { FailsSwitch = false });
+        var build = new MachineRegistration("sum", static () => new Careless());
         var core = new MachineCore(build);
         core.Apply(new(1), 1, new MachineRequest(MachineRequestKind.Switch, Number: 1, Account: level).Encode());
-        using var snapshot = new MemoryStream();
-        core.Capture(out _)(snapshot);
-        snapshot.Position = 0;
-        core = MachineCore.Load(build, snapshot);
+        core = Reloaded(build, core);
 
         var failure = Record.Exception(() =>
             core.Apply(new(2), 2 * Careless.DayMilliseconds, new MachineRequest(MachineRequestKind.Tick).Encode()).ToArray()
         );
 
-        Assert.Equal(level < 8, failure is MachineStoppedException);
+        Assert.Equal(level is < 8 or > 10, failure is MachineStoppedException);
     }
 
     [Fact]
@@ -108,8 +110,7 @@ public sealed class BadEffectTests
         );
 
         var machine = await node.Session.UntilAsync(static one =>
-            one.Replicas is [var only]
-            && only.Trouble.Contains("trial of the switch to version 2: OnVersion has ended early", StringComparison.Ordinal)
+            one.Replicas is [var only] && only.Trouble.Contains("trial of the switch to version 2", StringComparison.Ordinal)
         );
 
         Assert.Equal(1, machine.Version);
@@ -134,14 +135,29 @@ public sealed class BadEffectTests
         Assert.Equal(0.5, await divider.ExecuteAsync(2, limit));
     }
 
+    private static byte[] Apply(MachineCore core, string command, int level)
+    {
+        core.Apply(new(1), 1, new MachineRequest(MachineRequestKind.Switch, Number: 1).Encode());
+        var opened = core.Apply(new(2), 1, new MachineRequest(MachineRequestKind.OpenSession, Number: 7).Encode());
+        var request = new MachineRequest(MachineRequestKind.Admitted, BinaryPrimitives.ReadUInt64LittleEndian(opened[1..]), 1);
+        var body = new ArrayBufferWriter<byte>();
+        (CommandTag.Plain with { RejectsBadEffects = level >= ClusterLevel.Eighth }).Write(body, Encoding.UTF8.GetBytes(command));
+        return core.Apply(new(3), 1, MachineRequests.Admitted(request, level).Encode(body.WrittenSpan)).ToArray();
+    }
+
+    private static MachineCore Reloaded(MachineRegistration build, MachineCore core)
+    {
+        using var snapshot = new MemoryStream();
+        core.Capture(out _)(snapshot);
+        return MachineCore.Load(build, new MemoryStream(snapshot.ToArray()));
+    }
+
     private sealed class Careless : IReplicatedMachine
     {
         public const ulong DayMilliseconds = 24 * 60 * 60 * 1_000;
 
-        public bool FailsSwitch { get; init; } = true;
-
         public void Apply(MachineContext context, ReadOnlySpan<byte> command, IBufferWriter<byte> reply) =>
-            context.SetTimer("soon", context.CommandNumber == 1 ? context.Time : context.Time.AddDays(1));
+            context.SetTimer("soon", context.Time.AddDays(1));
 
         public void OnTimer(MachineContext context, string timer)
         {
@@ -152,7 +168,7 @@ public sealed class BadEffectTests
         public void OnVersion(MachineContext context, int former)
         {
             context.Publish("before", "switch"u8);
-            context.SetTimer(FailsSwitch ? "" : "late", context.Time.AddDays(1));
+            context.SetTimer(context.Version > 1 ? "" : "late", context.Time.AddDays(1));
         }
 
         public void Query(ReadOnlySpan<byte> query, IBufferWriter<byte> answer) { }

@@ -42,8 +42,8 @@ internal sealed class ScriptedMachine : IReplicatedMachine
             case ["publish", var queue, var text]:
                 context.Publish(queue, Encoding.UTF8.GetBytes(text));
                 break;
-            case ["inflate"]:
-                context.Publish("large", new byte[MachineLimits.CommandBytesMax + 1]);
+            case ["inflate", var bytes]:
+                context.Publish("large", new byte[int.Parse(bytes, System.Globalization.CultureInfo.InvariantCulture)]);
                 break;
             case ["timer", var name]:
                 context.SetTimer(name, context.Time.AddMilliseconds(50));

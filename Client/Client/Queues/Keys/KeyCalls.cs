@@ -12,8 +12,20 @@ namespace Wetware.Client;
 /// <param name="commands">The commands of the session.</param>
 /// <param name="group">The placement group (shard) of the keys.</param>
 /// <param name="isStale">Whether one replica answers reads without a quorum.</param>
-internal readonly struct KeyCalls(QueueCommands commands, GroupId group, bool isStale)
+/// <param name="showsOverdue">Whether reads return a key that only the grace period after a long stop still keeps.</param>
+internal readonly struct KeyCalls(QueueCommands commands, GroupId group, bool isStale, bool showsOverdue = false)
 {
+    /// <summary>
+    /// Whether reads skip a key, because it has outlived its time to live during or after a long stop. The cluster's clock stands still
+    /// between commands, so this host's clock counts too.
+    /// </summary>
+    public bool Skips(in KeyValue key) =>
+        !showsOverdue
+        && (
+            key.IsOverdue
+            || (key.PostponedSeconds > 0 && key.Deadline <= (commands.Current.Session.Owner?.Time ?? TimeProvider.System).GetUtcNow())
+        );
+
     /// <summary>Sets the value of a key, and returns the revision.</summary>
     /// <param name="key">The key.</param>
     /// <param name="value">The value.</param>
@@ -104,11 +116,9 @@ internal readonly struct KeyCalls(QueueCommands commands, GroupId group, bool is
             value,
             static (value, found) =>
             {
-                // Treat an expired key as missing, even if the grace period after a long stop of the cluster still keeps it: this overload
-                // cannot report that state.
-                var valid = found is { IsOverdue: false } key ? key : default;
-                value.Write(valid.Value.Span);
-                return valid.Revision;
+                var key = found.GetValueOrDefault();
+                value.Write(key.Value.Span);
+                return key.Revision;
             },
             stop
         );
@@ -165,7 +175,7 @@ internal readonly struct KeyCalls(QueueCommands commands, GroupId group, bool is
                 continue;
             }
 
-            var result = take(state, Decode(answer));
+            var result = take(state, Decode(answer) is { } found && !Skips(found) ? found : null);
             query.Return();
             buffer.Return();
             return result;

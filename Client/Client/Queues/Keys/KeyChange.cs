@@ -11,9 +11,6 @@ namespace Wetware.Client;
 /// </param>
 public sealed record KeyChange(KeyChangeKind Kind, string Key, ReadOnlyMemory<byte> Value, ulong Revision)
 {
-    /// <inheritdoc cref="Protocol.Queues.KeyValue.IsOverdue"/>
-    internal bool IsOverdue { get; init; }
-
     /// <inheritdoc cref="Protocol.Queues.KeyValue.Deadline"/>
     internal DateTimeOffset? Deadline { get; init; }
 }

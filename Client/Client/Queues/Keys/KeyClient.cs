@@ -43,11 +43,25 @@ public sealed class KeyClient : IKeyClient
     /// </summary>
     internal KeyClient FailingInOutages => new(_commands, _group, _isStale) { Window = Window, FailsInOutages = true };
 
+    /// <summary>
+    /// The same keys, for locks and conditions. After a long stop, they still see the keys that have outlived their time to live until the
+    /// grace period ends, because the clock may be wrong.
+    /// </summary>
+    internal KeyClient ShowingOverdue =>
+        new(_commands, _group, _isStale)
+        {
+            Window = Window,
+            FailsInOutages = FailsInOutages,
+            ShowsOverdue = true,
+        };
+
+    internal KeyCalls Calls => new(_commands, _group, _isStale, ShowsOverdue);
+
     private bool FailsInOutages { get; init; }
 
-    private Action<QueueAnswer>? OnPage { get; init; }
+    private bool ShowsOverdue { get; init; }
 
-    private KeyCalls Calls => new(_commands, _group, _isStale);
+    private Action<QueueAnswer>? OnPage { get; init; }
 
     /// <summary>
     /// Returns a client for the keys of a placement group (a shard). Each group has its own keys and revisions. The default is group 1.
@@ -75,7 +89,7 @@ public sealed class KeyClient : IKeyClient
     /// <param name="value">Receives the value, on any thread, before the task ends.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>
-    /// The revision of its last change; 0 if the key does not exist, or has expired while the cluster was stopped for a long time.
+    /// The revision of its last change; 0 if the key does not exist.
     /// </returns>
     /// <exception cref="WetwareException">No quorum answered.</exception>
     [OverloadResolutionPriority(-1)]
@@ -150,7 +164,7 @@ public sealed class KeyClient : IKeyClient
     {
         await foreach (var page in PagesAsync(_commands.Current, prefix, outages: null, cancellationToken).ConfigureAwait(false))
         {
-            foreach (var key in page.Keys)
+            foreach (var key in page.Keys.Where(key => !Calls.Skips(key)))
             {
                 yield return Entry(KeyNames.Decode(key.Key), key);
             }
@@ -210,10 +224,7 @@ public sealed class KeyClient : IKeyClient
         }
     }
 
-    /// <summary>
-    /// Returns a key, or null if it has expired, for a caller that cannot check the deadline itself. After a long downtime, the cluster
-    /// keeps overdue keys for a grace period; these count as expired too.
-    /// </summary>
+    /// <summary>Returns a key, or null if it has expired, for a caller that cannot check the deadline itself.</summary>
     /// <remarks>
     /// The cluster's clock advances only with commands, so a read can find a key just after its deadline. A stale read, or a node of release
     /// 0.6, can even see the time of the last stop. If this host's clock says that a key has expired, this method sends a command without
@@ -224,12 +235,12 @@ public sealed class KeyClient : IKeyClient
     internal async ValueTask<KeyEntry?> GetUnexpiredAsync(string key, TimeProvider time, CancellationToken cancellationToken)
     {
         var entry = await Calls.GetWithClockAsync(key, cancellationToken).ConfigureAwait(false);
-        if (entry is { IsOverdue: false } && entry.Deadline <= time.GetUtcNow())
+        if (entry?.Expires <= time.GetUtcNow())
         {
             entry = _isStale ? null : await GetAfterCommandAsync(key, cancellationToken).ConfigureAwait(false);
         }
 
-        return entry is { IsOverdue: false } ? entry : null;
+        return entry;
 
         async Task<KeyEntry?> GetAfterCommandAsync(string key, CancellationToken cancellationToken)
         {
@@ -272,7 +283,7 @@ public sealed class KeyClient : IKeyClient
                     // Watch from the revision after the first page, so that keys that change during the listing are reported as changes.
                     from = from == 0 ? page.Revision + 1 : from;
                     OnPage?.Invoke(page);
-                    foreach (var key in page.Keys)
+                    foreach (var key in page.Keys.Where(key => !Calls.Skips(key)))
                     {
                         yield return Change(key);
                     }
@@ -356,17 +367,11 @@ public sealed class KeyClient : IKeyClient
     }
 
     internal static KeyEntry Entry(string name, in KeyValue key, ulong clock = 0) =>
-        new(name, key.Value, key.Revision, key.Expires == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds((long)key.Expires))
-        {
-            IsOverdue = key.IsOverdue,
-            Deadline = key.Deadline,
-            Clock = clock,
-        };
+        new(name, key.Value, key.Revision, key.Deadline) { Clock = clock };
 
     private static KeyChange Change(in KeyValue key) =>
         new(key.IsDeleted ? KeyChangeKind.Deleted : KeyChangeKind.Put, KeyNames.Decode(key.Key), key.Value, key.Revision)
         {
-            IsOverdue = key.IsOverdue,
             Deadline = key.Deadline,
         };
 }

@@ -65,17 +65,17 @@ internal static class KeyApi
         );
         var page = await call.Commands.QueryAsync(query.In(call.Group) with { IsStale = call.Get(s_stale) }, call.Stop);
         QueueFailures.ThrowUnlessOk(page.Status, "");
+        var read = page.Keys.Take(call.Get(s_limit) ?? PageKeys).ToList();
         KeyItem[] keys =
         [
-            .. page
-                .Keys.Take(call.Get(s_limit) ?? PageKeys)
+            .. read.Where(key => !call.Session.Keys.Calls.Skips(key))
                 .Select(static key => KeyClient.Entry(KeyNames.Decode(key.Key), key))
                 .Select(static key => new KeyItem(key.Key, key.Revision) { Bytes = key.Value, Expires = key.Expires }),
         ];
-        var isLast = keys.Length == 0 || (page.IsLast && keys.Length == page.Keys.Count);
+        var isLast = read.Count == 0 || (page.IsLast && read.Count == page.Keys.Count);
         return call.Page(
-            new KeyPage(keys, page.Revision) { Next = isLast ? null : Base64Url.EncodeToString(page.Keys[keys.Length - 1].Key.Span) },
-            page.Keys.Take(keys.Length).Sum(static key => key.Key.Length + key.Value.Length)
+            new KeyPage(keys, page.Revision) { Next = isLast ? null : Base64Url.EncodeToString(read[^1].Key.Span) },
+            read.Sum(static key => key.Key.Length + key.Value.Length)
         );
 
         static byte[] Base64UrlOf(string text) =>
@@ -124,7 +124,7 @@ internal static class KeyApi
         {
             if (condition.NeedsRead)
             {
-                var current = (await call.Session.Keys.In(call.Group).GetAsync(key, call.Stop))?.Revision ?? 0;
+                var current = (await call.Session.Keys.In(call.Group).ShowingOverdue.GetAsync(key, call.Stop))?.Revision ?? 0;
                 var isMet = condition.Matches(current) && !condition.Excludes(current);
                 transaction.ExpectRead(
                     key,

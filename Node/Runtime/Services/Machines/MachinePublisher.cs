@@ -24,8 +24,8 @@ internal sealed class MachinePublisher(IGroupRouter groups, IQueueCommands comma
     /// <summary>The maximum number of messages in one transaction.</summary>
     private const int MessagesMax = 2_048;
 
-    /// <summary>Once the payloads in a transaction reach this many bytes, no further message is added.</summary>
-    private const int BytesEnough = 1 << 20;
+    /// <summary>The most bytes of the messages in one transaction. A larger message goes alone.</summary>
+    private const int BytesMax = 1 << 20;
 
     private static ReadOnlyMemory<byte> Cursor { get; } = "ww/machines/published"u8.ToArray();
 
@@ -33,7 +33,7 @@ internal sealed class MachinePublisher(IGroupRouter groups, IQueueCommands comma
     public static PublishedMessage[] Next(MachineCore core)
     {
         var bytes = 0;
-        return [.. core.Unpublished.Take(MessagesMax).TakeWhile(message => (bytes += BytesOf(message)) - BytesOf(message) < BytesEnough)];
+        return [.. core.Unpublished.Take(MessagesMax).TakeWhile((message, i) => (bytes += BytesOf(message)) <= BytesMax || i == 0)];
 
         static int BytesOf(in PublishedMessage message) => message.Payload.Length + message.Options.Length;
     }
@@ -61,7 +61,13 @@ internal sealed class MachinePublisher(IGroupRouter groups, IQueueCommands comma
             var queue = queues.TryGetValue(name, out var known) ? known : queues[name] = await OpenAsync(name, stop).ConfigureAwait(false);
             // The dedupe key includes the group: a new machine with the name of a removed one counts from 0 again, but in another group.
             var key = queue.Options.Dedupe ? Encoding.UTF8.GetBytes($"{machine}/{group}/{number}") : null;
-            operations.Add(MessageOptions.Decode(message.Options).Enqueue(queue.Id, key, payload) with { IsRequired = true });
+            operations.Add(
+                MessageOptions.Decode(message.Options).Enqueue(queue.Id, key, payload) with
+                {
+                    IsRequired = true,
+                    IsDelivery = renumbers && queue.Id.Group == group,
+                }
+            );
         }
 
         if (operations.Count > 1)

@@ -16,6 +16,7 @@ internal sealed class QueueUpkeep : IDisposable
     private readonly ReplicaQueues _queues;
     private readonly DueTimer _timer;
     private readonly OutboxRelay _relay;
+    private readonly UndeliverableWatch _undeliverable;
     private readonly DeathLog _deaths;
 
     /// <param name="queues">The queues.</param>
@@ -26,6 +27,7 @@ internal sealed class QueueUpkeep : IDisposable
         var replica = queues.Replica;
         _queues = queues;
         _timer = new DueTimer(replica.Loop, replica.Group);
+        _undeliverable = new(replica.Group);
         _relay = new OutboxRelay(replica.Group, others, replica.Loop.Jobs, logger, replica.Ended);
         _deaths = new(replica.Group, logger, replica.Loop.Time);
         replica.Group.Waiters.IsCounted = true;
@@ -34,8 +36,8 @@ internal sealed class QueueUpkeep : IDisposable
         ResumeDeliveries();
     }
 
-    /// <inheritdoc cref="OutboxRelay.Conditions"/>
-    public IEnumerable<HealthCondition> Conditions => _relay.Conditions;
+    /// <summary>The messages that do not reach their queues. Safe for concurrent use.</summary>
+    public IEnumerable<HealthCondition> Conditions => _relay.Conditions.Concat(_undeliverable.Conditions);
 
     public void Dispose() => _timer.Dispose();
 
@@ -45,6 +47,7 @@ internal sealed class QueueUpkeep : IDisposable
         _timer.Observe(machine);
         _deaths.Observe(machine);
         _relay.Observe(machine, machine.Changed);
+        _undeliverable.Observe(machine, machine.Changed);
     }
 
     /// <summary>Runs on the Raft loop after each change of the leader.</summary>
@@ -53,7 +56,9 @@ internal sealed class QueueUpkeep : IDisposable
         _queues.Replica.Loop.Jobs.Guard.Register(() => _queues.Replica.Post(ResumeDeliveries), _queues.Group.Leadership);
         if (_queues.Group.Status.IsLeader)
         {
-            _relay.Observe(_queues.State.Current, [.. _queues.State.Ask(QueueQuery.Queues).Queues.Select(static queue => queue.Id)]);
+            QueueId[] all = [.. _queues.State.Ask(QueueQuery.Queues).Queues.Select(static queue => queue.Id)];
+            _relay.Observe(_queues.State.Current, all);
+            _undeliverable.Reset(_queues.State.Current, all);
         }
     }
 }
