@@ -169,7 +169,9 @@ internal sealed class LiveQueue(
     /// <inheritdoc cref="QueueTraits.Source"/>
     public bool IsSource => Uses.Has(QueueTraits.Source);
 
-    /// <summary>Whether a new message is stored here: there is no subscriber, or it must not overtake earlier messages on its way to them.</summary>
+    /// <summary>
+    /// Whether a new message is stored here: there is no subscriber, or it must not overtake earlier messages on its way to them.
+    /// </summary>
     public bool Stores => !HasSubscribers || (IsSource && Live > Dead);
 
     /// <summary>The bytes that count towards <see cref="BytesMax"/>.</summary>

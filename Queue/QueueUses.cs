@@ -19,7 +19,9 @@ internal sealed record QueueUses
 
     public QueueTraits Traits { get; init; }
 
-    /// <summary>Who has leased its messages, or has declared a handler. A silent consumer may only be idle or stopped, so none expires.</summary>
+    /// <summary>
+    /// Who has leased its messages, or has declared a handler. A silent consumer may only be idle or stopped, so none expires.
+    /// </summary>
     public Consumer[] Consumers { get; init; } = [];
 
     /// <summary>

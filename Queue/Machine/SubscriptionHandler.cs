@@ -12,7 +12,9 @@ namespace Wetware.Queue.Machine;
 /// <param name="reply">Receives the reply.</param>
 internal sealed class SubscriptionHandler(QueueState state, ReplyWriter reply)
 {
-    /// <summary>The most messages that one command passes on, from level 11 on. It is more than publishers add in the time of a commit.</summary>
+    /// <summary>
+    /// The most messages that one command passes on, from level 11 on. It is more than publishers add in the time of a commit.
+    /// </summary>
     private const int PassedCountMax = 4 * QueueLimits.RedriveCountMax;
 
     /// <summary>The most bytes of their copies, unless there is only one message. The reserve of a full disk has room for so many.</summary>

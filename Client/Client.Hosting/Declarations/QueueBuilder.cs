@@ -72,8 +72,8 @@ public sealed class QueueBuilder<T>
     /// <summary>
     /// Runs one of several handlers that each get every message. A subscriber has its own queue, named <c>QUEUE.NAME</c>, and so its own
     /// retries and dead letters. A publish by any application reaches all subscribers, or fails if one of them is full. The subscription
-    /// stays in the cluster until it is removed there, and is a health condition once no build declares it. The cluster refuses it if the queue has
-    /// another use, such as a handler of another application. Needs cluster level 11.
+    /// stays in the cluster until it is removed there, and is a health condition once no build declares it. The cluster refuses it
+    /// if the queue has another use, such as a handler of another application. Needs cluster level 11.
     /// </summary>
     /// <typeparam name="THandler">Implements <see cref="IMessageHandler{T}"/>.</typeparam>
     /// <param name="name">Its name among the queue's subscribers, of which there can be 16.</param>

@@ -74,7 +74,10 @@ internal sealed class SubscriberDeclaration(QueueClient queues, QueueReconciler[
         _filled.AddRange(all.Select(static one => one.Source).Where(static partition => partition.Stats.Open > 0));
     }
 
-    /// <summary>Gives the subscribers the messages that <see cref="SubscribeAsync"/> has found in the source. From cluster level 11 on, its leader does that too, but cannot tell this host what is full.</summary>
+    /// <summary>
+    /// Gives the subscribers the messages that <see cref="SubscribeAsync"/> has found in the source. From cluster level 11 on, its leader
+    /// does that too, but cannot tell this host what is full.
+    /// </summary>
     /// <returns>A warning if some must wait for room; otherwise null.</returns>
     public async Task<HealthCondition?> PassOnAsync(string name, CancellationToken stop)
     {

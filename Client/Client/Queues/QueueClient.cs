@@ -79,7 +79,10 @@ public sealed class QueueClient : IQueueClient
         return new MessageQueue<T>(await OpenAsync(name, options, cancellationToken).ConfigureAwait(false), serializer);
     }
 
-    /// <summary>Creates an append-only log, or finds an existing one. The log is stored as a queue with the same name, which then refuses consumers and subscribers.</summary>
+    /// <summary>
+    /// Creates an append-only log, or finds an existing one. The log is stored as a queue with the same name, which then refuses consumers
+    /// and subscribers.
+    /// </summary>
     /// <param name="name">Its name: 1 to 255 bytes of UTF-8.</param>
     /// <param name="options">The options of the log's queue, such as limits and retention. Deduplication must be off.</param>
     /// <param name="cancellationToken">Stops waiting.</param>

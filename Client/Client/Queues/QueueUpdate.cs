@@ -92,7 +92,7 @@ internal static class QueueUpdate
         if (queue.Traits.HasFlag(QueueTraits.Source) && options is { RetentionMilliseconds: > 0 } or { DropsOldest: true })
         {
             problem ??=
-                $"it has subscribers, and keeps no messages for a retention or DropsOldest to act on; use their queues, such as "
+                "it has subscribers, and keeps no messages for a retention or DropsOldest to act on; use their queues, such as "
                 + $"'{queue.Subscribers[0].Name}', or end the subscriptions with 'ww queue unsubscribe'";
         }
 

@@ -73,8 +73,13 @@ internal static class Subscriptions
     }
 
     /// <inheritdoc cref="DescribeLeftAsync"/>
-    public static string DescribeLeft(IReadOnlyDictionary<string, long?> left) =>
-        $"its subscribers keep their copies: {string.Join(", ", left.Select(static one => $"'{one.Key}' has {one.Value?.ToString(CultureInfo.InvariantCulture) ?? "an unknown number"}"))}; purge their queues to remove those";
+    public static string DescribeLeft(IReadOnlyDictionary<string, long?> left)
+    {
+        var counts = left.Select(static one =>
+            $"'{one.Key}' has {one.Value?.ToString(CultureInfo.InvariantCulture) ?? "an unknown number"}"
+        );
+        return $"its subscribers keep their copies: {string.Join(", ", counts)}; purge their queues to remove those";
+    }
 
     /// <summary>The number of messages in each subscriber of a queue; null for one that this client cannot see. Does not fail.</summary>
     public static async Task<SortedDictionary<string, long?>> CountLeftAsync(IEnumerable<MessageQueue> partitions, CancellationToken stop)
@@ -199,7 +204,9 @@ internal static class Subscriptions
         );
     }
 
-    /// <summary>After a split, a subscription keeps the former id. A new one would start a second outbox, which could overtake the first.</summary>
+    /// <summary>
+    /// After a split, a subscription keeps the former id. A new one would start a second outbox, which could overtake the first.
+    /// </summary>
     private static async Task<bool> HasAsync(PinnedCommands commands, QueueInfo source, QueueInfo subscriber, CancellationToken stop) =>
         Array.Find(source.Subscribers, known => known.Name == subscriber.Name)?.Id is { } id
         && await commands.Moves.AreSameAsync(id, subscriber.Id, stop).ConfigureAwait(false);

@@ -69,7 +69,9 @@ internal static class QueueRoutes
         return new { partitions = new { items = rows.ToArray(), missing = listing.Gap } };
     }
 
-    /// <summary>The number of rows in the tab of dead letters. A queue without a limit on attempts also lists those that it holds for others.</summary>
+    /// <summary>
+    /// The number of rows in the tab of dead letters. A queue without a limit on attempts also lists those that it holds for others.
+    /// </summary>
     private static async Task<long> CountLettersAsync(MessageQueue queue, QueueInfo info, bool mayRead, CancellationToken stop)
     {
         if (info.Received == 0 || info.Options.AttemptsMax > 0)

@@ -59,6 +59,13 @@ internal static class CommandFloods
     {
         var source = await flood.CreateAsync("source");
         await flood.DoAsync(Timed(source, 0, count, bytes));
+        for (var i = 0; i < 2 * QueueLimits.ConsumersMax; i++)
+        {
+            var application = $"{i}".PadRight(QueueLimits.QueueNameBytesMax, '.');
+            await flood.DoAsync(QueueCommand.Declare(source, DeclaredUse.Consumer) with { Application = application });
+        }
+
+        await flood.DoAsync(QueueCommand.Declare(source, DeclaredUse.NoConsumers));
         for (var i = 0; i < QueueLimits.SubscribersMax; i++)
         {
             await flood.DoAsync(QueueCommand.Subscribe(source, new Subscriber(flood.Name($"{i}"), await flood.CreateAsync($"{i}"))));

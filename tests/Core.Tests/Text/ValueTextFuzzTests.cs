@@ -14,7 +14,7 @@ public sealed class ValueTextFuzzTests
     [Fact]
     public void Durations() => Fuzz("ms|s|1m|2h|d|w|\u00b5s|:|:00|P|PT|T| and |1.", static text =>
         {
-            // Only TimeSpan's own notation can express more than 31 years, so such a duration need not survive the round trip.
+            // Only TimeSpan's own notation can express more than 100 years, so such a duration need not survive the round trip.
             var time = DurationText.Parse(text);
             Assert.True(Math.Abs(time.Days) > 11_000 || DurationText.Parse(DurationText.Format(time)) == time);
         });

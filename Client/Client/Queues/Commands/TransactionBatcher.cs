@@ -8,7 +8,7 @@ namespace Wetware.Client;
 /// <summary>Sends small commands of any kind as one log entry, in which each succeeds or fails alone. Safe for concurrent use.</summary>
 /// <param name="proposer">Sends the commands.</param>
 /// <param name="allInFlight">The number of batches in flight for all placement groups (shards) of the client.</param>
-/// <param name="large">From <see cref="NewLargeLimit"/>, for all placement groups of the client; null if this line has no large commands.</param>
+/// <param name="large">From <see cref="NewLargeLimit"/>, shared by all groups; null if this line has no large commands.</param>
 internal sealed class TransactionBatcher(QueueProposer proposer, StrongBox<int> allInFlight, FairSemaphore<object>? large = null)
     : CommandBatcher<PooledCommand, QueueStatus>(allInFlight, GatheredMax)
 {

@@ -19,7 +19,10 @@ internal sealed class DeadLetterSearch
 
     public QueueBinding Binding { get; }
 
-    /// <summary>After the last page, the number of messages in the dead-letter queue that may be letters without a record. Only cluster level 1 moves such letters. Later, a message without a record is an ordinary one.</summary>
+    /// <summary>
+    /// After the last page, the number of messages in the dead-letter queue that may be letters without a record. Only cluster level 1
+    /// moves such letters. Later, a message without a record is an ordinary one.
+    /// </summary>
     public long Unrecorded { get; private set; }
 
     public static async Task<DeadLetterSearch> BeginAsync(MessageQueue queue, CancellationToken stop)

@@ -86,9 +86,9 @@ internal static class CommandEffects
     /// </summary>
     private static bool IsDelivery(StructListReader<Wire.Operation.Reader> transaction, QueueMachine? state) =>
         transaction.Count > 1
-        && transaction[transaction.Count - 1] is { Which: Wire.Operation.Which.Put } last
+        && transaction[^1] is { Which: Wire.Operation.Which.Put } last
         && (last.Put.Key.Span.StartsWith("ww/groups/cursors/"u8) || last.Put.Key.Span.SequenceEqual("ww/machines/published"u8))
-        && state?.CanMoveToSubscribers(new(transaction[transaction.Count - 2].Queue)) != false;
+        && state?.CanMoveToSubscribers(new(transaction[^2].Queue)) != false;
 
     /// <summary>Whether an operation stores a new message or value.</summary>
     private static bool Adds(Wire.Operation.Which kind) =>

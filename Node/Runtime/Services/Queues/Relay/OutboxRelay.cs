@@ -35,7 +35,9 @@ internal sealed class OutboxRelay(RaftGroup group, IGroupRouter queues, JobSuper
     /// <summary>The outboxes whose messages have waited for a while. Safe for concurrent use.</summary>
     public IEnumerable<HealthCondition> Conditions => _blocked.Values;
 
-    /// <summary>Starts a delivery for each changed queue that is an outbox with messages, or has a backlog. Must be called on the Raft loop.</summary>
+    /// <summary>
+    /// Starts a delivery for each changed queue that is an outbox with messages, or has a backlog. Must be called on the Raft loop.
+    /// </summary>
     public void Observe(QueueMachine machine, IReadOnlyList<QueueId> changed)
     {
         for (var i = 0; i < changed.Count && group.Topology.IsLeader; i++)
