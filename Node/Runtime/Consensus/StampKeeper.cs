@@ -60,7 +60,9 @@ internal sealed class StampKeeper
         catch (IOException fatal)
         {
             // The loop ends, as after a failed write of the log.
-            _ = loop.Post(new RaftEvent(RaftEventKind.Call, GroupInfo.First) { Subject = (Action)(() => throw fatal) });
+            _ = loop.Post(
+                new RaftEvent(RaftEventKind.Call, GroupInfo.First) { Subject = (Action)(() => throw new IOException(fatal.Message, fatal)) }
+            );
             return;
         }
 

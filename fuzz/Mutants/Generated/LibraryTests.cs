@@ -11,7 +11,8 @@ internal sealed class LibraryTests
     /// <param name="context">Has the build of the library to test.</param>
     /// <param name="project">The folder of the tests, below tests/.</param>
     /// <exception cref="MutantException">The tests are not built.</exception>
-    public LibraryTests(AssemblyLoadContext context, string project)
+    /// <param name="space">If set, only the tests in this namespace run, without the long ones.</param>
+    public LibraryTests(AssemblyLoadContext context, string project, string? space = null)
     {
         var folder = FolderOf(project);
         context.Resolving += (_, name) => Load(name.Name);
@@ -21,6 +22,7 @@ internal sealed class LibraryTests
             from type in assembly.GetExportedTypes()
             from method in type.GetMethods()
             where project != "Host.Tests" || IsOfConsensusAlone(type, method)
+            where space is null || (type.Namespace == space && !IsMarked(type, method, "LongAttribute"))
             from row in RowsOf(method).Index()
             select KeyValuePair.Create($"{type.FullName}.{method.Name}#{row.Index}", (method, row.Item))
         ).ToDictionary(StringComparer.Ordinal);
@@ -60,9 +62,12 @@ internal sealed class LibraryTests
     /// <summary>The other tests of the runtime start nodes, for which they need their own runner.</summary>
     private static bool IsOfConsensusAlone(Type type, MethodInfo method) =>
         type.Namespace == "Wetware.Host.Tests.Consensus"
-        && !type.GetCustomAttributes()
+        && !IsMarked(type, method, "SimulatedAttribute", "MediumAttribute", "LongAttribute");
+
+    private static bool IsMarked(Type type, MethodInfo method, params string[] attributes) =>
+        type.GetCustomAttributes()
             .Concat(method.GetCustomAttributes())
-            .Any(static one => one.GetType().Name is "SimulatedAttribute" or "MediumAttribute" or "LongAttribute");
+            .Any(one => attributes.Contains(one.GetType().Name, StringComparer.Ordinal));
 
     private static IEnumerable<object?[]> RowsOf(MethodInfo method) =>
         from attribute in method.GetCustomAttributes()

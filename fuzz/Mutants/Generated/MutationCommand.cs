@@ -94,7 +94,11 @@ internal sealed class MutationCommand : Command
             var tests =
                 parsed.GetValue(_alone) || scope.Tests is null
                     ? null
-                    : new LibraryTests(new MutantContext(scope.Assembly, File.ReadAllBytes(schemata.Image)), scope.Tests);
+                    : new LibraryTests(
+                        new MutantContext(scope.Assembly, File.ReadAllBytes(schemata.Image)),
+                        scope.Tests,
+                        scope.TestNamespace
+                    );
             var time = TimeSpan.FromMinutes(parsed.GetValue(_minutes)) - clock.Elapsed;
             using var run = new MutationRun(schemata, journal, parsed.GetValue(_steps), time);
             run.Simulate(parsed.GetValue(_seeds));

@@ -24,7 +24,8 @@ internal sealed record MutationScope(string Project, params string[] Paths)
     ];
 
     /// <summary>The driver alone. The Raft simulator does not run it, so only tests can kill its mutants.</summary>
-    public static (MutationScope Scope, double Share)[] Driver { get; } = [(Raft with { Paths = ["Driver/"] }, 1)];
+    public static (MutationScope Scope, double Share)[] Driver { get; } =
+    [(Raft with { Paths = ["Driver/"], TestNamespace = "Wetware.Raft.Tests.Driver" }, 1)];
 
     public static MutationScope ControlPlane { get; } =
         new(
@@ -61,6 +62,9 @@ internal sealed record MutationScope(string Project, params string[] Paths)
 
     /// <summary>The project whose tests run against the survivors of the simulator; null if there is none.</summary>
     public string? Tests { get; private init; }
+
+    /// <summary>If set, only the tests in this namespace run, without the long ones.</summary>
+    public string? TestNamespace { get; private init; }
 
     public string Assembly => $"Wetware.{Path.GetFileName(Project)}";
 
