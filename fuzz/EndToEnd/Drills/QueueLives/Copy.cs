@@ -64,7 +64,10 @@ internal sealed class Copy(IHost host, Role role, string[] subscribers) : IAsync
         {
             oracle.Receive(message.Message.QueueName.Split('#')[0], Math.Abs(message.Value));
             await Task.Delay(message.Value % 7 == 0 ? 30 : 1, CancellationToken.None);
-            ArgumentOutOfRangeException.ThrowIfNegative(message.Value);
+            if (message.Value < 0)
+            {
+                throw new InvalidOperationException("the message is poison");
+            }
         }
     }
 }
