@@ -1,7 +1,6 @@
 using System.Text;
 using Deque.AxeCore.Playwright;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Playwright;
 using Wetware.Cli.Tests.Programs;
 using Wetware.Client;
