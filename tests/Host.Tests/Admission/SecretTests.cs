@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.RegularExpressions;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Wetware.Client;
@@ -99,7 +98,7 @@ public sealed class SecretTests : IAsyncDisposable
             StartAsync(Given(1, secret) with { JoinTimeout = TimeSpan.FromSeconds(5) })
         );
         Assert.Matches(cause, refusal.Message);
-        Assert.Contains(_log.Lines, line => Regex.IsMatch(line, $"connection from .* refused: .*{logged}"));
+        Assert.Matches($"connection from .* refused: .*{logged}", string.Join('\n', _log.Lines));
         Assert.Equal((1, 0), (one.Groups[0].Voters.Length, one.Groups[0].Learners.Length));
         Assert.DoesNotMatch($"{Old}|{New}", string.Join('\n', _log.Lines.Append(refusal.Message)));
     }

@@ -3,7 +3,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Wetware.Client;
-using Wetware.Core;
 using Wetware.Host.Hosting;
 using Wetware.Testing;
 using static Wetware.Host.Tests.Declarations.Copies;
