@@ -86,17 +86,17 @@ public sealed record ExploreOptions
     }
 
     /// <summary>
-    /// Whether gaps that could hide a bug fail the test, instead of being listed; see <see cref="GapKinds"/>. Recommended for new tests. A
-    /// later release can add checks to it.
+    /// Whether the gaps that could hide a bug, and that you can close, fail the test; see <see cref="GapKinds"/>. True by default. To let one
+    /// gap pass, name it in <see cref="Accepts"/>.
     /// </summary>
-    public bool Strict { get; init; }
+    public bool Strict { get; init; } = true;
 
     /// <summary>
-    /// The kinds of unchecked behaviour (gaps) that do not fail the test, and are only listed in <see cref="FuzzSummary.Unchecked"/>.
+    /// The unchecked behaviour (gaps) that does not fail the test, and is only listed in <see cref="FuzzSummary.Unchecked"/>.
     /// </summary>
-    public GapKinds Accepts { get; init; }
+    public AcceptedGaps Accepts { get; init; }
 
-    /// <summary>The kinds of gaps that fail the test although they would only be listed, such as <see cref="GapKinds.MissingBarrier"/>.</summary>
+    /// <summary>The kinds of gaps that fail the test although they would only be listed, such as <see cref="GapKinds.CapturedObject"/>.</summary>
     public GapKinds Rejects { get; init; }
 
     /// <inheritdoc cref="FuzzOptions.ReportFolder"/>
@@ -124,9 +124,9 @@ public sealed record ExploreOptions
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(UncontrolledTimeout, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(UncontrolledTimeout, TimeSpan.FromDays(1));
         ArgumentOutOfRangeException.ThrowIfLessThan(TimeJumpMax, TimeSpan.Zero);
-        if ((Accepts & Rejects) != GapKinds.None)
+        if (Accepts.Among(Rejects) != GapKinds.None)
         {
-            throw new ArgumentException($"the options both accept and reject {Accepts & Rejects}", nameof(Rejects));
+            throw new ArgumentException($"the options both accept and reject {Accepts.Among(Rejects)}", nameof(Rejects));
         }
 
         return new FuzzOptions

@@ -56,6 +56,12 @@ public sealed record FuzzOptions
     /// </summary>
     public string? ReportFolder { get; init; } = Path.Combine(AppContext.BaseDirectory, "linearizability");
 
+    /// <inheritdoc cref="ExploreOptions.Strict"/>
+    public bool Strict { get; init; } = true;
+
+    /// <inheritdoc cref="ExploreOptions.Accepts"/>
+    public AcceptedGaps Accepts { get; init; }
+
     /// <summary>Receives the counts of a test that passes.</summary>
     public Action<FuzzSummary>? OnPassed { get; init; }
 

@@ -36,6 +36,15 @@ public sealed record FuzzSummary(ulong Seed, long Runs, long OverlappingRuns, Ca
 
     internal FuzzSummary Plus(CallCounts run) => new(Seed, Runs + 1, OverlappingRuns + Math.Sign(run.Overlapping), Calls.Plus(run));
 
+    /// <exception cref="LinearizabilityException">The user can close a gap, and has not accepted it.</exception>
+    internal void RequireChecked(AcceptedGaps accepted)
+    {
+        if (accepted.FindFailing(Unchecked) is { } gap)
+        {
+            throw new LinearizabilityException($"unchecked: {gap}\n{gap.Mend}\n{gap.Acceptance}\n{this}") { Seed = Seed };
+        }
+    }
+
     /// <exception cref="LinearizabilityException">The test has checked nothing.</exception>
     internal FuzzSummary RequireCoverage(long overlappingRunsMin, string remedy)
     {

@@ -8,6 +8,18 @@ public sealed record Gap(GapKinds Kind, string Name)
     internal static Gap OfDisposal =>
         new(GapKinds.UnobservedWork, "the disposal of the object hung or threw after some calls, as it does with one thread");
 
+    internal static Gap OfRestlessWork =>
+        new(GapKinds.UnobservedWork, "background work did not come to rest before the invariant") { Subject = "Invariant" };
+
+    /// <summary>The field, type or operation by which <c>Accepts</c> names it; null if that is <see cref="Name"/>.</summary>
+    internal string? Subject { get; init; }
+
+    /// <summary>How the user can close it. If this is set, it fails a strict test at its end.</summary>
+    internal string? Mend { get; init; }
+
+    /// <summary>The option that accepts this gap, and no other.</summary>
+    internal string Acceptance => $"to accept that, set Accepts = {nameof(GapKinds)}.{Kind}.For({Literal(Subject ?? Name)}) in the options";
+
     /// <summary>Its line in a summary, with the name that <c>Accepts</c> and <c>Rejects</c> take.</summary>
     internal string Line => $"unchecked: {this} [{nameof(GapKinds)}.{Kind}]";
 
@@ -44,4 +56,11 @@ public sealed record Gap(GapKinds Kind, string Name)
         };
 
     internal static string Remedy(GapKinds kind) => $"to accept that, set Accepts = {nameof(GapKinds)}.{kind} in the options";
+
+    /// <summary>Whether that is its own name, or one of its places.</summary>
+    internal bool IsNamed(string name) =>
+        name == (Subject ?? Name) || (name.Contains(':', StringComparison.Ordinal) && Name.Split(' ', '(', ')').Contains(name));
+
+    private static string Literal(string text) =>
+        $"\"{text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
 }

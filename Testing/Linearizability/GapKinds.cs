@@ -11,8 +11,8 @@ public enum GapKinds
     None = 0,
 
     /// <summary>
-    /// A timer or timeout was set, but never fired in any run. This fails a strict test if many runs set the timer and it would start work: it
-    /// has a callback, or your code continues after it.
+    /// A timer or timeout was set, but never fired in any run. This fails a strict test if your code sets the timer in many runs and it would
+    /// start work: it has a callback, or your code continues after it.
     /// </summary>
     Timer = 1 << 0,
 
@@ -30,14 +30,14 @@ public enum GapKinds
 
     /// <summary>
     /// Several threads used an object whose code is not rewritten, or the same elements of an array or a span. It fails the test if they
-    /// do so at once and one of them writes, unless the object is a generated proxy. An object outside the base library fails only a
-    /// strict test.
+    /// do so at once and one of them writes, unless the object is a generated proxy. If its thread safety is unknown, it fails only a
+    /// strict test, and only if your own code makes one of the calls.
     /// </summary>
     SharedObject = 1 << 3,
 
     /// <summary>
     /// A call of the file system or of native code ran without a thread switch. This fails the test if one thread writes a file that
-    /// another uses. It fails a strict test if two threads use one native library at once, or if a simulated cluster calls one.
+    /// another uses. It fails a strict test if your code uses one native library on two threads at once, or if a simulated cluster calls one.
     /// </summary>
     ExternalCall = 1 << 4,
 
@@ -65,14 +65,15 @@ public enum GapKinds
 
     /// <summary>
     /// A task that your code never awaited threw or had not ended, or a request to a simulated web application threw. This fails the test
-    /// if a task's exception indicates a bug, such as a null reference.
+    /// if a task's exception indicates a bug, such as a null reference, or if background work does not come to rest before an invariant.
     /// </summary>
     UnobservedWork = 1 << 9,
 
     /// <summary>
     /// Some runs failed only because much time had passed, without a race: a session expired, or the timeout of a lock. This fails a strict
     /// test. If the time has passed by jumps to timers, it also fails a test that sets <see cref="ExploreOptions.TimeJumpMax"/>.
-    /// It is only listed if a call has stood still for long, or for a wrong result or a hang in a test without a model.
+    /// Unless an invariant has failed, it is only listed if a call has stood still for long, or for a wrong result or a hang in a test without
+    /// a model.
     /// </summary>
     TimeAssumption = 1 << 10,
 
@@ -92,14 +93,15 @@ public enum GapKinds
     ReachableObjects = 1 << 13,
 
     /// <summary>
-    /// A test without a model left out a part of a result, or an operation never returned. This never fails the test. If the options accept
-    /// this kind, a result may also depend on when background work has run, even after that work has ended.
+    /// A test without a model left out a part of a result. This fails a strict test if that part cannot be read, if an operation never
+    /// returned, or if there is neither a result nor an invariant. Ids, times and parts that other threads could change are only listed. If the
+    /// options accept it, a result may also depend on when background work has run, even after that work has ended.
     /// </summary>
     UncomparedResult = 1 << 14,
 
     /// <summary>
     /// Threads shared a plain field or array element with no lock, volatile access or other barrier between them. The schedules cannot show
-    /// what the compiler or an Arm processor may then reorder. This fails the test only if <see cref="ExploreOptions.Rejects"/> has it.
+    /// what the compiler or an Arm processor may then reorder. This fails a strict test.
     /// </summary>
     MissingBarrier = 1 << 15,
 

@@ -126,11 +126,13 @@ public sealed class Linearizable<T>
     public Linearizable<T> Once() => WithLast(static last => last with { RunsOnce = true });
 
     /// <summary>
-    /// Returns the test with a check that runs alone after all calls of a program have returned. Under controlled schedules, it also waits
-    /// until background work is at rest. The test fails if the check returns false or throws. Anything that can be awaited is.
+    /// Returns the test with a check that runs alone, when all calls of a program have returned. Half of the programs then end with their
+    /// concurrent calls. Under controlled schedules, the check waits until background work is at rest, and time stands still while it runs.
+    /// The test fails if the check throws, or returns false or an FsCheck property that fails. Anything that can be awaited is.
     /// </summary>
     /// <param name="check">Checks the instance, such as <c>pool => pool.Free + pool.Rented == 4</c>.</param>
     /// <param name="name">Its name in reports; by default, its source.</param>
+    /// <exception cref="ArgumentException">The check returns another type, such as a list of errors.</exception>
     public Linearizable<T> Invariant<TResult>(Func<T, TResult> check, [CallerArgumentExpression(nameof(check))] string? name = null) =>
         WithInvariant(check, name, (system, _) => check((T)system!));
 
@@ -200,6 +202,7 @@ public sealed class Linearizable<T>
     private Linearizable<T> WithInvariant(Delegate check, string? name, Func<object?, object?[], object?> execute)
     {
         ArgumentNullException.ThrowIfNull(check);
+        Invariants.RequireVerdict(check, name);
         return new(
             _spec with
             {

@@ -62,9 +62,9 @@ public sealed record ClusterSimulatorOptions
 
     /// <summary>
     /// Whether gaps that could hide a bug fail the test, instead of being listed, and faults also hit hosts that do not use Wetware.
-    /// Recommended for new tests. A later release can add checks to it.
+    /// True by default.
     /// </summary>
-    public bool Strict { get; init; }
+    public bool Strict { get; init; } = true;
 
     /// <summary>Called in this process after each run that has passed.</summary>
     [JsonIgnore]

@@ -25,7 +25,7 @@ internal sealed class ClusterScenario(SimulatedCluster cluster, Setup setup)
     private int _level = setup.Level;
 
     /// <summary>The simulator's options. A typical run takes a tenth of <c>StepsMax</c>.</summary>
-    public static ClusterSimulatorOptions Options { get; } = new() { StepsMax = 500_000 };
+    public static ClusterSimulatorOptions Options { get; } = new() { StepsMax = 500_000, Strict = false };
 
     public async Task RunAsync()
     {

@@ -114,6 +114,7 @@ internal static class ScheduleFuzz
             Schedules = schedules,
 
             // The connections of RPC read a gauge of their memory without a barrier, so their gaps are printed instead.
+            Strict = false,
             Rejects = RpcScenarios.All.ContainsKey(scenario) ? GapKinds.None : GapKinds.MissingBarrier,
         };
         try

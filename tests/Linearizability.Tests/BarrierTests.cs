@@ -52,6 +52,7 @@ public sealed class BarrierTests
         ["lazy value"] = (one => one.Use(one.Lazy.Value), one => one.Use(one.Lazy.Value)),
         ["pooled array"] = (_ => Shared.Borrow(), _ => Shared.Borrow()),
         ["neighbouring elements"] = (one => one.Slots[0].Set(), one => one.Slots[1].Set()),
+        ["volatile read of a locked counter"] = (one => Locked(one, () => one.Data++), one => _ = Volatile.Read(ref one.Data)),
         ["field of the thread"] = (_ => Shared.Own++, _ => Shared.Own++),
     };
 
@@ -61,10 +62,10 @@ public sealed class BarrierTests
 
     [Theory]
     [MemberData(nameof(Wrong))]
-    public void A_missing_barrier_is_listed_also_in_a_strict_test(string name)
+    public void A_missing_barrier_fails_the_test(string name)
     {
         var (writer, reader) = s_wrong[name];
-        Assert.Contains(Passes(() => RunAsync(writer, reader), s_options).Unchecked, static gap => gap.Kind == GapKinds.MissingBarrier);
+        Assert.StartsWith("missing barrier", Fails(() => RunAsync(writer, reader), s_options), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -76,12 +77,12 @@ public sealed class BarrierTests
     }
 
     [Fact]
-    public void On_request_it_fails_with_both_places_and_a_trace()
+    public void It_fails_with_both_places_and_a_trace()
     {
         var test = Linearizable.Of(() => new Shared()).Operation(one => one.Flag).Operation(one => one.Flag = true);
         Assert.Matches(
             @"(?s)^missing barrier: nothing orders 'write Flag' at BarrierTests\.cs:\d+ and '\w+ Flag' at .*make the field volatile.*interleaving:",
-            Classes.Fails(test, Classes.Brief with { Rejects = GapKinds.MissingBarrier })
+            Classes.Fails(test, Classes.Brief)
         );
         Assert.Throws<ArgumentException>(() =>
             Classes.Passes(test, new() { Rejects = GapKinds.MissingBarrier, Accepts = GapKinds.MissingBarrier })

@@ -19,7 +19,7 @@ public sealed class CallerTests
     [SuppressMessage("Usage", "xUnit1051", Justification = "The manual shows this code.")]
     public void A_ring_is_correct_for_one_producer_and_one_consumer()
     {
-        var options = Brief with { Rejects = GapKinds.MissingBarrier };
+        var options = Brief;
         Linearizable
             .Of(() => new Ring())
             .Operation((Ring ring, int item) => ring.TryAdd(item))
@@ -136,6 +136,7 @@ public sealed class CallerTests
             Brief with
             {
                 Programs = 60,
+                Accepts = GapKinds.UncomparedResult.For("void"),
             }
         );
 

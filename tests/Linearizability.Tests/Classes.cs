@@ -13,4 +13,11 @@ internal static class Classes
         Assert
             .Throws<LinearizabilityException>(() => Passes(test, options ?? Brief with { Programs = 300, ShrinkSchedules = 500 }))
             .Message;
+
+    /// <summary>Follows the line of a report that says how to accept its gap.</summary>
+    public static AcceptedGaps AdviceOf(string report)
+    {
+        var parts = report.Split("set Accepts = GapKinds.")[1].Split("\") in the options")[0].Split(".For(\"");
+        return Enum.Parse<GapKinds>(parts[0]).For(parts[1]);
+    }
 }

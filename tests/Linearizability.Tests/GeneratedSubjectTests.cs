@@ -30,17 +30,25 @@ public sealed class GeneratedSubjectTests
         Assert.InRange(outcomes.Count(static one => one != Outcome.Found), 0, Math.Max(1, outcomes.Count / 20));
     }
 
+    [Fact]
+    [Long]
+    public void Nor_with_runtime_async()
+    {
+        var outcomes = Check([Entry.Explore, Entry.Property], isRuntimeAsync: true);
+        Assert.InRange(outcomes.Count(static one => one != Outcome.Found), 0, Math.Max(1, outcomes.Count / 20));
+    }
+
     /// <summary>The share of races that real threads show depends on the computer and its load.</summary>
     [Fact]
     [Long]
     public void Nor_on_real_threads() => Assert.Contains(Outcome.Found, Check([Entry.Fuzz]));
 
-    private static List<Outcome> Check(Entry[] entries)
+    private static List<Outcome> Check(Entry[] entries, bool isRuntimeAsync = false)
     {
         var seed = Wetware.Testing.Property.Seed();
         var count = int.Parse(Environment.GetEnvironmentVariable("WW_SUBJECTS") ?? "17", CultureInfo.InvariantCulture);
         var subjects = Enumerable.Range(0, count).Select(number => Subject.Draw(seed, number, entries));
-        var outcomes = subjects.Chunk(SubjectsPerAssembly).SelectMany(some => Check(some, seed)).ToList();
+        var outcomes = subjects.Chunk(SubjectsPerAssembly).SelectMany(some => Check(some, seed, isRuntimeAsync)).ToList();
         foreach (var entry in outcomes.GroupBy(static one => one.Subject.Entry))
         {
             Write($"{entry.Key}: {entry.Count(static one => one.Outcome == Outcome.Found)} of {entry.Count()} races found");
@@ -51,10 +59,11 @@ public sealed class GeneratedSubjectTests
 
     private static void Write(string line) => TestContext.Current.TestOutputHelper!.WriteLine(line);
 
-    private static List<(Subject Subject, Outcome Outcome)> Check(Subject[] subjects, ulong seed)
+    private static List<(Subject Subject, Outcome Outcome)> Check(Subject[] subjects, ulong seed, bool isRuntimeAsync)
     {
         using var assembly = new SubjectAssembly(
-            subjects.SelectMany(static one => new SubjectSource[] { new(one, false), new(one, true) })
+            subjects.SelectMany(static one => new SubjectSource[] { new(one, false), new(one, true) }),
+            isRuntimeAsync
         );
         var outcomes = new List<(Subject, Outcome)>();
         foreach (var subject in subjects)
@@ -89,11 +98,11 @@ public sealed class GeneratedSubjectTests
         var explore = new ExploreOptions
         {
             Seed = seed,
-            Strict = true,
             ShrinkSchedules = 0,
             ReportFolder = null,
 
-            Rejects = isPlanted ? GapKinds.None : GapKinds.MissingBarrier,
+            // A planted race must show in its results.
+            Accepts = isPlanted ? GapKinds.MissingBarrier : GapKinds.None,
         };
         var fuzz = new FuzzOptions
         {

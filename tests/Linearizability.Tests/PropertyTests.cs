@@ -25,9 +25,10 @@ public sealed class PropertyTests
 
     [Fact]
     [Long]
-    public void A_pass_lists_its_gaps()
+    public void A_gap_fails_until_it_is_accepted_and_is_then_listed()
     {
-        var output = Check(s_shelf.Operation(sold => Volatile.Read(ref sold[0])).Operation((int[] sold, string code) => Sell(sold, code)));
+        var test = s_shelf.Operation(sold => Volatile.Read(ref sold[0])).Operation((int[] sold, string code) => Sell(sold, code));
+        var output = PropertyOutput.Of(test.ToProperty(new() { Accepts = Classes.AdviceOf(Check(test)) }), seed: 7, cases: 3).Text;
         Assert.StartsWith("Ok, passed 3 tests", output, StringComparison.Ordinal);
         Assert.Contains("compared: Sell(sold, code): 1 distinct result", output, StringComparison.Ordinal);
         Assert.Contains("unchecked: every call of Sell(sold, code) threw ArgumentException", output, StringComparison.Ordinal);

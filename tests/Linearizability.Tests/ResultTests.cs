@@ -28,6 +28,11 @@ public sealed class ResultTests
         ["own awaitable"] = static number => new Promise(LaterAsync(number)),
         ["async of F#"] = static number => FSharpAsync.AwaitTask(LaterAsync(number)),
         ["asynchronous stream"] = static number => AsyncEnumerable.Repeat(number, 2),
+        ["configured stream"] = static number => AsyncEnumerable.Repeat(number, 2).ConfigureAwait(false),
+        ["asynchronous enumerator"] = static number => AsyncEnumerable.Repeat(number, 2).GetAsyncEnumerator(),
+        ["enumerator"] = static number => new List<int> { number }.GetEnumerator(),
+        ["own enumerable"] = static number => new Lazily(() => number),
+        ["awaitable by extension"] = static number => (LaterAsync(number), LaterAsync(0)),
     };
 
     public static TheoryData<string> Shows => [.. s_shows.Keys];
@@ -116,7 +121,7 @@ public sealed class ResultTests
     }
 
     [Fact]
-    public void What_shows_nothing_is_listed()
+    public void What_shows_nothing_fails_until_it_is_accepted()
     {
         var counts = Linearizable.Of(static () => new int[1]);
         Assert.Contains(
@@ -142,7 +147,8 @@ public sealed class ResultTests
 
         static Func<int> Constant(int number) => () => number;
 
-        static string GapOf(Linearizable<int[]> test) => Assert.Single(Passes(test).Unchecked).Name;
+        static string GapOf(Linearizable<int[]> test) =>
+            Assert.Single(Passes(test, Brief with { Accepts = AdviceOf(Fails(test, Brief)) }).Unchecked).Name;
     }
 
     [Fact]
@@ -178,6 +184,14 @@ public sealed class ResultTests
     private sealed class Promise(Task<int> task)
     {
         public TaskAwaiter<int> GetAwaiter() => task.GetAwaiter();
+    }
+
+    private sealed class Lazily(Func<int> item)
+    {
+        public IEnumerator<int> GetEnumerator()
+        {
+            yield return item();
+        }
     }
 
     private sealed class Customer

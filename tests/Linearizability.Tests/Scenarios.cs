@@ -3,6 +3,7 @@ namespace Wetware.Linearizability.Tests;
 /// <summary>Explores scenarios with a small budget.</summary>
 internal static class Scenarios
 {
+    /// <summary>Not strict, so that a test can look at the gaps that a pass lists.</summary>
     public static ExploreOptions Small { get; } =
         new()
         {
@@ -10,6 +11,7 @@ internal static class Scenarios
             Programs = 3,
             ShrinkSchedules = 50,
             ReportFolder = null,
+            Strict = false,
         };
 
     public static ExploreOptions Strict { get; } = Small with { Strict = true };

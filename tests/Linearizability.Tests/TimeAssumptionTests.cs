@@ -118,7 +118,7 @@ public sealed class TimeAssumptionTests
             @"^the passing of time causes .* Strict fails .*\n.*Accepts = GapKinds\.TimeAssumption",
             Fails(scenario, s_options with { Strict = true })
         );
-        Passes(scenario, s_options with { Strict = true, Accepts = GapKinds.TimeAssumption });
+        Passes(scenario, s_options with { Strict = true, Accepts = GapKinds.TimeAssumption | GapKinds.MissingBarrier.For("Batcher.Sent") });
     }
 
     /// <summary>One timer forgets the visits, which is meant. From the third sale on, another one books the open sales.</summary>

@@ -137,7 +137,8 @@ public sealed class WithoutModelTests
                 {
                     Interlocked.Increment(ref counts[0]);
                 }
-            });
+            })
+            .Invariant(static counts => counts[0] % 5_000 == 0);
         var summary = slow.Explore(new() { Seed = 1 }, Stop);
         Assert.InRange(summary.Runs, 20, 1_499);
         Assert.Equal(summary, slow.Explore(new() { Seed = 1 }, Stop));

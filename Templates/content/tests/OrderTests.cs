@@ -13,7 +13,7 @@ public sealed class OrderTests
     public async Task Each_order_counts_once_through_crashes_and_partitions()
     {
         Assert.SkipWhen(ClusterSimulator.UnsupportedReason is not null, ClusterSimulator.UnsupportedReason ?? "");
-        await ClusterSimulator.RunAsync(OrderDuringFaultsAsync, new() { Runs = 3, Strict = true }, TestContext.Current.CancellationToken);
+        await ClusterSimulator.RunAsync(OrderDuringFaultsAsync, new() { Runs = 3 }, TestContext.Current.CancellationToken);
     }
 
     private static async Task OrderDuringFaultsAsync(SimulatedCluster cluster)

@@ -16,11 +16,11 @@ namespace Wetware.Linearizability.Barriers;
 /// It errs on the side of silence. Any acquire is taken to pair with any earlier release, whatever their fields, because other schedules
 /// have no such accident. The following are correct in the memory model of .NET (dotnet/runtime, docs/design/specs/Memory-model.md), and
 /// are not reported: a plain reference, whose store publishes its object; the fields of an object that were written before the reader had
-/// it; a plain read of a number that is written atomically, unless the reader spins on it or relies on it for other data; a read that the
-/// call checks again under a lock or after a barrier; and a cached number that each thread computes alike.
+/// it; a plain read of a number that is written atomically, unless the reader spins on it or relies on it for other data; a volatile read of
+/// a number that is written under a lock, whose other data is judged on its own; a read that the call checks again under a lock or after a barrier; and a cached number that each thread computes alike.
 /// </para>
 /// </remarks>
-internal sealed class BarrierDetector(Func<SiteId, IAccessSite?> findSite) : IMemoryObserver
+internal sealed class BarrierDetector(Func<SiteId, IAccessSite?> findSite, AcceptedGaps accepted) : IMemoryObserver
 {
     /// <summary>Stands for the size of a value that is or contains a reference.</summary>
     public const int OfReference = 0;
@@ -52,7 +52,7 @@ internal sealed class BarrierDetector(Func<SiteId, IAccessSite?> findSite) : IMe
 
     public IEnumerable<Gap> Gaps => _gaps.Values;
 
-    /// <summary>The first finding of the current run.</summary>
+    /// <summary>The first finding of the current run that the test does not accept.</summary>
     public Gap? Found { get; private set; }
 
     /// <summary>The detector of the calling thread; null if this run has none, and in an atomic section or an aborted run.</summary>
@@ -190,6 +190,7 @@ internal sealed class BarrierDetector(Func<SiteId, IAccessSite?> findSite) : IMe
         {
             IsRelease = isAtomic || view.IsFenced,
             FillsCache = thread.Locks.Count == 0 && view.Zeros.Count > 0 && view.Zeros.Remove(location),
+            IsUnderLock = thread.Locks.Count > 0,
             CallBegan = view.CallBegan,
         };
         if (exists && bytes != OfReference && !last.IsRelease && IsUnordered(view, last, location) && !IsOfCache(last, site))
@@ -223,7 +224,7 @@ internal sealed class BarrierDetector(Func<SiteId, IAccessSite?> findSite) : IMe
         {
             Report(write, site);
         }
-        else if (write.IsRelease)
+        else if (write.IsRelease || (isAtomic && write.IsUnderLock))
         {
             if (!isAtomic && bytes != OfReference)
             {
@@ -279,9 +280,16 @@ internal sealed class BarrierDetector(Func<SiteId, IAccessSite?> findSite) : IMe
             var gap = new Gap(
                 GapKinds.MissingBarrier,
                 $"nothing orders '{first.Action}' at {first.Place} and '{second.Action}' at {second.Place} on another thread"
-            );
+            )
+            {
+                Subject = field,
+                Mend = MissingBarrierException.Mend,
+            };
             _gaps.TryAdd(field, gap);
-            Found ??= gap;
+            if (!accepted.Covers(gap))
+            {
+                Found ??= gap;
+            }
         }
     }
 

@@ -16,4 +16,6 @@ internal readonly record struct Write(ThreadView Writer, int Time, SiteId Site)
 
     /// <summary>The time at which the writer's call began.</summary>
     public int CallBegan { get; init; }
+
+    public bool IsUnderLock { get; init; }
 }

@@ -26,6 +26,9 @@ internal sealed class ControlledRun<TInput, TOutput>(
     private const int Disposing = Starting + 1;
     private const int Checking = Starting + 2;
 
+    /// <summary>The steps for which an invariant waits for each thread, if the test accepts that work never comes to rest.</summary>
+    private const int RestlessStepsMax = 10_000;
+
     private readonly ObjectCopier _inward = new(sandbox.Inward, twins);
     private readonly ObjectCopier _outward = new(sandbox.Outward, twins);
     private object? _system;
@@ -51,6 +54,9 @@ internal sealed class ControlledRun<TInput, TOutput>(
 
     /// <summary>Whether the test's check after all calls is under way, or has thrown.</summary>
     public bool IsChecking { get; private set; }
+
+    /// <summary>Whether background work was still running when the invariant was due.</summary>
+    public bool IsRestless { get; private set; }
 
     /// <summary>It does not change while the run is aborted.</summary>
     public Disposal Disposal
@@ -104,16 +110,31 @@ internal sealed class ControlledRun<TInput, TOutput>(
         Perform(0, program.After);
         if (subject.Check is { } check)
         {
-            scheduler.Begin(thread, Checking);
-            scheduler.Settle(thread);
-            IsChecking = !scheduler.IsAborting;
-            check(_system);
-            IsChecking = false;
+            Check(thread, check);
         }
 
         scheduler.Begin(thread, Disposing);
         DisposeOfSystem();
         scheduler.IsFinished = true;
+    }
+
+    private void Check(ControlledThread thread, Action<object?> check)
+    {
+        // Time may pass before the check, as before a call.
+        scheduler.Begin(thread, Checking);
+        scheduler.Point(thread, default);
+        var mayBeRestless = options.Accepts.Covers(Gap.OfRestlessWork);
+        IsRestless = !scheduler.StopTime(thread, mayBeRestless ? RestlessStepsMax : options.StepsMax) && !scheduler.IsAborting;
+        if (IsRestless && !mayBeRestless)
+        {
+            scheduler.Fail(new RunAbortedException());
+            throw new RunAbortedException();
+        }
+
+        IsChecking = !scheduler.IsAborting;
+        check(_system);
+        IsChecking = false;
+        scheduler.StartTime();
     }
 
     private void DisposeOfSystem()

@@ -76,14 +76,12 @@ internal sealed class Coverage(Sandbox sandbox, RaceDetector races, CodeGenerato
         );
 
     /// <summary>
-    /// The source location of a timer, sleep or delay that at least <c>TimerRunsMin</c> runs have set and none has fired; null if there is
-    /// none.
+    /// The source locations of the user's timers, sleeps and delays that at least <c>TimerRunsMin</c> runs have set and none has fired.
     /// </summary>
-    public string? StarvedTimer =>
+    public IEnumerable<string> StarvedTimers =>
         _timerRuns
-            .Where(one => one.Value >= TimerRunsMin && !_hasFired[one.Key] && !_overtaken.Contains(one.Key))
-            .Select(one => PlaceOf(one.Key))
-            .FirstOrDefault();
+            .Where(one => one.Value >= TimerRunsMin && !_hasFired[one.Key] && !_overtaken.Contains(one.Key) && IsUsers(one.Key))
+            .Select(one => PlaceOf(one.Key));
 
     public void BeginRun() => Assertions = new();
 

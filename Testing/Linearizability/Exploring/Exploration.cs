@@ -68,6 +68,11 @@ internal sealed class Exploration<TInput, TOutput>(ProgramRunner<TInput, TOutput
             }
         }
 
+        if (options.Strict && FindMissingBarrier() is { } unordered)
+        {
+            throw Report(unordered, shrinker);
+        }
+
         return Conclude();
     }
 
@@ -128,10 +133,20 @@ internal sealed class Exploration<TInput, TOutput>(ProgramRunner<TInput, TOutput
 
         // A loop that catches up on each skipped moment would make all further idle times as slow as this one.
         runner.Scheduler.AllowsIdleTime &= failure.Kind.Type != typeof(Hang) || _shrunk is not null;
-        runner.Coverage.Add(
-            failure.WrongOperation is { } name ? Gap.OfTimedResult(name) : new(GapKinds.TimeAssumption, failure.Kind.ToString())
-        );
+        runner.Coverage.Add(failure.WrongOperation is { } name ? Gap.OfTimedResult(name) : TimeAssumptions.GapOf(failure.Kind));
         return null;
+    }
+
+    /// <summary>A lost update also lacks a barrier, but its wrong result says more. So a barrier is reported only after the search.</summary>
+    private Failure<TInput>? FindMissingBarrier()
+    {
+        if (runner.FirstWithoutBarrier is not var (program, switches, seed))
+        {
+            return null;
+        }
+
+        runner.RejectsBarriers = true;
+        return Try(program, new ReplayStrategy(switches), seed);
     }
 
     /// <summary>Two codes of four digits are equal in some run. Only a race makes them equal whatever is drawn.</summary>
@@ -168,13 +183,16 @@ internal sealed class Exploration<TInput, TOutput>(ProgramRunner<TInput, TOutput
     private string DescribeTimeGap(Failure<TInput> failure)
     {
         var skipsTime = Array.Exists(failure.Switches, static one => one.Idle > TimeSpan.Zero || one.Target == Switch.Jump);
+        var cause = failure.Kind.IsOfInvariant
+            ? "the invariant fails after time has passed, by a race or by an expiry"
+            : $"the passing of time causes {failure.Kind} even without a race";
         return
-            skipsTime
+            (skipsTime || failure.Kind.IsOfInvariant)
             && Run(new ReplayStrategy(failure.Switches)) == failure.Kind
             && _time.RejectingOption(failure.Kind) is { } option
-            && _time.NeedsOnlyTime(failure.Kind, failure.Seed, Run)
-            ? $"the passing of time causes {failure.Kind} even without a race, and {option} fails the test on the gap {GapKinds.TimeAssumption}\n"
-                + $"{Gap.Remedy(GapKinds.TimeAssumption)}; the search for races then goes on\n"
+            && (_time.IsAssertionAfterPause(failure.Kind) || _time.NeedsOnlyTime(failure.Kind, failure.Seed, Run))
+            ? $"{cause}, and {option} fails the test on the gap {GapKinds.TimeAssumption}\n"
+                + $"{TimeAssumptions.GapOf(failure.Kind).Acceptance}; the search for races then goes on\n"
             : "";
 
         FailureKind? Run(IStrategy strategy) => runner.Execute(failure.Program, strategy, failure.Seed)?.Kind;
@@ -239,22 +257,22 @@ internal sealed class Exploration<TInput, TOutput>(ProgramRunner<TInput, TOutput
             runner.Coverage.Add(GapKinds.SingleThread, "the scenario, at any one time,");
         }
 
-        if (runner.Sandbox.NotRewritten.FirstOrDefault(static one => one.Location.Length == 0) is { } inMemory)
+        foreach (var inMemory in runner.Sandbox.NotRewritten.Where(static one => one.Location.Length == 0))
         {
             Require(GapKinds.Assembly, inMemory.GetName().Name!, "because it has no file");
         }
 
-        if (runner.Coverage.StarvedTimer is { } timer)
+        foreach (var timer in runner.Coverage.StarvedTimers)
         {
             Require(GapKinds.Timer, timer, "so its work was not checked (a shorter timer or wait may always come first)");
         }
 
-        if (runner.Sandbox.Statics?.FindUnrestored() is { } type)
+        foreach (var type in runner.Sandbox.Statics?.FindUnrestored() ?? [])
         {
             Require(GapKinds.StaticFields, type, "because they reach too many objects, and a run has changed them");
         }
 
-        if (runner.Sandbox.Statics?.FindSignalled() is { } signal)
+        foreach (var signal in runner.Sandbox.Statics?.FindSignalled() ?? [])
         {
             Require(GapKinds.StaticFields, signal, "so only the first run saw it before it was set or cancelled");
         }
@@ -272,13 +290,18 @@ internal sealed class Exploration<TInput, TOutput>(ProgramRunner<TInput, TOutput
             NeverOverlapped = runner.Coverage.Lines.NeverOverlapped,
             ShortSearch = _budget?.DescribeShortSearch(runner.Steps, runner.Summary.Runs, options.Programs),
         };
-        if (summary.Unchecked.FirstOrDefault(gap => options.Rejects.HasFlag(gap.Kind)) is { } rejected)
+        if (summary.Unchecked.FirstOrDefault(gap => options.Rejects.HasFlag(gap.Kind) && !options.Accepts.Covers(gap)) is { } rejected)
         {
             throw new LinearizabilityException($"{rejected}, and the options reject {rejected.Kind}\n{summary}") { Seed = summary.Seed };
         }
 
+        if (options.Strict)
+        {
+            summary.RequireChecked(options.Accepts);
+        }
+
         var hasNews =
-            summary.Unchecked.Any(gap => !options.Accepts.HasFlag(gap.Kind))
+            summary.Unchecked.Any(gap => !options.Accepts.Covers(gap))
             || summary.ShortSearch is not null
             || summary.Operations.Count + summary.Unreached.Count + summary.NeverOverlapped.Count > 0;
         if (hasNews && !IsSilent)
@@ -291,10 +314,11 @@ internal sealed class Exploration<TInput, TOutput>(ProgramRunner<TInput, TOutput
 
     private void Require(GapKinds kind, string name, string reason)
     {
-        runner.Coverage.Add(kind, name);
-        if (options.Strict && !options.Accepts.HasFlag(kind))
+        var gap = new Gap(kind, name);
+        runner.Coverage.Add(gap);
+        if (options.Strict && !options.Accepts.Covers(gap))
         {
-            throw new LinearizabilityException($"{new Gap(kind, name)}, {reason}; {Gap.Remedy(kind)}") { Seed = runner.Summary.Seed };
+            throw new LinearizabilityException($"{gap}, {reason}; {gap.Acceptance}") { Seed = runner.Summary.Seed };
         }
     }
 }

@@ -13,6 +13,9 @@ internal readonly record struct FailureKind(Type Type, string? Place = null, boo
     /// <summary>Whether it is a runtime error that a call has received. A value that has expired can cause that in correct code.</summary>
     public bool MayFollowExpiry { get; init; }
 
+    /// <summary>Whether an invariant has failed. It must hold however much time has passed.</summary>
+    public bool IsOfInvariant { get; init; }
+
     public static FailureKind Of(Exception thrown, Site? origin, string testClass)
     {
         var isRuntimeError =

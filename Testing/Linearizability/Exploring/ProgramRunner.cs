@@ -16,7 +16,7 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
     /// <summary>The factor by which the option <c>StepsMax</c>, the limit for a livelock, is raised while the object is created.</summary>
     private const int CreationFactor = 100;
 
-    /// <summary>The number of first runs that are checked for missing barriers. After them, one in so many is, unless they fail the test.</summary>
+    /// <summary>The number of first runs that are checked for missing barriers. After them, one in so many is, unless the test rejects them.</summary>
     private const int BarrierRunsMin = 400;
     private const int BarrierPeriod = 6;
 
@@ -75,8 +75,9 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
         Sandbox = new(subject.Entry.Method.Module.Assembly, s_libraries);
         Sandbox.Statics = options.Accepts.HasFlag(GapKinds.StaticFields) ? null : new(Sandbox.IsUsers, Sandbox.Contains);
         _generators = new(Sandbox.IsPackage, hasBudget: options.ExplicitPrograms is null);
-        _races = new(Sandbox.Contains, options.Accepts, options.Strict);
-        _barriers = new(Sandbox.Find);
+        _races = new(Sandbox.Contains, access => options.Accepts.Covers(GapOf(access)), site => options.Strict && Sandbox.IsUsers(site));
+        _barriers = new(Sandbox.Find, options.Accepts);
+        RejectsBarriers = options.Rejects.HasFlag(GapKinds.MissingBarrier);
         Coverage = new(Sandbox, _races, _generators, subject.Entry.Method);
         Scheduler = new(options.UncontrolledTimeout)
         {
@@ -152,7 +153,11 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
         + StepBudget.OfRewriting(Sandbox.PackageBytes)
         + ((_captured.Restored + (Sandbox.Statics?.Restored ?? 0)) / 4);
 
-    private bool RejectsBarriers => _options.Rejects.HasFlag(GapKinds.MissingBarrier);
+    /// <summary>Whether a run fails for a missing barrier.</summary>
+    public bool RejectsBarriers { get; set; }
+
+    /// <summary>The first run that has passed with a missing barrier which the test does not accept; null for none.</summary>
+    public (ConcurrentProgram<PlannedCall<TInput>> Program, Switch[] Switches, ulong Seed)? FirstWithoutBarrier { get; private set; }
 
     /// <summary>Returns null if the run passes.</summary>
     public Failure<TInput>? Execute(ConcurrentProgram<PlannedCall<TInput>> program, IStrategy strategy, ulong seed)
@@ -164,6 +169,7 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
         var isCrossing = strategy is ReplayStrategy { HasCrossing: true };
         var run = Start(Scheduler, program, isCrossing ? SkippedTime.BeforeCrossing : TimeSpan.Zero);
         var hang = Drive(Scheduler, run);
+        RequireRest(run);
         ReadsClock |= Scheduler.Host.HasClockBeenRead;
         WasConcurrent |= Scheduler.WasConcurrent;
         var history = run.History.ToArray();
@@ -204,8 +210,14 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
         if (thrown is null && wrong is null && hang is null)
         {
             _barriers.EndRun();
-            if (!RejectsBarriers || _barriers.Found is not { } barrier)
+            if (_barriers.Found is not { } barrier)
             {
+                return null;
+            }
+
+            if (!RejectsBarriers)
+            {
+                FirstWithoutBarrier ??= (program, [.. Scheduler.Switches], seed);
                 return null;
             }
 
@@ -222,6 +234,8 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
         var kind = thrown?.GetBaseException() is { } cause
             ? FailureKind.Of(cause, trace.OriginOf(cause), Coverage.TestClass)
             : new(wrong is null ? typeof(Hang) : typeof(CheckResult));
+
+        kind = kind with { IsOfInvariant = run.IsChecking && thrown is not null && thrown == Scheduler.Failure && !kind.IsCrash };
 
         // An exception that no call has received ends a real process.
         var isUnhandled =
@@ -244,7 +258,9 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
         Finding Describe() =>
             thrown switch
             {
-                DataRaceException race => new($"{trace.Describe(race)}\nif you know that this is safe: {Gap.Remedy(race.Gap)}"),
+                DataRaceException race => new(
+                    $"{trace.Describe(race)}\nif you know that this is safe: {GapOf(race.Accesses[0]).Acceptance}"
+                ),
                 BrokenInvariantException or MissingBarrierException => new(thrown.Message),
                 not null when thrown == caught => new(
                     $"an assertion failed, and {thrown.GetType().Name} did not reach the test: {trace.Describe(thrown)}\n{Gap.Remedy(GapKinds.CaughtAssertion)}",
@@ -281,6 +297,29 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
         Scheduler.Dispose();
         _alone.Dispose();
         Sandbox.Dispose();
+    }
+
+    private Gap GapOf(Access access) => access.GapAt(Sandbox.Find(access.Site)?.Place ?? "unknown");
+
+    private void RequireRest(ControlledRun<TInput, TOutput> run)
+    {
+        if (!run.IsRestless)
+        {
+            return;
+        }
+
+        var gap = Gap.OfRestlessWork;
+        Coverage.Add(gap);
+        if (!_options.Accepts.Covers(gap))
+        {
+            throw new LinearizabilityException(
+                $"{gap}: a thread was still running after {_options.StepsMax} steps (StepsMax)\n"
+                    + $"let it wait instead of spinning, or raise StepsMax; {gap.Acceptance}, and the invariant runs beside that work"
+            )
+            {
+                Seed = Summary.Seed,
+            };
+        }
     }
 
     private TOutput[] RunAlone(TInput[] calls, int variant, bool preempts)

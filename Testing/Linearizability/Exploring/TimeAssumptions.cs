@@ -32,12 +32,15 @@ internal sealed class TimeAssumptions(ExploreOptions options, Scheduler schedule
             ? Array.ConvertAll(switches, one => one.StallsCall ? one with { Idle = stall } : one)
             : null;
 
+    public static Gap GapOf(FailureKind kind) => new(GapKinds.TimeAssumption, kind.ToString());
+
     /// <summary>The option that makes a failure of the last run fail the test even if it needs nothing but time; null for none.</summary>
     public string? RejectingOption(FailureKind kind)
     {
         // Without a model, whatever one thread alone gives is right.
         var isOfJudge = isOwnModel && (kind.Type == typeof(CheckResult) || kind.Type == typeof(Hang));
-        if (isOfJudge || scheduler.Skipped.HasStalledCall || options.Accepts.HasFlag(GapKinds.TimeAssumption))
+        var isStall = scheduler.Skipped.HasStalledCall && !(kind.IsOfInvariant && options.Strict);
+        if (isOfJudge || isStall || options.Accepts.Covers(GapOf(kind)))
         {
             return null;
         }
@@ -54,7 +57,9 @@ internal sealed class TimeAssumptions(ExploreOptions options, Scheduler schedule
 
     /// <summary>Whether the failure of the run that has just ended is only listed. See <see cref="NeedsOnlyTime"/>.</summary>
     public bool Excuses(FailureKind kind, ulong seed, Func<IStrategy, FailureKind?> run) =>
-        IsAssertionAfterPause(kind) || (RejectingOption(kind) is null && NeedsOnlyTime(kind, seed, run));
+        RejectingOption(kind) is null
+            ? IsAssertionAfterPause(kind) || NeedsOnlyTime(kind, seed, run)
+            : IsAssertionAfterPause(kind) && !kind.IsOfInvariant;
 
     /// <summary>Whether the failure of the run that has just ended needs nothing but time.</summary>
     /// <param name="kind">That failure.</param>
@@ -114,7 +119,7 @@ internal sealed class TimeAssumptions(ExploreOptions options, Scheduler schedule
     }
 
     /// <summary>A pause also passes with one thread, so results and hangs after it are judged. An assertion may not expect it.</summary>
-    private bool IsAssertionAfterPause(FailureKind kind) =>
+    public bool IsAssertionAfterPause(FailureKind kind) =>
         scheduler.Host.Paused > TimeSpan.Zero && !kind.IsCrash && kind.Type.IsAssignableTo(typeof(Exception));
 
     private bool IsTimeoutWithoutRace() => scheduler.Skipped.HasTimedOut && !HasConflict(static _ => true);

@@ -30,4 +30,13 @@ internal static class BarrierProbes
 
     /// <summary>An await continues. That can be on the thread which has completed its task, and has had no other reason to synchronize.</summary>
     public static void Resume() => BarrierDetector.Current?.OnSynchronized(ControlledThread.Current!);
+
+    /// <summary>A handler of a method with runtime async begins. If an await has thrown, that is where it continues.</summary>
+    public static void ResumeIf(bool wasAwaiting)
+    {
+        if (wasAwaiting)
+        {
+            Resume();
+        }
+    }
 }

@@ -77,7 +77,29 @@ internal static class Probes
                 thread.Dictionary = operand;
             }
 
+            // The call of a method group, such as gate.EnterWriteLock, has no site that could say how it orders memory.
+            if (
+                operand is Delegate { Target: { } target }
+                && thread.Scheduler.Memory is not null
+                && member == MemberNames.Invoked
+                && ThreadSafety.Synchronizes(target.GetType())
+            )
+            {
+                BarrierProbes.Resume();
+            }
+
+            WrapperLocks.Expect(thread, operand);
             RaceDetector.Of(thread)?.Prepare(thread, operand, member);
+        }
+    }
+
+    /// <summary>Called before <c>Console.Write</c> and <c>WriteLine</c>, whose writer is no operand.</summary>
+    public static void ConsoleWrite()
+    {
+        if (ControlledThread.Current is { } thread)
+        {
+            WrapperLocks.Expect(thread, Console.Out);
+            WrapperLocks.Await(thread);
         }
     }
 
@@ -102,6 +124,7 @@ internal static class Probes
         if (ControlledThread.Current is { } thread)
         {
             RaceDetector.Of(thread)?.Call(thread, new(site), isPoint);
+            WrapperLocks.Await(thread);
         }
     }
 

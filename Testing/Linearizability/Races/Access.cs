@@ -33,6 +33,13 @@ internal readonly record struct Access(ControlledThread Thread, object Target, U
 
     public string TargetName => Target is Extent ? "span" : TypeNames.Of(Target.GetType());
 
+    /// <summary>The gap that a test must accept if a conflict here is harmless. Memory and files have no type that could name it.</summary>
+    public Gap GapAt(string place) =>
+        new(Gap == GapKinds.None ? GapKinds.SharedObject : Gap, $"{TargetName} ({place})")
+        {
+            Subject = Extent is not null || Target is string ? place : TargetName,
+        };
+
     public bool ConflictsWith(Access other) =>
         Thread != other.Thread && (Use, other.Use) is (Use.Write, Use.Write or Use.Read) or (Use.Read, Use.Write) && Overlaps(other);
 

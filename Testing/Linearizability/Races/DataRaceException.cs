@@ -5,11 +5,6 @@ internal sealed class DataRaceException(params Access[] accesses) : Exception(De
 {
     public Access[] Accesses => accesses;
 
-    /// <summary>
-    /// The kind of gap (unchecked behaviour) that a test must accept in its options if it knows that the race is harmless.
-    /// </summary>
-    public GapKinds Gap => accesses[0].Gap == GapKinds.None ? GapKinds.SharedObject : accesses[0].Gap;
-
     private static string Describe(Access[] accesses) =>
         accesses[0] switch
         {

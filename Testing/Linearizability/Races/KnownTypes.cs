@@ -70,6 +70,8 @@ internal static class KnownTypes
         "System.Diagnostics.Metrics.Instrument",
         "System.Diagnostics.Metrics.Meter",
         "System.Progress`1",
+        // Its API reference says: "This type is thread safe."
+        "System.Diagnostics.Tracing.EventSource",
         // ExecutionAndPublication locks, and PublicationOnly uses Interlocked.
         "System.Lazy`1",
         // Setters throw after the first use (CheckDisposedOrStarted, VerifyMutable), which a schedule can show. DefaultRequestHeaders

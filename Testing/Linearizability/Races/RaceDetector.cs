@@ -12,9 +12,9 @@ namespace Wetware.Linearizability.Races;
 /// reported when two threads are about to make conflicting accesses at once, which correct code never does.
 /// </summary>
 /// <param name="isRewritten">Whether an assembly is rewritten, so that its own accesses are already instrumented.</param>
-/// <param name="accepted">The kinds of conflicts that are only listed, and do not fail the test.</param>
-/// <param name="isStrict">Whether a conflict also fails the test if its target may be thread-safe, as a native library may.</param>
-internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds accepted, bool isStrict)
+/// <param name="isAccepted">Whether a conflict of this access is only listed, and does not fail the test.</param>
+/// <param name="isStrictAt">Whether a conflict at this call also fails the test if its target may be thread-safe, as a native library may.</param>
+internal sealed class RaceDetector(Predicate<Assembly> isRewritten, Predicate<Access> isAccepted, Predicate<SiteId> isStrictAt)
 {
     /// <summary>
     /// The number of entries of a vector clock. Further threads share entries, which can hide a suspected race, but never reports a false
@@ -167,10 +167,8 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten, GapKinds acc
                     continue;
                 }
 
-                if (
-                    (isStrict || (IsKnownUnsafe(access) && !access.IsUncertain && !other.IsUncertain))
-                    && !accepted.HasFlag(access.Gap == GapKinds.None ? GapKinds.SharedObject : access.Gap)
-                )
+                var isCertain = IsKnownUnsafe(access) && !access.IsUncertain && !other.IsUncertain;
+                if ((isCertain || isStrictAt(site) || isStrictAt(other.Site)) && !isAccepted(access) && !isAccepted(other))
                 {
                     thread.Scheduler.Fail(new DataRaceException(other, access));
                 }

@@ -74,6 +74,12 @@ internal sealed class ControlledThread(Scheduler scheduler, int id, string name,
     /// <summary>The concurrent dictionary that it has called last. See <see cref="DictionaryLocks"/>.</summary>
     public object? Dictionary { get; set; }
 
+    /// <summary>The lock of the synchronized wrapper that it has called last. See <see cref="WrapperLocks"/>.</summary>
+    public object? WrapperLock { get; set; }
+
+    /// <summary>Whether its next call takes <see cref="WrapperLock"/>.</summary>
+    public bool NeedsWrapperLock { get; set; }
+
     /// <summary>How often it has spun within atomic sections.</summary>
     public int AtomicSpins { get; set; }
 

@@ -62,6 +62,9 @@ internal sealed class Scheduler : IDisposable
     /// <summary>The most virtual time for which a thread waits until the others are at rest. A short periodic timer never is.</summary>
     private static readonly TimeSpan s_settleTimeMax = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>The virtual time after which <see cref="StopTime"/> concludes that short timers follow each other for ever.</summary>
+    private static readonly TimeSpan s_restTimeMax = TimeSpan.FromMinutes(1);
+
     private readonly List<Carrier> _carriers = [];
     private readonly Carrier _caller = new(-1);
     private readonly List<ControlledThread> _candidates = [];
@@ -83,6 +86,10 @@ internal sealed class Scheduler : IDisposable
     private bool _keepsStacks;
     private bool _couldJump;
     private bool _isRescuing;
+    private bool _isTimeStopped;
+
+    /// <summary>Whether short timers have gone on for ever in some run. Later runs do not wait as long for their end.</summary>
+    private bool _hasEndlessTimers;
     private VirtualTimer? _firing;
     private Halt _halt;
     private volatile bool _hasEscape;
@@ -199,6 +206,7 @@ internal sealed class Scheduler : IDisposable
         HasOverlap = false;
         _couldJump = false;
         _isRescuing = false;
+        _isTimeStopped = false;
         Skipped = default;
         _clock.Steps = 0;
         _carriers.ForEach(static carrier => carrier.Assigned = null);
@@ -315,14 +323,14 @@ internal sealed class Scheduler : IDisposable
         _idleRounds = site.IsWrite ? 0 : _idleRounds;
         var atWork = (site.Traits & SiteTraits.Awaits) == 0 ? 1 : 0;
         HasOverlap |= atWork > 0 && _stoppedAtWork > 0;
-        if (Threads.Count + Timers.Count > 1 && !_isRescuing && _strategy.Preempts(thread) && !DictionaryLocks.IsAnyHeld(thread.Dictionary))
+        if (Threads.Count + Timers.Count > 1 && !_isRescuing && _strategy.Preempts(thread) && !HoldsHiddenLock(thread))
         {
             _stoppedAtWork += atWork;
             HandOver(thread, Reason.Preempted);
             _stoppedAtWork -= atWork;
         }
 
-        if (thread.IsBetweenCalls && AllowsIdleTime && Host.HasClockBeenRead && !IsAborting)
+        if (thread.IsBetweenCalls && AllowsIdleTime && Host.HasClockBeenRead && !IsAborting && !_isTimeStopped)
         {
             Idle(thread);
         }
@@ -351,7 +359,7 @@ internal sealed class Scheduler : IDisposable
         if (slice >= (Stall - QuantumSteps) / 8 && (isCertain || ++_idleRounds >= SpinRounds || slice >= QuantumSteps))
         {
             ThrowIfAborting(thread);
-            if (!DictionaryLocks.IsAnyHeld(thread.Dictionary))
+            if (!HoldsHiddenLock(thread))
             {
                 HandOver(thread, Reason.Yielded);
             }
@@ -419,6 +427,26 @@ internal sealed class Scheduler : IDisposable
         Memory?.OnSynchronized(thread);
     }
 
+    /// <summary>
+    /// Lets the other threads and their short timers run to their end, and stops time. Until <see cref="StartTime"/>, a timer then fires only
+    /// if no thread can go on without it. Returns false if a thread is still at work.
+    /// </summary>
+    /// <param name="thread">The running thread.</param>
+    /// <param name="stepsMax">The steps that each of the others may take.</param>
+    public bool StopTime(ControlledThread thread, int stepsMax)
+    {
+        Collect(thread);
+        var timeEnd = Host.Elapsed - Skipped.Total + (_hasEndlessTimers ? s_settleTimeMax : s_restTimeMax);
+        AwaitOthers(thread, stepsMax, () => Host.Elapsed - Skipped.Total > timeEnd || AreOthersAtRest(thread));
+        _hasEndlessTimers |= !AreOthersAtRest(thread);
+        _isTimeStopped = true;
+        var isAtRest = AwaitOthers(thread, stepsMax, () => AreOthersWaiting(thread));
+        Memory?.OnSynchronized(thread);
+        return isAtRest;
+    }
+
+    public void StartTime() => _isTimeStopped = false;
+
     public void Note(ControlledThread thread, StepKind kind, long? number = null, object? reference = null)
     {
         if (Trace.Count < Limits.TraceStepsMax && !IsAborting && Failure is null)
@@ -437,7 +465,29 @@ internal sealed class Scheduler : IDisposable
         }
     }
 
-    private bool AreOthersAtRest(ControlledThread thread)
+    /// <summary>Whether code that is not rewritten holds a real lock on this thread. If the thread stopped, the next would block for ever.</summary>
+    private static bool HoldsHiddenLock(ControlledThread thread) =>
+        DictionaryLocks.IsAnyHeld(thread.Dictionary) || WrapperLocks.IsHeldInside(thread);
+
+    /// <summary>Waits in rounds that each count as progress, so that long work is neither a livelock nor a wait for a distant timer.</summary>
+    private bool AwaitOthers(ControlledThread thread, int stepsMax, Func<bool> until)
+    {
+        var end = Steps + ((long)stepsMax * Math.Max(1, Threads.Count - 1));
+        while (!until() && Steps < end && !IsAborting)
+        {
+            var roundEnd = Math.Min(end, Steps + (Math.Min(stepsMax, DistantTimerSteps) / 2));
+            Block(thread, null, () => Steps > roundEnd || until());
+            _activityBegan = Steps;
+            _preemptionSteps = 0;
+        }
+
+        return until();
+    }
+
+    private bool AreOthersAtRest(ControlledThread thread) =>
+        AreOthersWaiting(thread) && (Timers.Count == 0 || Timers[0].Due - Host.Elapsed > s_slackMax);
+
+    private bool AreOthersWaiting(ControlledThread thread)
     {
         foreach (var other in Threads)
         {
@@ -447,7 +497,7 @@ internal sealed class Scheduler : IDisposable
             }
         }
 
-        return Timers.Count == 0 || Timers[0].Due - Host.Elapsed > s_slackMax;
+        return true;
     }
 
     private void OnContextChanged(AsyncLocalValueChangedArgs<ControlledThread?> change)
@@ -623,7 +673,7 @@ internal sealed class Scheduler : IDisposable
         }
 
         var isIdle = (reason == Reason.Blocked && _candidates.Count == 0) || SeemsToSpin;
-        if (!IsFinished && Timers.Count > 0 && (isIdle || IsNear(Timers[0])))
+        if (!IsFinished && Timers.Count > 0 && (isIdle || (!_isTimeStopped && IsNear(Timers[0]))))
         {
             _candidates.Add(_clock);
         }
@@ -651,6 +701,7 @@ internal sealed class Scheduler : IDisposable
         if (
             JumpMax == TimeSpan.Zero
             || IsFinished
+            || _isTimeStopped
             || reason == Reason.Yielded
             || Timers is not [{ IsGuard: false } next, ..]
             || next.Due - Host.Elapsed > JumpMax

@@ -65,7 +65,7 @@ internal sealed class Arguments(IArbMap configured)
         Use(Mostly(days.Select(static day => new DateTimeOffset(day))));
         Use(days.Select(DateOnly.FromDateTime).ToArbitrary());
         Use(keys.Select(static key => new TimeOnly(key % 24, 0)).ToArbitrary());
-        return map.ArbFor<T>();
+        return CaseGenerators.AddTo(map, typeof(T)).ArbFor<T>();
 
         void Use<TScalar>(Arbitrary<TScalar> values) => map = IsRegistered<TScalar>() ? map : map.MergeArb(values);
 

@@ -10,9 +10,7 @@ namespace Wetware.Linearizability.Sequential;
 /// <summary>Finishes a call: awaits what it has returned, and runs a lazy query. Safe for concurrent use.</summary>
 internal sealed class Awaitables
 {
-    private const BindingFlags Any = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
-
-    /// <summary>The most items that are taken from an asynchronous stream, which may be endless.</summary>
+    /// <summary>The most items that are taken from an asynchronous stream or an enumerator, which may be endless.</summary>
     private const int StreamItemsMax = 1_000;
 
     /// <summary>The most awaits for one call. An awaitable may give itself as its result.</summary>
@@ -21,9 +19,32 @@ internal sealed class Awaitables
     /// <summary>For each type, the function that waits for one of its values and returns the result; null if it cannot be awaited.</summary>
     private readonly ConcurrentDictionary<Type, Func<object, object?>?> _waits = [];
 
+    /// <summary>The type that remains when all awaits are done.</summary>
+    public static Type ResultTypeOf(Type declared, Assembly test)
+    {
+        for (var left = NestingMax; left > 0; left--)
+        {
+            if (IsOfFSharp(declared))
+            {
+                declared = declared.GenericTypeArguments[0];
+            }
+            else if (Patterns.MethodOf(declared, "GetAwaiter", test) is { } getAwaiter)
+            {
+                declared = Patterns.MemberOf(getAwaiter.ReturnType, "GetResult")?.ReturnType ?? declared;
+            }
+            else
+            {
+                break;
+            }
+        }
+
+        return declared;
+    }
+
     /// <param name="value">What the operation has returned.</param>
     /// <param name="declared">The operation's return type. A <c>Task</c> has no result for its caller, even if the object has one.</param>
-    public object? Finish(object? value, Type declared)
+    /// <param name="test">The assembly of the operation, whose extension methods count.</param>
+    public object? Finish(object? value, Type declared, Assembly test)
     {
         if (declared == typeof(Task) && value is Task task)
         {
@@ -31,7 +52,7 @@ internal sealed class Awaitables
             return CallResult.Done;
         }
 
-        for (var left = NestingMax; left > 0 && value is not null && _waits.GetOrAdd(value.GetType(), WaitOf) is { } wait; left--)
+        for (var left = NestingMax; left > 0 && value is not (null or CallResult) && WaitFor(value, test) is { } wait; left--)
         {
             value = wait(value);
         }
@@ -39,7 +60,44 @@ internal sealed class Awaitables
         return value is IEnumerable items and IEnumerator ? items.Cast<object?>().ToArray() : value;
     }
 
-    private static Func<object, object?>? WaitOf(Type type)
+    private static bool IsOfFSharp(Type type) => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(FSharpAsync<>);
+
+    private static Task<T> Start<T>(object computation) => FSharpAsync.StartImmediateAsTask((FSharpAsync<T>)computation, null);
+
+    private static List<object?> Drain(IEnumerator enumerator)
+    {
+        using var disposal = enumerator as IDisposable;
+        var items = new List<object?>();
+        while (items.Count < StreamItemsMax && enumerator.MoveNext())
+        {
+            items.Add(enumerator.Current);
+        }
+
+        return items;
+    }
+
+    /// <summary>Does what <c>await</c> does. The result is taken in the continuation, because some awaiters need that thread.</summary>
+    private static object? Await(object awaiter, MethodInfo isCompleted, MethodInfo getResult)
+    {
+        var result = new Task<object?>(() =>
+            Patterns.Call(getResult, awaiter) ?? (getResult.ReturnType == typeof(void) ? CallResult.Done : null)
+        );
+        if (Patterns.Call(isCompleted, awaiter) is true)
+        {
+            result.RunSynchronously(TaskScheduler.Default);
+        }
+        else
+        {
+            ((INotifyCompletion)awaiter).OnCompleted(() => result.RunSynchronously(TaskScheduler.Default));
+        }
+
+        return TaskHooks.Ended(result).GetAwaiter().GetResult();
+    }
+
+    private Func<object, object?>? WaitFor(object value, Assembly test) =>
+        _waits.GetOrAdd(value.GetType(), static (type, with) => with.Self.WaitOf(type, with.Test), (Self: this, Test: test));
+
+    private Func<object, object?>? WaitOf(Type type, Assembly test)
     {
         if (type.IsAssignableTo(typeof(Task)))
         {
@@ -53,86 +111,73 @@ internal sealed class Awaitables
 
         if (type.Namespace == typeof(ValueTask).Namespace && type.GetMethod(nameof(ValueTask.AsTask)) is { } asTask)
         {
-            return value => Invoke(asTask, value);
+            return value => Patterns.Call(asTask, value);
         }
 
-        if (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(FSharpAsync<>))
+        if (IsOfFSharp(type))
         {
-            return Generic(nameof(Start), type);
+            return typeof(Awaitables)
+                .GetMethod(nameof(Start), BindingFlags.Static | BindingFlags.NonPublic)!
+                .MakeGenericMethod(type.GenericTypeArguments)
+                .CreateDelegate<Func<object, object?>>();
         }
 
-        if ((type.GetMethod("GetAwaiter", Any, []) ?? ExtensionOf(type)) is { } getAwaiter)
+        if (
+            Patterns.MethodOf(type, "GetAwaiter", test) is { } getAwaiter
+            && Patterns.MemberOf(getAwaiter.ReturnType, "get_IsCompleted") is { } isCompleted
+            && Patterns.MemberOf(getAwaiter.ReturnType, "GetResult") is { } getResult
+        )
         {
-            return value =>
-                Await((getAwaiter.IsStatic ? Invoke(getAwaiter, null, value) : Invoke(getAwaiter, value))!, getAwaiter.ReturnType);
+            return value => Await(Patterns.Call(getAwaiter, value)!, isCompleted, getResult);
         }
 
         // A collection that is also a stream is read as a collection.
-        return
-            !type.IsAssignableTo(typeof(IEnumerable))
-            && Array.Find(type.GetInterfaces(), static one => one.Name == "IAsyncEnumerable`1") is { } stream
-            ? Generic(nameof(DrainAsync), stream)
+        return type.IsAssignableTo(typeof(IEnumerable)) ? null : DrainOf(type, test);
+    }
+
+    /// <summary>Reads a stream or an enumerator into a list; null for any other type.</summary>
+    private Func<object, object?>? DrainOf(Type type, Assembly test)
+    {
+        var getEnumerator = Patterns.MethodOf(type, "GetAsyncEnumerator", test);
+        var enumerator = getEnumerator?.ReturnType ?? type;
+        if (Patterns.MemberOf(enumerator, "MoveNextAsync") is { } moveNext && Patterns.MemberOf(enumerator, "get_Current") is { } current)
+        {
+            var dispose = Patterns.MemberOf(enumerator, "DisposeAsync");
+            return value => DrainStream(getEnumerator is null ? value : Patterns.Call(getEnumerator, value)!, moveNext, current, dispose);
+        }
+
+        if (type.IsAssignableTo(typeof(IEnumerator)))
+        {
+            return static value => Drain((IEnumerator)value);
+        }
+
+        // ObjectParts reads the type's own GetEnumerator, together with its other members.
+        return Patterns.MethodOf(type, "GetEnumerator", test) is { IsStatic: true } extension && Patterns.ItemsBy(extension) is { } items
+            ? value => Drain(items(value).GetEnumerator())
             : null;
+
+        List<object?> DrainStream(object source, MethodInfo next, MethodInfo item, MethodInfo? end)
+        {
+            var all = new List<object?>();
+            try
+            {
+                while (all.Count < StreamItemsMax && Finish(Patterns.Call(next, source), next.ReturnType, test) is true)
+                {
+                    all.Add(Patterns.Call(item, source));
+                }
+            }
+            catch (Exception failure) when (end is not null && failure is not Scheduling.RunAbortedException)
+            {
+                Finish(Patterns.Call(end, source), end.ReturnType, test);
+                throw;
+            }
+
+            if (end is not null)
+            {
+                Finish(Patterns.Call(end, source), end.ReturnType, test);
+            }
+
+            return all;
+        }
     }
-
-    /// <summary>An extension method <c>GetAwaiter</c> for exactly this type, in the type's own assembly.</summary>
-    private static MethodInfo? ExtensionOf(Type type)
-    {
-        if (ObjectParts.IsOfLibrary(type) || type.Assembly.IsDynamic || !type.Assembly.IsDefined(typeof(ExtensionAttribute)))
-        {
-            return null;
-        }
-
-        Type?[] owners;
-        try
-        {
-            owners = type.Assembly.GetTypes();
-        }
-        catch (ReflectionTypeLoadException failure)
-        {
-            owners = failure.Types;
-        }
-
-        var found = owners
-            .Where(static owner => owner is { IsAbstract: true, IsSealed: true })
-            .SelectMany(static owner => owner!.GetMember("GetAwaiter", BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic))
-            .OfType<MethodInfo>()
-            .FirstOrDefault(method => method.GetParameters() is [var only] && only.ParameterType.HasSameMetadataDefinitionAs(type));
-        return found is { IsGenericMethodDefinition: true } ? found.MakeGenericMethod(type.GenericTypeArguments) : found;
-    }
-
-    private static Func<object, object?> Generic(string method, Type source) =>
-        typeof(Awaitables)
-            .GetMethod(method, BindingFlags.Static | BindingFlags.NonPublic)!
-            .MakeGenericMethod(source.GenericTypeArguments)
-            .CreateDelegate<Func<object, object?>>();
-
-    private static Task<T> Start<T>(object computation) => FSharpAsync.StartImmediateAsTask((FSharpAsync<T>)computation, null);
-
-    private static async Task<List<T>> DrainAsync<T>(object stream) =>
-        await ((IAsyncEnumerable<T>)stream).Take(StreamItemsMax).ToListAsync().ConfigureAwait(false);
-
-    /// <summary>Does what <c>await</c> does. The result is taken in the continuation, because some awaiters need that thread.</summary>
-    private static object? Await(object awaiter, Type type)
-    {
-        var levels = type.GetInterfaces().Prepend(type).ToArray();
-        var getResult = levels.Select(static one => one.GetMethod("GetResult", Any, [])).First(static one => one is not null)!;
-        var isCompleted = levels.Select(static one => one.GetMethod("get_IsCompleted", Any, [])).First(static one => one is not null)!;
-        var result = new Task<object?>(() =>
-            getResult.ReturnType == typeof(void) ? Invoke(getResult, awaiter) ?? CallResult.Done : Invoke(getResult, awaiter)
-        );
-        if (Invoke(isCompleted, awaiter) is true)
-        {
-            result.RunSynchronously(TaskScheduler.Default);
-        }
-        else
-        {
-            ((INotifyCompletion)awaiter).OnCompleted(() => result.RunSynchronously(TaskScheduler.Default));
-        }
-
-        return TaskHooks.Ended(result).GetAwaiter().GetResult();
-    }
-
-    private static object? Invoke(MethodInfo method, object? target, params object?[] arguments) =>
-        method.Invoke(target, BindingFlags.DoNotWrapExceptions, null, arguments, null);
 }

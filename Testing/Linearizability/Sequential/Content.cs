@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Numerics;
 using System.Text;
 
 namespace Wetware.Linearizability.Sequential;
@@ -12,7 +13,15 @@ internal sealed class Content(string label, Content.Member[]? members = null, Co
     /// <summary>The step of a path that stands for all items of a collection, as in <c>.Lines[].Price</c>.</summary>
     public const string AnyItem = "[]";
 
-    private static readonly SearchValues<char> s_separators = SearchValues.Create("\" -_/:.,;#@|=");
+    /// <summary>The step of a path that stands for the order of a list, which is random if the list is sorted by a random key.</summary>
+    public const string Order = "[order]";
+
+    private const string Separators = "\" -_/:.,;#@|=";
+
+    private static readonly SearchValues<char> s_separators = SearchValues.Create(Separators);
+
+    /// <summary>Whether it is a collection whose items have no order.</summary>
+    public bool IsUnordered { get; init; }
 
     public string Text => field ??= IsPlain ? label : WriteTo(new()).ToString();
 
@@ -27,11 +36,14 @@ internal sealed class Content(string label, Content.Member[]? members = null, Co
     private Content[]? Items => items;
 
     /// <summary>The topmost parts in which two values differ. The empty path stands for the whole value.</summary>
-    public List<Difference> DifferencesFrom(Content other)
+    /// <param name="other">The other value.</param>
+    /// <param name="random">The parts that are known to be random.</param>
+    /// <param name="findsOrder">Whether a list may differ in its <see cref="Order"/>, if less of its items differs then.</param>
+    public List<Difference> DifferencesFrom(Content other, RandomParts? random = null, bool findsOrder = false)
     {
-        var found = new List<Difference>();
-        Compare(this, other, new("", IsPrivate: false), found);
-        return found;
+        var comparison = new Comparison(random, findsOrder);
+        comparison.Compare(this, other, new("", IsPrivate: false));
+        return comparison.Found;
     }
 
     /// <summary>The part at a path of members; null if there is none.</summary>
@@ -51,37 +63,6 @@ internal sealed class Content(string label, Content.Member[]? members = null, Co
         }
 
         return null;
-    }
-
-    private static void Compare(Content one, Content other, Difference place, List<Difference> found)
-    {
-        if (one.Text == other.Text)
-        {
-            return;
-        }
-
-        if (one.Label != other.Label || one.Members.Length != other.Members.Length || (one.Items is null) != (other.Items is null))
-        {
-            found.Add(one.IsString && other.IsString ? place with { Aspects = DifferentWords(one.Label, other.Label) } : place);
-            return;
-        }
-
-        foreach (var (own, others) in one.Members.Zip(other.Members))
-        {
-            Compare(own.Value, others.Value, new($"{place.Path}.{own.Name}", place.IsPrivate || own.IsPrivate), found);
-        }
-
-        var item = place with { Path = place.Path + AnyItem };
-        if (one.Items?.Length != other.Items?.Length)
-        {
-            found.Add(item with { Aspects = Difference.Count });
-            return;
-        }
-
-        foreach (var (own, others) in (one.Items ?? []).Zip(other.Items ?? []))
-        {
-            Compare(own, others, item, found);
-        }
     }
 
     /// <summary>A bit for each word that differs, if the strings have the same characters between their words.</summary>
@@ -158,7 +139,134 @@ internal sealed class Content(string label, Content.Member[]? members = null, Co
             {
                 "" => "the result",
                 AnyItem => "the items",
+                Order => "the order of the items",
                 _ => Path.TrimStart('.'),
             };
+    }
+
+    private sealed class Comparison(RandomParts? random, bool findsOrder)
+    {
+        public List<Difference> Found { get; } = [];
+
+        /// <summary>How much differs, with each aspect of a path counted once.</summary>
+        private int Size =>
+            Found
+                .GroupBy(static part => part.Path, StringComparer.Ordinal)
+                .Sum(static same => BitOperations.PopCount(same.Aggregate(0UL, static (all, part) => all | part.Aspects)));
+
+        public void Compare(Content one, Content other, Difference place)
+        {
+            if (one.Text == other.Text)
+            {
+                return;
+            }
+
+            if (one.Label != other.Label || one.Members.Length != other.Members.Length || (one.Items is null) != (other.Items is null))
+            {
+                Found.Add(one.IsString && other.IsString ? place with { Aspects = DifferentWords(one.Label, other.Label) } : place);
+                return;
+            }
+
+            foreach (var (own, others) in one.Members.Zip(other.Members))
+            {
+                Compare(own.Value, others.Value, new($"{place.Path}.{own.Name}", place.IsPrivate || own.IsPrivate));
+            }
+
+            if (one.Items?.Length != other.Items?.Length)
+            {
+                Found.Add(place with { Path = place.Path + AnyItem, Aspects = Difference.Count });
+            }
+            else if (one.Items is { } items)
+            {
+                CompareItems(items, other.Items!, one.IsUnordered && other.IsUnordered, place);
+            }
+        }
+
+        /// <summary>The plain values within an item, and each word of a string, with the column to which they belong.</summary>
+        private static IEnumerable<(Column Column, string Text)> CellsOf(Content part, string path, string position)
+        {
+            if (part.IsString)
+            {
+                return part
+                    .Label.Split(Separators.ToCharArray())
+                    .Select((word, at) => (new Column(path, position, 1UL << Math.Min(at, 62)), word));
+            }
+
+            var items = (part.Items ?? []).SelectMany(
+                (item, at) => CellsOf(item, path + AnyItem, part.IsUnordered ? position : $"{position} {at}")
+            );
+            return part
+                .Members.SelectMany(member => CellsOf(member.Value, $"{path}.{member.Name}", position))
+                .Concat(items)
+                .Prepend((new(path, position, Difference.Value), part.Label));
+        }
+
+        private void CompareItems(Content[] items, Content[] others, bool isUnordered, Difference place)
+        {
+            var (item, order) = (place with { Path = place.Path + AnyItem }, place with { Path = place.Path + Order });
+            var inOrder = ComparePairs(items, others, item);
+            var isShuffled = isUnordered || random?.HasRandomOrder(order.Path) == true;
+            if (inOrder.Found is [] || items.Length < 2 || !(isShuffled || findsOrder))
+            {
+                Found.AddRange(inOrder.Found);
+                return;
+            }
+
+            var (sorted, sortedOthers) = SortByCommonParts(items, others, item.Path);
+            var aligned = ComparePairs(sorted, sortedOthers, item);
+            if (!isShuffled && aligned.Size >= inOrder.Size)
+            {
+                Found.AddRange(inOrder.Found);
+                return;
+            }
+
+            Found.AddRange(isUnordered ? aligned.Found : [order, .. aligned.Found]);
+        }
+
+        private Comparison ComparePairs(Content[] items, Content[] others, Difference item)
+        {
+            var pairs = new Comparison(random, findsOrder);
+            foreach (var (own, other) in items.Zip(others))
+            {
+                pairs.Compare(own, other, item);
+            }
+
+            return pairs;
+        }
+
+        /// <summary>
+        /// Sorts two collections by the columns that have the same values in both. One run gives the parcels {a: 1, b: 2} and another
+        /// {c: 2, d: 1}. Sorted by their random keys, the numbers would seem random too. Sorted by the numbers, only the keys differ.
+        /// </summary>
+        private (Content[] Items, Content[] Others) SortByCommonParts(Content[] items, Content[] others, string path)
+        {
+            var (rows, otherRows) = (RowsOf(items), RowsOf(others));
+            var common = rows.SelectMany(static row => row.Select(static cells => cells.Key))
+                .Distinct()
+                .Where(column => random?.Explains(new(column.Path, IsPrivate: false) { Aspects = column.Aspects }) != true)
+                .Where(column => ValuesOf(rows, column).SequenceEqual(ValuesOf(otherRows, column), StringComparer.Ordinal))
+                .ToArray();
+            return (Sort(items, rows), Sort(others, otherRows));
+
+            ILookup<Column, string>[] RowsOf(Content[] all) =>
+                Array.ConvertAll(all, one => CellsOf(one, path, "").ToLookup(static cell => cell.Column, static cell => cell.Text));
+
+            Content[] Sort(Content[] all, ILookup<Column, string>[] cells) =>
+                [
+                    .. all.Zip(cells)
+                        .OrderBy(one => string.Join('\0', common.Select(column => TextOf(one.Second, column))), StringComparer.Ordinal)
+                        .Select(static one => one.First),
+                ];
+
+            static IEnumerable<string> ValuesOf(ILookup<Column, string>[] cells, Column column) =>
+                cells.Select(row => TextOf(row, column)).Order(StringComparer.Ordinal);
+
+            static string TextOf(ILookup<Column, string> row, Column column) => string.Join(' ', row[column].Order(StringComparer.Ordinal));
+        }
+
+        /// <param name="Path">The way to a part of each item.</param>
+        /// <param name="Position">Its indexes in the lists on that way.</param>
+        /// <param name="Aspects">The whole part, or one word.</param>
+        private readonly record struct Column(string Path, string Position, ulong Aspects);
     }
 }

@@ -200,7 +200,9 @@ internal sealed class ContentReader(ObjectParts parts)
             }
 
             var items = VisitAll(shape.ItemsOf(value), isPrivate);
-            if (shape.IsUnordered || (shape.Wrapped?.GetValue(value) is { } inner && reader.LayoutOf(inner).Shape.IsUnordered))
+            var isUnordered =
+                shape.IsUnordered || (shape.Wrapped?.GetValue(value) is { } inner && reader.LayoutOf(inner).Shape.IsUnordered);
+            if (isUnordered)
             {
                 items.Sort(static (one, other) => string.CompareOrdinal(one.Text, other.Text));
             }
@@ -212,7 +214,7 @@ internal sealed class ContentReader(ObjectParts parts)
                 members[at] = new(layout.MemberNames[at], Visit(values[at], isPrivate), IsPrivate: false);
             }
 
-            return new("", members, [.. items]);
+            return new("", members, [.. items]) { IsUnordered = isUnordered };
         }
 
         private List<Content> VisitAll(IEnumerable<object?> sequence, bool isPrivate)

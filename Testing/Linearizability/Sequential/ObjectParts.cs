@@ -26,10 +26,11 @@ internal sealed class ObjectParts(string test)
 
     public static bool IsOfLibrary(Type type) => Shape.IsIn(type, "System");
 
-    /// <summary>Null if nothing shows the content of such an object, as for a delegate or a file.</summary>
+    /// <summary>Null if nothing shows the content of such an object, as for a delegate, a file or an asynchronous stream.</summary>
     public Part[]? Of(Type type, Shape shape)
     {
-        if (type.IsAssignableTo(typeof(Delegate)))
+        // Only a whole result is awaited. A part is read without a thread switch.
+        if (type.IsAssignableTo(typeof(Delegate)) || Patterns.MemberOf(type, "GetAsyncEnumerator") is not null)
         {
             return null;
         }
@@ -37,6 +38,12 @@ internal sealed class ObjectParts(string test)
         if (shape.Equality == Equality.Document || (IsOfLibrary(type) && shape.Equality == Equality.Own && HasText(type)))
         {
             return [new(nameof(ToString), shape.TextOf)];
+        }
+
+        if (Patterns.ItemsBy(Patterns.MemberOf(type, "GetEnumerator")) is { } items && !type.IsAssignableTo(typeof(IEnumerable)))
+        {
+            Part all = new("Items", items, IsGetter: true);
+            return IsOfLibrary(type) ? [all] : [all, .. OfFields(type, shape.Fields)];
         }
 
         if (!IsOfLibrary(type))
@@ -75,7 +82,7 @@ internal sealed class ObjectParts(string test)
     /// <summary>The fields of the base library hold caches and buffers, so its classes are read through their public members.</summary>
     private static Part[]? OfLibraryClass(Type type, Shape shape)
     {
-        if (type == typeof(object) || type == typeof(Lock))
+        if (type == typeof(object) || type == typeof(Lock) || type.FullName == "System.Net.Http.EmptyContent")
         {
             return [];
         }

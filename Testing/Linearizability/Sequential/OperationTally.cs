@@ -6,8 +6,11 @@ internal sealed class OperationTally(string name)
     /// <summary>The most parts that are named as left out. A linked structure has one for each depth.</summary>
     private const int LeftOutMax = 8;
 
+    private const string UnreadMend = "let the operation return what a caller would read from that";
+
     private readonly HashSet<ulong> _results = [];
     private readonly SortedSet<string> _leftOut = [with(StringComparer.Ordinal)];
+    private readonly SortedSet<string> _unread = [with(StringComparer.Ordinal)];
     private readonly SortedSet<string> _thrown = [with(StringComparer.Ordinal)];
     private long _calls;
 
@@ -23,13 +26,12 @@ internal sealed class OperationTally(string name)
 
     public IEnumerable<Gap> Gaps =>
         _leftOut
-            .Select(part => $"in the results of {name}: {part}")
-            .Concat(
-                HasReturned
-                    ? []
-                    : [_calls == 0 ? $"no call of {name} has ended" : $"every call of {name} threw {string.Join(" or ", _thrown)}"]
-            )
-            .Select(static text => new Gap(GapKinds.UncomparedResult, text));
+            .Union(_unread)
+            .Select(part => GapOf($"in the results of {name}: {part}", _unread.Contains(part) ? UnreadMend : null))
+            .Concat(HasReturned ? [] : [GapOf(NeverReturned, "give it arguments, or add other operations, with which it succeeds")]);
+
+    private string NeverReturned =>
+        _calls == 0 ? $"no call of {name} has ended" : $"every call of {name} threw {string.Join(" or ", _thrown)}";
 
     public void Add(CallResult result)
     {
@@ -48,11 +50,14 @@ internal sealed class OperationTally(string name)
 
         foreach (var part in result.Unread)
         {
+            _unread.Add(part);
             LeaveOut(part);
         }
     }
 
     public void LeaveOut(string part) => _leftOut.Add(_leftOut.Count < LeftOutMax || _leftOut.Contains(part) ? part : "further parts");
+
+    private Gap GapOf(string text, string? mend) => new(GapKinds.UncomparedResult, text) { Subject = name, Mend = mend };
 
     /// <summary>FNV-1a, which is the same in each process.</summary>
     private static ulong HashOf(string text)

@@ -25,6 +25,8 @@ internal sealed class RandomParts
 
     public bool HasWholeValue => _aspects.ContainsKey("");
 
+    public bool HasRandomOrder(string path) => _aspects.ContainsKey(path);
+
     public bool IsId(string path) => (_drawn.Contains(path) || _dated.Contains(path)) && !_sharedByChance.Contains(path);
 
     /// <summary>Whether some aspect of the part is random, or a member that contains it is.</summary>
@@ -68,7 +70,7 @@ internal sealed class RandomParts
 
         // Another date also changes the words that a few milliseconds leave alone.
         Add(part);
-        if (!part.IsPrivate)
+        if (!part.IsPrivate && !part.Path.EndsWith(Content.Order, StringComparison.Ordinal))
         {
             Note(paths, part.Path);
         }

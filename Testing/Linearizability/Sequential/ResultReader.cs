@@ -11,7 +11,7 @@ internal sealed class ResultReader(Assembly test)
     private readonly ContentReader _contents = new(new(test.GetName().Name!));
 
     /// <inheritdoc cref="Awaitables.Finish"/>
-    public object? Finish(object? value, Type declared) => _awaitables.Finish(value, declared);
+    public object? Finish(object? value, Type declared, Assembly test) => _awaitables.Finish(value, declared, test);
 
     /// <param name="call">Calls the operation, and finishes it.</param>
     public CallResult Call(Func<object?> call)

@@ -38,25 +38,28 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
     /// <param name="reader">Has made the results.</param>
     /// <param name="runAlone">Runs the class with one thread.</param>
     /// <param name="accepted">The gaps that the test accepts.</param>
-    public SequentialJudge(ClassSpec test, ResultReader reader, RunAlone<Invocation, CallResult> runAlone, GapKinds accepted)
+    public SequentialJudge(ClassSpec test, ResultReader reader, RunAlone<Invocation, CallResult> runAlone, AcceptedGaps accepted)
     {
-        _unstable = Array.ConvertAll(test.Operations, _ => new UnstableParts(accepted.HasFlag(GapKinds.UncomparedResult)));
+        _unstable = Array.ConvertAll(test.Operations, one => new UnstableParts(
+            accepted.Covers(new(GapKinds.UncomparedResult, one.Name.ToString()))
+        ));
         _tallies = Array.ConvertAll(test.Operations, static one => new OperationTally(one.Name.ToString()));
         _runs = new(reader, runAlone, _unstable, Array.ConvertAll(_tallies, static one => one.Name));
         _hasInvariant = test.Invariants.Length > 0;
     }
 
-    public IEnumerable<Gap> Gaps =>
-        new[]
+    public IEnumerable<Gap> Gaps => new[]
         {
             _runs.PauseGap,
             _undecided == 0 ? null : new(GapKinds.UndecidedHistory, $"{_undecided} runs"),
             _hasInvariant || Array.Exists(_tallies, static one => one.HasResult)
                 ? null
-                : new(GapKinds.UncomparedResult, "no operation returns a value, so only an assertion can show a lost update"),
-        }
-            .OfType<Gap>()
-            .Concat(_tallies.SelectMany(static one => one.Gaps));
+                : new(GapKinds.UncomparedResult, "no operation returns a value, so only an assertion can show a lost update")
+                {
+                    Subject = "void",
+                    Mend = "add an operation that reads the state, or an Invariant",
+                },
+        }.OfType<Gap>().Concat(_tallies.SelectMany(static one => one.Gaps));
 
     public IReadOnlyList<OperationSummary> Operations => new ValueList<OperationSummary>(_tallies.Select(static one => one.Summary));
 

@@ -133,8 +133,9 @@ internal sealed class SequentialRuns(
             [
                 .. from pair in calls.Zip(usual, Run(calls, _ => _mayHaveBackground, variant))
                 where pair.First.IsOperation && pair.Second.HasValue && pair.Third.HasValue
-                from part in pair.Second.Content.DifferencesFrom(pair.Third.Content)
-                select (unstable[pair.First.Operation].Random, part),
+                let random = unstable[pair.First.Operation].Random
+                from part in pair.Second.Content.DifferencesFrom(pair.Third.Content, random)
+                select (random, part),
             ];
     }
 
@@ -154,7 +155,12 @@ internal sealed class SequentialRuns(
     {
         while (FirstDifference(calls, usual, other) is { } at)
         {
-            var parts = unstable[calls[at].Operation].Unexplained(usual[at], other[at]);
+            var parts = unstable[calls[at].Operation].Unexplained(usual[at], other[at], findsOrder: true);
+            if (parts is [])
+            {
+                parts = unstable[calls[at].Operation].Unexplained(usual[at], other[at]);
+            }
+
             if (parts[0].Path.Length > 0)
             {
                 // On real threads, no run has another date, which would show all words that come from the clock.

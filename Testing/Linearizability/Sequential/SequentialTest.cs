@@ -1,5 +1,6 @@
 using FsCheck;
 using FsCheck.Fluent;
+using Wetware.Core;
 using Wetware.Linearizability.Exploring;
 using Wetware.Linearizability.Fuzzing;
 using Wetware.Linearizability.Scheduling;
@@ -14,6 +15,9 @@ internal sealed class SequentialTest
 
     /// <summary>A case of a property goes on up to this many programs, until calls have overlapped and each operation has returned.</summary>
     private const int CaseProgramsMax = 24;
+
+    /// <summary>Likewise if it would otherwise fail for an operation that has never returned. One of 100 cases may be unlucky.</summary>
+    private const int FailingCaseProgramsMax = 400;
 
     /// <summary>How long background work gets on real threads, where its end cannot be seen.</summary>
     private static readonly TimeSpan s_settleTime = TimeSpan.FromMilliseconds(1);
@@ -75,12 +79,19 @@ internal sealed class SequentialTest
         {
             IsSilent = isCase,
             Allows = rules.Allows,
-            WantsMore = count =>
-                isCase && count < CaseProgramsMax && (runner.Summary.OverlappingRuns < overlapsMin || !judge.HasEachReturned),
+            WantsMore = count => isCase && IsIncomplete(count),
         };
         return exploration
-            .Run((random, number) => Settled(programs.Draw(random, first + number)), Shrink)
+            .Run((random, number) => Settled(Draw(random, rest => programs.Draw(rest, first + number))), Shrink)
             .RequireCoverage(overlapsMin, "the calls touch no shared memory in code that can be rewritten, or all have a single caller");
+
+        bool IsIncomplete(int count) =>
+            count < CaseProgramsMax
+                ? runner.Summary.OverlappingRuns < overlapsMin || !judge.HasEachReturned
+                : count < FailingCaseProgramsMax
+                    && !judge.HasEachReturned
+                    && options.Strict
+                    && options.Accepts.FindFailing(judge.Gaps) is not null;
 
         ConcurrentProgram<Invocation> Settled(ConcurrentProgram<Invocation> program) =>
             judge.ShowsProgress ? program with { After = [Invocation.Settle, .. program.After] } : program;
@@ -94,15 +105,17 @@ internal sealed class SequentialTest
             Check = _subject.Check,
         };
         var campaign = new Campaign<Invocation, CallResult, object?>(
-            new SequentialJudge(_spec, _reader, RunAlone, GapKinds.None),
+            new SequentialJudge(_spec, _reader, RunAlone, options.Accepts),
             (random, progress) =>
-                rules.Arrange(
-                    ConcurrentProgram<Invocation>.Draw(
-                        Gen.OneOf(_calls),
-                        random,
-                        options.ClientsMax,
-                        options.CallsMax,
-                        Math.Pow(progress, 3)
+                Draw(random, rest =>
+                    rules.Arrange(
+                        ConcurrentProgram<Invocation>.Draw(
+                            Gen.OneOf(_calls),
+                            rest,
+                            options.ClientsMax,
+                            options.CallsMax,
+                            Math.Pow(progress, 3)
+                        )
                     )
                 ),
             Shrink,
@@ -117,6 +130,11 @@ internal sealed class SequentialTest
         if (disposal.Gap is { } gap)
         {
             summary = summary with { Unchecked = new ValueList<Gap>([.. summary.Unchecked, gap]) };
+        }
+
+        if (options.Strict)
+        {
+            summary.RequireChecked(options.Accepts);
         }
 
         TestOutput.WriteLine(summary.ToString());
@@ -138,8 +156,9 @@ internal sealed class SequentialTest
     private static Func<object?, object?[], object?> Finishing(
         ResultReader reader,
         Func<object?, object?[], object?> execute,
-        Type declared
-    ) => (system, arguments) => reader.Finish(execute(system, arguments), declared);
+        Type declared,
+        Type owner
+    ) => (system, arguments) => reader.Finish(execute(system, arguments), declared, owner.Assembly);
 
     private static Func<object?, object?, object?> Bind(ResultReader reader, Func<object?, object?[], object?>[] operations) =>
         (system, input) =>
@@ -171,15 +190,21 @@ internal sealed class SequentialTest
         {
             foreach (var (invariant, name) in invariants.Zip(names))
             {
-                if (invariant(system, []) is false)
-                {
-                    throw new BrokenInvariantException(name);
-                }
+                Invariants.Judge(invariant(system, []), name);
             }
         };
 
     private Func<object?, object?[], object?>[] Finishing(OperationSpec[] operations) =>
-        Array.ConvertAll(operations, one => Finishing(_reader, one.Execute, one.Source.Method.ReturnType));
+        Array.ConvertAll(operations, one =>
+            Finishing(_reader, one.Execute, one.Source.Method.ReturnType, one.Source.Method.DeclaringType ?? typeof(SequentialTest))
+        );
+
+    /// <summary>
+    /// The last calls of a program can repair what a race has broken, as a second <c>Rename</c> does to a stale cache. So with an invariant,
+    /// half of the programs have none. No program checks it twice, because it may change the object, as one that drains a queue does.
+    /// </summary>
+    private ConcurrentProgram<Invocation> Draw(Prng random, Func<Prng, ConcurrentProgram<Invocation>> draw) =>
+        _subject.Check is not null && random.Chance(0.5) ? draw(random) with { After = [] } : draw(random);
 
     private IEnumerable<Invocation> Shrink(Invocation call)
     {

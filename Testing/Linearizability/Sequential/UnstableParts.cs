@@ -63,10 +63,12 @@ internal sealed class UnstableParts(bool acceptsProgress)
     }
 
     /// <summary>The differences of two results with one thread that nothing known explains.</summary>
-    public List<Content.Difference> Unexplained(CallResult one, CallResult other) =>
+    public List<Content.Difference> Unexplained(CallResult one, CallResult other, bool findsOrder = false) =>
         AreRandomValues(one, other)
             ? []
-            : one.Content.DifferencesFrom(other.Content).FindAll(part => !IsRandomMember(part) && !IsPrivateState(part));
+            : one
+                .Content.DifferencesFrom(other.Content, Random, findsOrder)
+                .FindAll(part => !IsRandomMember(part) && !IsPrivateState(part));
 
     /// <summary>Whether two results differ in a part that is random in other aspects, so that chance may be the cause.</summary>
     public bool MayDifferByChance(CallResult one, CallResult other) =>
@@ -85,7 +87,7 @@ internal sealed class UnstableParts(bool acceptsProgress)
         }
 
         var match = Match.Same;
-        foreach (var part in expected.Content.DifferencesFrom(actual.Content))
+        foreach (var part in expected.Content.DifferencesFrom(actual.Content, Random))
         {
             if (IsRandomMember(part))
             {
@@ -126,7 +128,10 @@ internal sealed class UnstableParts(bool acceptsProgress)
 
     /// <summary>Of a result that is random as a whole, it is still compared whether it is a value, null or an exception.</summary>
     private bool AreRandomValues(CallResult one, CallResult other) =>
-        Random.HasWholeValue && one.HasValue && other.HasValue && one.Content.DifferencesFrom(other.Content).TrueForAll(Random.Explains);
+        Random.HasWholeValue
+        && one.HasValue
+        && other.HasValue
+        && one.Content.DifferencesFrom(other.Content, Random).TrueForAll(Random.Explains);
 
     /// <summary>A handle leads to the private state of its owner, such as a count of spins, which no order of calls explains.</summary>
     private bool IsPrivateState(Content.Difference part) => part.IsPrivate && HasLiveParts;

@@ -49,6 +49,17 @@ internal static class CallOperands
                 or ["System", "Collections" or "Linq" or "Numerics" or "Reflection" or "Runtime" or "Threading", ..]
             );
 
+    /// <summary>
+    /// The parameters through which a call reads a collection, now or when its query runs. A call that returns or wraps the collection itself
+    /// has none.
+    /// </summary>
+    public static IEnumerable<ParameterDefinition> CollectionsOf(MethodReference callee) =>
+        callee.Name is "AsEnumerable" or "AsReadOnly"
+        || callee.Name.StartsWith("set_", StringComparison.Ordinal)
+        || callee.DeclaringType.Name.StartsWith("ReadOnlyDictionary", StringComparison.Ordinal)
+            ? []
+            : callee.Parameters.Where(static one => one.ParameterType is GenericInstanceType { Name: "IEnumerable`1" or "IDictionary`2" });
+
     private static string? MemberFor(MethodReference callee, ParameterDefinition parameter)
     {
         var (type, owner) = (parameter.ParameterType, callee.DeclaringType.Name);

@@ -57,7 +57,7 @@ internal static class CallResults
                 && !next.Name.StartsWith("get_", StringComparison.Ordinal)
             )
             {
-                return next.Name is "GetAwaiter" or "ConfigureAwait" or "ContinueWith" or "Wait";
+                return next.Name is "GetAwaiter" or "ConfigureAwait" or "ContinueWith" or "Wait" || Orderings.IsRuntimeAwait(next);
             }
         }
 

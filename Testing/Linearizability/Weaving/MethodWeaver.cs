@@ -25,6 +25,9 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
     /// <summary>Null outside the user's code.</summary>
     private LocationProbes? _locations;
     private SequencePoint? _line;
+
+    /// <summary>In a method with runtime async, the variable that is true during an await; null in any other method.</summary>
+    private VariableDefinition? _isAwaiting;
     private bool _isAsserted;
     private bool _isPause;
 
@@ -66,6 +69,12 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
             _code.Add(Create(OpCodes.Ret));
         }
 
+        if (((int)method.ImplAttributes & (int)System.Reflection.MethodImplAttributes.Async) != 0)
+        {
+            _isAwaiting = Local(method.Module.TypeSystem.Boolean);
+            _code.AddRange(SetAwaiting(false));
+        }
+
         var (originals, passed) = (body.Instructions.ToArray(), new HashSet<Instruction>());
         var branches = marksStatements ? originals.SelectMany(BranchesOf).ToHashSet() : [];
         var copies = Array.ConvertAll(originals, static original => Assign(Create(OpCodes.Nop), original));
@@ -75,6 +84,7 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
             _line = lines[originals[first].Offset].FirstOrDefault() ?? _line;
             passed.Add(originals[first]);
             var start = _code.Count;
+            EmitAsyncEdge(originals[first], copies[last]);
             var isStatement = marksStatements && lines[originals[first].Offset].Any(IsStatement);
             if ((isStatement || branches.Contains(originals[first])) && (first < 2 || copies[first - 2].OpCode != OpCodes.Tail))
             {
@@ -180,12 +190,53 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
                 : [Create(OpCodes.Ldarg_0), hooks.Call(call)];
     }
 
+    /// <summary>
+    /// Gives a method with runtime async the barriers of a state machine. That has one where an await throws, and one where it completes its
+    /// task.
+    /// </summary>
+    private void EmitAsyncEdge(Instruction original, Instruction copy)
+    {
+        if (_isAwaiting is null)
+        {
+            return;
+        }
+
+        if (method.Body.ExceptionHandlers.Any(one => one.HandlerStart == original || one.FilterStart == original))
+        {
+            _code.AddRange([Create(OpCodes.Ldloc, _isAwaiting), hooks.Call(BarrierProbes.ResumeIf), .. SetAwaiting(false)]);
+        }
+
+        if (copy.OpCode == OpCodes.Ret)
+        {
+            Probe(Probes.Point, new("complete the task", false, MetadataType.Void) { Awaits = true, Ordering = Ordering.Library });
+        }
+    }
+
+    private Instruction[] SetAwaiting(bool value) => [Create(OpCodes.Ldc_I4, value ? 1 : 0), Create(OpCodes.Stloc, _isAwaiting)];
+
+    private void EmitAwaitPoint() =>
+        Probe(
+            Probes.Point,
+            new("await", false, MetadataType.Void)
+            {
+                Synchronizes = true,
+                Awaits = true,
+                Ordering = Ordering.Library,
+            },
+            isAwait: true
+        );
+
     /// <param name="group">An instruction, preceded by its IL prefixes.</param>
     /// <param name="previous">The instruction before that group.</param>
     private void Emit(Instruction[] group, Instruction? previous)
     {
         var instruction = group[^1];
-        if (instruction is { OpCode.Code: Code.Call or Code.Callvirt or Code.Newobj, Operand: MethodReference callee })
+        if (_isAwaiting is not null && instruction.Operand is MethodReference helper && Orderings.IsRuntimeAwait(helper))
+        {
+            EmitAwaitPoint();
+            _code.AddRange([.. SetAwaiting(true), instruction, .. SetAwaiting(false), hooks.Call(BarrierProbes.Resume)]);
+        }
+        else if (instruction is { OpCode.Code: Code.Call or Code.Callvirt or Code.Newobj, Operand: MethodReference callee })
         {
             EmitCall(group, callee, previous);
         }
@@ -331,16 +382,7 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         }
         else if (callee.Name is "AwaitUnsafeOnCompleted" or "AwaitOnCompleted")
         {
-            Probe(
-                Probes.Point,
-                new("await", false, MetadataType.Void)
-                {
-                    Synchronizes = true,
-                    Awaits = true,
-                    Ordering = Ordering.Library,
-                },
-                isAwait: true
-            );
+            EmitAwaitPoint();
         }
         else if (
             space == "System.Runtime.CompilerServices"
@@ -350,11 +392,27 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
             _code.Add(hooks.Call(Probes.Guard));
         }
 
+        if (callee is { Name: "Write" or "WriteLine", DeclaringType.FullName: "System.Console" })
+        {
+            _code.Add(hooks.Call(Probes.ConsoleWrite));
+        }
+
+        if (!IsInLibrary && IsOfBaseLibrary(callee))
+        {
+            EmitProxies(callee);
+        }
+
         _code.AddRange(Orderings.EndsAwait(callee) ? [hooks.Call(BarrierProbes.Resume)] : []);
         var capturesContext = space == "System" && callee is { Name: ".ctor", DeclaringType.Name: "Progress`1" };
         _code.AddRange(capturesContext ? [hooks.Call(ContextHooks.BeginCapture)] : []);
         _code.AddRange(Replacement(group[^1].OpCode.Code, callee, constraint) ?? ThroughStream(callee) ?? group);
         _code.AddRange(capturesContext ? [hooks.Call(ContextHooks.EndCapture)] : []);
+        if (callee is { Name: "Enter" or "TryEnter", DeclaringType.Name: nameof(SpinLock) } && group[0].OpCode != OpCodes.Tail)
+        {
+            // Its owner may release it while the call spins, which is after the barrier before the call.
+            _code.Add(hooks.Call(BarrierProbes.Resume));
+        }
+
         _code.AddRange(access is null || group[0].OpCode == OpCodes.Tail ? [] : Show(access));
         var hasChanged = memory is { IsWriting: true } || (isOpaque && callee.Name.StartsWith("set_", StringComparison.Ordinal));
         if (hasChanged && group[0].OpCode != OpCodes.Tail)
@@ -524,6 +582,25 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         var instance = new GenericInstanceMethod(twin);
         generic.GenericArguments.ToList().ForEach(instance.GenericArguments.Add);
         return [Create(OpCodes.Call, instance)];
+    }
+
+    /// <summary>Emits code that replaces each collection among the arguments as <see cref="SteppedCollections"/> says.</summary>
+    private void EmitProxies(MethodReference callee)
+    {
+        foreach (var parameter in CallOperands.CollectionsOf(callee))
+        {
+            var types = ((GenericInstanceType)Accesses.Resolve(parameter.ParameterType, callee.DeclaringType, callee)).GenericArguments;
+            var proxy = typeof(SteppedCollections).GetMethod(
+                types.Count == 1 ? nameof(SteppedCollections.Sequence) : nameof(SteppedCollections.Map)
+            )!;
+            var step = new Accesses.Access($"{Accesses.ActionOf(callee)} calls the dictionary", false, MetadataType.Void)
+            {
+                Synchronizes = true,
+                Ordering = Ordering.Library,
+            };
+            var site = LoadSite(step, isAwait: false);
+            Beneath(callee, parameter.Index + 1, () => _code.AddRange([site, hooks.Call(proxy, [.. types])]));
+        }
     }
 
     /// <summary>Emits code that replaces a delegate argument by the wrapper that a probe returns for it.</summary>

@@ -39,6 +39,11 @@ internal static class Orderings
     public static bool EndsAwait(MethodReference callee) =>
         callee.Name == "GetResult" && HookTable.NamespaceOf(callee.DeclaringType) == "System.Runtime.CompilerServices";
 
+    /// <summary>Whether the call is a whole await of runtime async, which has no state machine and no <c>GetResult</c> of a task.</summary>
+    public static bool IsRuntimeAwait(MethodReference callee) =>
+        callee.DeclaringType.FullName == "System.Runtime.CompilerServices.AsyncHelpers"
+        && callee.Name.Contains("Await", StringComparison.Ordinal);
+
     private static Ordering OfLock(string method)
     {
         if (method.Contains("Enter", StringComparison.Ordinal))

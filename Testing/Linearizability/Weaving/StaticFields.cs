@@ -96,28 +96,29 @@ internal sealed class StaticFields(Predicate<Assembly> isUsers, Predicate<Assemb
     }
 
     /// <summary>
-    /// Names a user's type whose static fields reach too many objects to be restored, and whose state a run has changed; null for none.
+    /// Names the user's types whose static fields reach too many objects to be restored, and whose state a run has changed.
     /// </summary>
-    public string? FindUnrestored()
+    public string[] FindUnrestored()
     {
         lock (_gate)
         {
-            return _incomplete.Find(static one => one.HasChanged) is { } changed ? Site.Plain(changed.Type.Name) : null;
+            return [.. _incomplete.Where(static one => one.HasChanged).Select(static one => Site.Plain(one.Type.Name))];
         }
     }
 
     /// <summary>
-    /// Names a user's type whose static fields hold a signal, such as a token source, that a run has set and that cannot be reset; null if
-    /// there is none.
+    /// Names the user's types whose static fields hold a signal, such as a token source, that a run has set and that cannot be reset.
     /// </summary>
-    public string? FindSignalled()
+    public string[] FindSignalled()
     {
         lock (_gate)
         {
-            return _initial
-                .Values.Where(one => isUsers(one.Type.Assembly) && one.Signalled is not null)
-                .Select(static one => NameOf(one.Type, one.Signalled!))
-                .FirstOrDefault();
+            return
+            [
+                .. _initial
+                    .Values.Where(one => isUsers(one.Type.Assembly) && one.Signalled is not null)
+                    .Select(static one => NameOf(one.Type, one.Signalled!)),
+            ];
         }
     }
 

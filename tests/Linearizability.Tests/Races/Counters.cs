@@ -16,7 +16,7 @@ internal sealed class Counters(bool isBroken) : IDisposable
     private readonly Queue<TaskCompletionSource> _waiters = new();
     private readonly Lazy<int[]> _lazy = new(static () => [Environment.TickCount & 0, Random.Shared.Next()], isThreadSafe: !isBroken);
     private SpinLock _spin = new(enableThreadOwnerTracking: false);
-    private bool _isHeld;
+    private volatile bool _isHeld;
     private int _count;
 
     public static string[] Ways =>

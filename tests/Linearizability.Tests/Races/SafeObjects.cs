@@ -93,6 +93,9 @@ internal static class SafeObjects
                 new byte[n] is var bytes && After(() => random.GetNonZeroBytes(bytes)) && !bytes.Contains((byte)0)
             ),
             Of(new ActivitySource("unheard"), (source, _) => source.StartActivity("a") is null),
+            Of(new System.Diagnostics.Tracing.EventSource($"unheard{Guid.NewGuid():N}"), (events, n) =>
+                After(() => events.Write($"{n}")) && !events.IsEnabled() && events.ConstructionException is null
+            ),
             Of(new Activity("a"), (activity, n) => n.Equals(activity.SetTag($"{n}", n).GetTagItem($"{n}"))),
             Of(new DiagnosticListener("a"), (events, _) =>
                 events.Subscribe(new Observer()) is var one && events.IsEnabled() && After(one.Dispose)

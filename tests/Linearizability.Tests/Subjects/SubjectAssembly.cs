@@ -12,7 +12,7 @@ internal sealed class SubjectAssembly : IDisposable
     private readonly AssemblyLoadContext _context = new("subjects", isCollectible: true);
     private readonly Assembly _assembly;
 
-    public SubjectAssembly(IEnumerable<SubjectSource> sources)
+    public SubjectAssembly(IEnumerable<SubjectSource> sources, bool isRuntimeAsync)
     {
         var path = Path.Combine(_folder.FullName, "Subjects.dll");
         var references = ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!)
@@ -25,7 +25,7 @@ internal sealed class SubjectAssembly : IDisposable
             .Select(static file => MetadataReference.CreateFromFile(file));
         var tree = CSharpSyntaxTree.ParseText(
             SubjectSource.Prelude + string.Concat(sources.Select(static source => source.Write())),
-            new(LanguageVersion.Latest),
+            new CSharpParseOptions(LanguageVersion.Latest).WithFeatures([new("runtime-async", isRuntimeAsync ? "on" : "off")]),
             "Subjects.cs",
             System.Text.Encoding.UTF8
         );

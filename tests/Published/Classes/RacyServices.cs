@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Caching.Memory;
 using Moq;
@@ -167,19 +168,19 @@ public sealed class Rates
 public sealed class Tokens
 {
     private readonly SemaphoreSlim _gate = new(1);
-    private DateTime _expiry = DateTime.UtcNow.AddHours(1);
-    private int _token;
+    private volatile StrongBox<DateTime> _expiry = new(DateTime.UtcNow.AddHours(1));
+    private volatile int _token;
 
     public async Task<int> GetAsync()
     {
-        if (DateTime.UtcNow > _expiry)
+        if (DateTime.UtcNow > _expiry.Value)
         {
             await _gate.WaitAsync();
-            if (!Fix.IsOn || DateTime.UtcNow > _expiry)
+            if (!Fix.IsOn || DateTime.UtcNow > _expiry.Value)
             {
                 await Task.Yield();
                 _token++;
-                _expiry = DateTime.UtcNow.AddHours(1);
+                _expiry = new(DateTime.UtcNow.AddHours(1));
             }
 
             _gate.Release();

@@ -165,9 +165,9 @@ public sealed class Quotas(int limit)
 
 public sealed class Pair
 {
-    private int _version;
-    private int _left;
-    private int _right;
+    private volatile int _version;
+    private volatile int _left;
+    private volatile int _right;
 
     public void Write(int value)
     {

@@ -1,8 +1,10 @@
+using System.Diagnostics.CodeAnalysis;
 using Wetware.Linearizability;
 
 namespace Wetware.Testing.Tests.Tutorial;
 
 /// <summary>The planted bugs of docs/start/find-bugs.md. Each is found, and shrunk to at most six calls.</summary>
+[SuppressMessage("Usage", "xUnit1051", Justification = "The manual shows this code.")]
 public sealed class TutorialTests(ITestOutputHelper output)
 {
     [Fact]
@@ -14,7 +16,7 @@ public sealed class TutorialTests(ITestOutputHelper output)
                 .Of(() => new Queue<int>())
                 .Operation((Queue<int> queue, int item) => queue.Enqueue(item))
                 .Operation(queue => queue.Dequeue())
-                .Explore(new() { Strict = true, Rejects = GapKinds.MissingBarrier });
+                .Explore();
         });
         Expect(failure, "data race");
     }
@@ -28,7 +30,7 @@ public sealed class TutorialTests(ITestOutputHelper output)
                 .Of(() => new Account())
                 .Operation((Account account, int amount) => account.Deposit(amount))
                 .Operation((Account account, int amount) => account.Withdraw(amount))
-                .Explore(new() { Strict = true, Rejects = GapKinds.MissingBarrier });
+                .Explore();
         });
         Expect(failure, "not linearizable");
     }
