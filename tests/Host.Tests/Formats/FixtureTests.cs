@@ -55,7 +55,14 @@ public sealed class FixtureTests : IDisposable
         Restorer.Restore(backup, ServedItems.Options(restored));
 
         // Backups of format 3 have no blobs.
-        Assert.Equal(fixture.Expected("backup-served"), await ServeAsync(restored, format, hasBlobs: format > 3));
+        var served = await ServeAsync(restored, format, hasBlobs: format > 3);
+        Assert.Equal(fixture.Expected("backup-served").Select(Comparable), served.Select(Comparable));
+
+        // The backup is from a grace period. Up to format 12, a read showed the postponed expiry, which is compared as stored above.
+        string Comparable(string item) =>
+            format <= 12 && item.Split(' ') is ["key", var group, "snapshot/expiring", "expires", [_, ..], var value]
+                ? $"key {group} snapshot/expiring {value}"
+                : item;
     }
 
     [Theory]
