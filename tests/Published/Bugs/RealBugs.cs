@@ -4,7 +4,7 @@ using Polly.CircuitBreaker;
 using YamlDotNet.Serialization;
 using static Scenario;
 
-/// <summary>Bugs in published binaries. docs/internals/published-bugs.md has their sources.</summary>
+/// <summary>Bugs in published binaries. tests/Published/README.md has their sources.</summary>
 public static class RealBugs
 {
     public static async Task MemoryCacheSize()

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using static Scenario;
 
-/// <summary>Small programs with the mechanism that a bug report describes. docs/internals/published-bugs.md has their sources.</summary>
+/// <summary>Small programs with the mechanism that a bug report describes. tests/Published/README.md has their sources.</summary>
 public static class RecreatedBugs
 {
     private static readonly Dictionary<Type, string> s_helpers = [];
