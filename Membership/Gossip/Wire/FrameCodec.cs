@@ -235,7 +235,7 @@ internal sealed class FrameCodec : IDisposable
     {
         for (var i = 0; i < Bounded(sealedData.Count); i++)
         {
-            into.Add(sealedData[i].Memory);
+            into.Add(sealedData[i].DangerousGetMemory());
         }
     }
 
@@ -307,7 +307,7 @@ internal sealed class FrameCodec : IDisposable
             }
 
             frame.Samples.Add(new Sample(new Digest(sample.Tail, sample.SeqLow), sample.Hop, null));
-            parts.Samples.Add(sample.Envelope.Memory);
+            parts.Samples.Add(sample.Envelope.DangerousGetMemory());
         }
     }
 
