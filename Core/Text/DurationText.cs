@@ -13,9 +13,13 @@ internal static class DurationText
     private const long TicksPerWeek = 7 * TimeSpan.TicksPerDay;
 
     /// <summary>
-    /// Durations are shorter than this. It admits the longest delay of a message, 36,500 days, and can be added to a present-day date without overflow.
+    /// Durations are shorter than this. It admits the longest delay of a message, 36,500 days, and can be added to a present-day date
+    /// without overflow.
     /// </summary>
     private const long TicksMax = 36_501 * TimeSpan.TicksPerDay;
+
+    /// <summary>The same for a number without a unit, about 31 years. A larger one, such as 1798135200, is probably a Unix time.</summary>
+    private const long BareTicksMax = 1_000_000_000 * TimeSpan.TicksPerSecond;
 
     private static readonly SearchValues<char> s_isoDateCharacters = SearchValues.Create("0123456789.WD");
     private static readonly SearchValues<char> s_isoTimeCharacters = SearchValues.Create("0123456789.HMS");
@@ -56,10 +60,12 @@ internal static class DurationText
     private static long ReadUnits(ReadOnlySpan<char> rest, long bare, string text)
     {
         var (sum, last) = (0m, long.MaxValue);
+        bool isBare;
         do
         {
             var quantity = Quantity.Take(ref rest);
-            var unit = quantity.Unit is "" && last == long.MaxValue && rest.IsEmpty ? bare : TicksOf(quantity.Unit);
+            isBare = quantity.Unit is "" && last == long.MaxValue && rest.IsEmpty;
+            var unit = isBare ? bare : TicksOf(quantity.Unit);
             var advice = quantity.Unit is "MO" or "MONTH" or "MONTHS" or "Y" or "YR" or "YEAR" or "YEARS"
                 ? "months and years vary in length, so write days: 30d, 365d"
                 : null;
@@ -76,7 +82,7 @@ internal static class DurationText
             rest = WithoutJoint(rest);
         } while (!rest.IsEmpty);
 
-        return sum is 0 or (>= 1 and < TicksMax)
+        return sum == 0 || (sum >= 1 && sum < (isBare ? BareTicksMax : TicksMax))
             ? (long)sum
             : throw new ValueException(Expected, text, sum < 1 ? "it is too short" : "it is too long");
 

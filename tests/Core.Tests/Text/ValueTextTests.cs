@@ -40,6 +40,7 @@ public sealed class ValueTextTests
     [InlineData("1mo", "write days")]
     [InlineData("2 years", "write days")]
     [InlineData("99999999999d", "too long")]
+    [InlineData("1798135200", "too long")]
     [InlineData("1e999", "too large")]
     [InlineData("0.00000001s", "too short")]
     [InlineData("| |h|1h30|30m1h|1m30m|1h-5m|--5|5 parsecs|P1M|P|PT|P1|PT1|00:61:00|1:2:3:4:5|00:00:01,5|1..5s|NaN|1 2|1_s|5s\0", "1h30m")]
