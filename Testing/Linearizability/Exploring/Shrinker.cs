@@ -47,6 +47,7 @@ internal sealed class Shrinker<TInput, TOutput>(
             Descend(static program => program.Shrink(static _ => []), ThoroughSchedules);
             Descend(Mutations, QuickSchedules);
             Descend(MoreConcurrent, 2 * ThoroughSchedules);
+            Descend(FewerAndSimpler, schedules: 0);
             Descend(Simpler, QuickSchedules);
             ShrinkSwitches();
         }
@@ -64,6 +65,10 @@ internal sealed class Shrinker<TInput, TOutput>(
 
         IEnumerable<ConcurrentProgram<PlannedCall<TInput>>> Simpler(ConcurrentProgram<PlannedCall<TInput>> program) =>
             program.Shrink(call => simpler(call.Input).Select(input => call with { Input = input }));
+
+        // If deposits of 11 in all precede Withdraw(11), none can go unless the withdrawal shrinks in the same step.
+        IEnumerable<ConcurrentProgram<PlannedCall<TInput>>> FewerAndSimpler(ConcurrentProgram<PlannedCall<TInput>> program) =>
+            program.Count is > FewCalls and <= ManyCalls ? program.Shrink(static _ => []).SelectMany(Simpler) : [];
     }
 
     private void Descend(

@@ -35,6 +35,18 @@ public sealed class TutorialTests(ITestOutputHelper output)
         Expect(failure, "not linearizable");
     }
 
+    /// <summary>This seed first finds six deposits whose sum is exactly one withdrawal.</summary>
+    [Fact]
+    public void An_overdraft_shrinks_although_its_amounts_depend_on_each_other()
+    {
+        var subject = Linearizable
+            .Of(() => new Account())
+            .Operation((Account account, int amount) => account.Deposit(amount))
+            .Operation((Account account, int amount) => account.Withdraw(amount));
+
+        Expect(Assert.Throws<LinearizabilityException>(() => subject.Explore(new() { Seed = 4701348259908606591 })), "not linearizable");
+    }
+
     [Fact]
     public void A_lost_update_is_found()
     {
