@@ -1,3 +1,4 @@
+using System.Globalization;
 using Microsoft.Extensions.Time.Testing;
 using Wetware.Formats;
 using Wetware.Host.Backup;
@@ -56,13 +57,23 @@ public sealed class FixtureTests : IDisposable
 
         // Backups of format 3 have no blobs.
         var served = await ServeAsync(restored, format, hasBlobs: format > 3);
-        Assert.Equal(fixture.Expected("backup-served").Select(Comparable), served.Select(Comparable));
+        Assert.Equal(fixture.Expected("backup-served").Select(item => format is >= 7 and <= 12 ? WithOwnExpiry(item) : item), served);
 
-        // The backup is from a grace period. Up to format 12, a read showed the postponed expiry, which is compared as stored above.
-        string Comparable(string item) =>
-            format <= 12 && item.Split(' ') is ["key", var group, "snapshot/expiring", "expires", [_, ..], var value]
-                ? $"key {group} snapshot/expiring {value}"
-                : item;
+        // The backup is from a grace period, in which these releases showed the postponed expiry. The folder is from after it, and has the
+        // key's own. A read takes off the postponement, rounded up to whole seconds.
+        string WithOwnExpiry(string item)
+        {
+            if (item.Split(' ') is not ["key", var group, "snapshot/expiring", "expires", var shown, var value])
+            {
+                return item;
+            }
+
+            var start = $"key {group} snapshot/expiring expires ";
+            var later = fixture.Expected("folder-served").Single(line => line.StartsWith(start, StringComparison.Ordinal));
+            var postponed = long.Parse(shown, CultureInfo.InvariantCulture);
+            var seconds = (postponed - long.Parse(later.Split(' ')[4], CultureInfo.InvariantCulture) + 999) / 1000;
+            return $"{start}{postponed - (1000 * seconds)} {value}";
+        }
     }
 
     [Theory]
