@@ -28,7 +28,27 @@ internal abstract class ClientHook
     public virtual RpcException? Error => null;
 
     /// <summary>The flow-control window that all streaming calls to this hook share.</summary>
-    public StreamGate Stream => Resolution?.Innermost().Stream ?? _stream ?? MakeStream();
+    /// <remarks>
+    /// A stream keeps its window when its promise resolves to an object of the same connection. A new one would not count the calls in
+    /// flight, and would have to measure the connection again.
+    /// </remarks>
+    public StreamGate Stream
+    {
+        get
+        {
+            var hook = this;
+            RemoteHook? earlier = null;
+            for (; hook.Resolution is { } next; hook = next)
+            {
+                if (hook is RemoteHook { _stream: not null } streamed)
+                {
+                    earlier = streamed;
+                }
+            }
+
+            return hook._stream ?? hook.MakeStream(earlier);
+        }
+    }
 
     /// <summary>Whether this process has made a streaming call through this hook, or through its resolution.</summary>
     public bool HasStream
@@ -251,10 +271,21 @@ internal abstract class ClientHook
         }
     }
 
-    private StreamGate MakeStream()
+    private StreamGate MakeStream(RemoteHook? earlier)
     {
-        var made = new StreamGate(NewFlowController());
-        return Interlocked.CompareExchange(ref _stream, made, null) ?? made;
+        var isSameConnection = earlier is not null && this is RemoteHook remote && ReferenceEquals(remote.Link, earlier.Link);
+        var made = isSameConnection ? earlier!._stream! : new StreamGate(NewFlowController());
+        if (Interlocked.CompareExchange(ref _stream, made, null) is { } other)
+        {
+            return other;
+        }
+
+        if (isSameConnection)
+        {
+            made.AddHook();
+        }
+
+        return made;
     }
 
     /// <summary>

@@ -21,7 +21,9 @@ internal sealed class StreamGate(IFlowController flow)
     /// <summary>The unanswered calls that had to wait for room on their connection.</summary>
     private int _heldBack;
     private bool _wasFull;
-    private bool _isReleased;
+
+    /// <summary>The hooks that have this window, and have not been released.</summary>
+    private int _hooks = 1;
     private RpcException? _error;
 
     /// <summary>The failure that a caller has seen once <see cref="_error"/> is thrown to it; null if the stream tolerates loss.</summary>
@@ -29,6 +31,8 @@ internal sealed class StreamGate(IFlowController flow)
 
     /// <summary>The first error of the stream; null if there is none.</summary>
     public RpcException? Error => Volatile.Read(ref _error);
+
+    private bool IsReleased => _hooks == 0;
 
     private bool HasRoom => _heldBack == 0 && _inFlight < flow.WindowBytes;
 
@@ -58,7 +62,7 @@ internal sealed class StreamGate(IFlowController flow)
                 return StreamWaiter.Failed(error, _failure);
             }
 
-            if (_isReleased || HasRoom)
+            if (IsReleased || HasRoom)
             {
                 return default;
             }
@@ -104,7 +108,7 @@ internal sealed class StreamGate(IFlowController flow)
         {
             if (_unanswered > 0)
             {
-                idle = _isReleased ? Task.FromResult(false) : (_idle ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+                idle = IsReleased ? Task.FromResult(false) : (_idle ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
             }
         }
 
@@ -164,13 +168,27 @@ internal sealed class StreamGate(IFlowController flow)
         }
     }
 
-    /// <summary>Ends all waits, because no reference is left through which a next call could be made.</summary>
+    /// <summary>Shares the window with another hook, which must release it too.</summary>
+    public void AddHook()
+    {
+        lock (_gate)
+        {
+            Invariant.Check(!IsReleased);
+            _hooks++;
+        }
+    }
+
+    /// <summary>Releases the window for a hook. The last one ends all waits, because no next call can be made.</summary>
     public void Release()
     {
         lock (_gate)
         {
-            Invariant.Check(!_isReleased);
-            _isReleased = true;
+            Invariant.Check(!IsReleased);
+            if (--_hooks > 0)
+            {
+                return;
+            }
+
             _idle?.SetResult(false);
             _idle = null;
         }
@@ -185,7 +203,7 @@ internal sealed class StreamGate(IFlowController flow)
     {
         lock (_gate)
         {
-            var open = _error is not null || _isReleased || HasRoom;
+            var open = _error is not null || IsReleased || HasRoom;
             if (!open || _waiting.First is not { } first)
             {
                 return null;

@@ -46,6 +46,25 @@ public sealed class PressureTests
         opened.ForEach(static answer => answer.Dispose());
     }
 
+    [Fact]
+    public async Task A_stream_keeps_its_window_when_its_promise_resolves()
+    {
+        var (opens, chunk) = (new TaskCompletionSource(), new byte[1 << 20]);
+        await using var pair = Pair.InMemory(new SlowDisk(_disk.Task) { Opens = opens.Task });
+        using var root = pair.Client.Bootstrap<Bench.Client>();
+        using var opened = root.Next();
+        await opened.Pipeline.Node.WriteAsync(chunk);
+        opens.SetResult();
+        await opened.Untyped.AsTask();
+
+        var second = opened.Pipeline.Node.WriteAsync(chunk).AsTask();
+        await root.Ping(1).WhenDoneAsync();
+        Assert.False(second.IsCompleted);
+        _disk.SetResult();
+        await second;
+        Assert.Equal(2u, await opened.Pipeline.Node.Done().ThenAsync(static done => done.Calls));
+    }
+
     [Theory]
     [Medium]
     [InlineData(true)]
@@ -114,13 +133,15 @@ public sealed class PressureTests
     {
         private ulong _calls;
 
+        public Task Opens { get; init; } = Task.CompletedTask;
+
         public ValueTask PingAsync(CallContext<Bench.PingParams.Reader, Bench.PingResults.Builder> call) => default;
 
-        public ValueTask NextAsync(CallContext<Bench.NextParams.Reader, Bench.NextResults.Builder> call)
+        public async ValueTask NextAsync(CallContext<Bench.NextParams.Reader, Bench.NextResults.Builder> call)
         {
+            await Opens;
             using var node = Bench.Client.Serve(new SlowDisk(ready));
             call.Results.SetNode(node);
-            return default;
         }
 
         public async ValueTask WriteAsync(CallContext<Bench.WriteParams.Reader, StreamResult.Builder> call)
