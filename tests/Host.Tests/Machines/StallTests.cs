@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using System.Text.Json.Serialization;
 using Wetware.Client;
@@ -75,6 +76,25 @@ public sealed class StallTests : IAsyncDisposable
         var (sum, replayed) = await ReplayAsync(() => new Book(disk));
         Assert.Equal(212, sum);
         Assert.InRange(replayed, 1, 100);
+    }
+
+    [Fact]
+    public async Task Replicas_take_turns_with_a_slow_snapshot()
+    {
+        var builds = await StartThreeAsync(static build => new Book(build), snapshotEntries: 400);
+        await SendAsync("add", times: 300);
+        var saves = new ConcurrentQueue<(DateTime From, DateTime To)>();
+        foreach (var build in builds)
+        {
+            build.Reset();
+            build.SaveTime = TimeSpan.FromSeconds(2);
+            build.Timed = saves.Enqueue;
+        }
+
+        await SendAsync("add", times: 110);
+        await Eventually.TrueAsync(() => builds.All(static build => build.Saved > 0) && saves.Count >= 3);
+        var ordered = saves.Order().ToArray();
+        Assert.All(ordered.Zip(ordered[1..]), static pair => Assert.True(pair.First.To <= pair.Second.From));
     }
 
     [Fact]
@@ -218,12 +238,14 @@ public sealed class StallTests : IAsyncDisposable
         await UntilAsync(node, static one => one is { Version: > 0, Condition: null });
     }
 
-    private async Task<Hooks[]> StartThreeAsync()
+    private Task<Hooks[]> StartThreeAsync() => StartThreeAsync(static build => new HashedBook(build), snapshotEntries: 100_000);
+
+    private async Task<Hooks[]> StartThreeAsync(Func<Hooks, Book> create, ulong snapshotEntries)
     {
         Hooks[] builds = [new(), new(), new()];
         foreach (var (node, build) in builds.Index())
         {
-            await StartAsync(() => new HashedBook(build), node, snapshotEntries: 100_000);
+            await StartAsync(() => create(build), node, snapshotEntries);
         }
 
         await Eventually.TrueAsync(async () => await Session.Groups.ListAsync(Limit) is [_, { Voters.Length: 3, IsMoving: false }]);
@@ -282,6 +304,8 @@ public sealed class StallTests : IAsyncDisposable
 
         public TimeSpan SaveTime { get; set; }
 
+        public Action<(DateTime From, DateTime To)>? Timed { get; set; }
+
         public int Saved { get; private set; }
 
         public int Loaded { get; private set; }
@@ -297,7 +321,9 @@ public sealed class StallTests : IAsyncDisposable
         public void Save()
         {
             Saved++;
+            var from = DateTime.UtcNow;
             Thread.Sleep(SaveTime);
+            Timed?.Invoke((from, DateTime.UtcNow));
         }
 
         /// <summary>Only a copy waits. The state itself is also saved for its checks, at times that depend on the last restart.</summary>

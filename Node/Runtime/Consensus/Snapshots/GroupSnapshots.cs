@@ -33,6 +33,7 @@ internal sealed class GroupSnapshots
     private readonly SnapshotPolicy _policy;
     private readonly SnapshotSizes _sizes;
     private readonly SnapshotRetry _retry;
+    private readonly SnapshotTurn _turn = new();
     private readonly StateTrimmer _trimmer;
     private readonly CatchUpRetention _needs;
     private readonly List<(LogIndex From, Action<Snapshot?> Then)> _wanted = [];
@@ -130,7 +131,7 @@ internal sealed class GroupSnapshots
     }
 
     /// <summary>Whether a snapshot, a reload or a compaction of the state is in progress or expected.</summary>
-    public bool IsBusy => IsBlocked || IsRequested || _trimmer.IsBusy || _sizes.HoldsCompacted;
+    public bool IsBusy => IsBlocked || IsRequested || _turn.IsWaiting || _trimmer.IsBusy || _sizes.HoldsCompacted;
 
     /// <summary>Whether a state is captured and not yet stored. There can be one at a time.</summary>
     public bool IsStoring => _stage != Stage.Idle;
@@ -143,6 +144,8 @@ internal sealed class GroupSnapshots
 
     // Whether a due snapshot must wait: for the one in progress, for a backup, or for the end of the pause after a failure.
     private bool IsBlocked => IsStoring || Reservations > 0 || _retry.IsPausing;
+
+    private int TurnsToWait => _state.CaptureCanBlock && !_policy.IsOverdue(_sizes.LogBytes, _sizes.StateBytes) ? _policy.Rank : 0;
 
     private bool IsRequested => _wanted.Count > 0;
 
@@ -158,6 +161,7 @@ internal sealed class GroupSnapshots
     public void Tick(LogIndex applied)
     {
         _retry.Tick();
+        _turn.Tick();
         _policy.Tick(applied);
         var isMeasured = ++_ticks % MeasureTicks == 0;
         if (isMeasured || _log.IsTight || _sizes.HasOutgrownPlan)
@@ -249,6 +253,7 @@ internal sealed class GroupSnapshots
         {
             _directory.Load(members);
             place();
+            _turn.Cancel();
             _latest = snapshot.Metadata.Index;
             _sizes.RecordLoaded(bytes);
             _stored = snapshot;
@@ -304,7 +309,7 @@ internal sealed class GroupSnapshots
         : IsRequested ? Reason.Requested
         : _settings.IsPlaced && !ReferenceEquals(_members, _node.ConfState) ? Reason.MembersChanged
         : _policy.AllowsIdleSnapshot && IsSlack ? Reason.UnusedMemory
-        : IsDue(applied) ? Reason.Size
+        : _turn.HasCome(IsDue(applied), TurnsToWait) ? Reason.Size
         : FreesRoom ? Reason.Room
         : _retry.IsDue ? Reason.Retry
         : Reason.None;
@@ -364,6 +369,7 @@ internal sealed class GroupSnapshots
             DiskUse = _state.DiskUse,
         };
         _latest = applied;
+        _turn.Begin();
         Move(Stage.Idle, Stage.Captured);
         _members = _node.ConfState;
         return captured;
@@ -371,6 +377,11 @@ internal sealed class GroupSnapshots
 
     private void Release(CapturedState captured, Stage from, bool isStored)
     {
+        if (isStored && captured.Capture.BlocksCommands)
+        {
+            _turn.End();
+        }
+
         captured.Capture.Dispose();
         Move(from, Stage.Idle);
 

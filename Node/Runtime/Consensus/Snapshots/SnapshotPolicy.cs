@@ -110,6 +110,9 @@ internal sealed class SnapshotPolicy(ulong entriesMax, long logBytesMin)
             );
     }
 
+    /// <summary>Whether the log is twice as large as allowed, so that a snapshot must not wait for its turn.</summary>
+    public bool IsOverdue(long logBytes, long stateBytes) => logBytes >= 2 * Math.Max(logBytesMin, Cost(stateBytes));
+
     /// <summary>How much of the log before a snapshot is kept: a quarter of the log's allowed size.</summary>
     public LogRetention Keep(long stateBytes)
     {

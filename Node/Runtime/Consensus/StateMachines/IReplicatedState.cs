@@ -97,6 +97,9 @@ internal interface IReplicatedState
     /// <inheritdoc cref="Queue.QueueMachine.LimitCompaction"/>
     void LimitCompaction(long copyBytes, long garbageBytesMax) { }
 
+    /// <summary>Whether a capture can stop commands until it is written. See <see cref="IStateCapture.BlocksCommands"/>.</summary>
+    bool CaptureCanBlock => false;
+
     /// <summary>
     /// Captures the whole state. This takes nearly constant time, because the state is written later on another thread. There can be one
     /// capture at a time.

@@ -132,6 +132,8 @@ internal sealed class GroupState(PayloadOptions payloads, StateMemory? memory = 
 
     public void LimitCompaction(long copyBytes, long garbageBytesMax) => Queues.LimitCompaction(copyBytes, garbageBytesMax);
 
+    public bool CaptureCanBlock => Application.State is MachineRunner;
+
     public IStateCapture Capture() => Application.Capture(Queues.Capture(), isEarly: false);
 
     public IStateCapture CaptureEarly() => Application.Capture(Queues.Capture(), isEarly: true);
