@@ -338,7 +338,7 @@ public sealed class WetwareSession
                 batch[i] = RecordCodec.Read(wire[i]);
             }
 
-            return records.TakeAsync(call.Untyped, batch);
+            return records.TakeAsync(call, batch);
         }
     }
 
@@ -358,7 +358,7 @@ public sealed class WetwareSession
 
             return items.Count == 0 && !call.Params.IsCurrent
                 ? ValueTask.CompletedTask
-                : changes.TakeAsync(call.Untyped, new ClusterChanges(items, call.Params.IsCurrent));
+                : changes.TakeAsync(call, new ClusterChanges(items, call.Params.IsCurrent));
         }
     }
 

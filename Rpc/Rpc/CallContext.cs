@@ -27,6 +27,7 @@ public abstract class CallContext
     private uint _tailVersion;
     private bool _canceled;
     private bool _isTokenKept;
+    private bool _isRetired;
     private CallSource _source;
 
     private protected CallContext() { }
@@ -137,7 +138,8 @@ public abstract class CallContext
     public PointerReader Parameters => (Params ?? throw new ObjectDisposedException(nameof(Parameters))).ContentReader;
 
     /// <summary>The pointer (AnyPointer) to which the handler writes the results.</summary>
-    public PointerBuilder Results => (ResultsMessage ??= NewResults()).Content;
+    /// <exception cref="ObjectDisposedException">The call has ended.</exception>
+    public PointerBuilder Results => (ResultsMessage ??= _isRetired ? throw Ended() : NewResults()).Content;
 
     /// <summary>The parameters with their type in the schema.</summary>
     public TParams ReadParams<TParams>()
@@ -188,9 +190,17 @@ public abstract class CallContext
     /// <param name="request">Sent by this method.</param>
     public void TailCall(in Request request)
     {
+        if (_isRetired)
+        {
+            request.Dispose();
+            throw Ended();
+        }
+
         Invariant.Check(_tail is null && ResultsMessage is null);
         request.SendTail(this);
     }
+
+    internal static ObjectDisposedException Ended() => new(null, "the call has ended; a handler must await all work that uses its call");
 
     /// <summary>Starts the call on a local object.</summary>
     internal void Run(LocalHook target)
@@ -425,8 +435,13 @@ public abstract class CallContext
         ResultsMessage = null;
         _tail = null;
         // Do not reuse the token source of a canceled call: another thread may still be about to cancel it.
-        _cancellation = !_canceled && !_isTokenKept && _cancellation?.TryReset() == true ? _cancellation : null;
-        _canceled = false;
+        if (_canceled || _isTokenKept || _cancellation?.TryReset() != true)
+        {
+            _cancellation = null;
+        }
+
+        _isRetired = IsKept;
+        _canceled &= _isRetired;
         _isTokenKept = false;
         AnswerCanWait = false;
         Trace = null;

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
+using Wetware.Capnp;
 using Wetware.Core;
 using Wetware.Core.Threading;
 
@@ -30,6 +31,11 @@ public sealed class Inflow<T>(int itemsMax)
     /// <summary>Adds the item of a call. Call it before the handler's first await, with a copy of what the parameters contain.</summary>
     /// <returns>Completes when the sender may continue.</returns>
     /// <exception cref="RpcException">The reader has stopped.</exception>
+    public ValueTask TakeAsync<TParams, TResults>(CallContext<TParams, TResults> call, T item)
+        where TParams : struct, IStructReader<TParams>
+        where TResults : struct, IStructBuilder<TResults> => TakeAsync(call.Borrowed, item);
+
+    /// <inheritdoc cref="TakeAsync{TParams, TResults}"/>
     public ValueTask TakeAsync(CallContext call, T item)
     {
         // Let later calls deliver their items now. If they waited in the object's call queue, their items would be lost when the connection

@@ -30,21 +30,34 @@ public struct CallContext<TParams, TResults>
         Params = untyped.ReadParams<TParams>();
     }
 
-    /// <summary>The call without types. It offers cancellation, tail calls, and freeing the parameters before the call ends. Do not keep it.</summary>
+    /// <summary>
+    /// The call without types. It offers tail calls, and freeing the parameters before the call ends. It never serves another call, so
+    /// using it costs an allocation.
+    /// </summary>
     /// <exception cref="ObjectDisposedException">The call has ended.</exception>
-    public readonly CallContext Untyped =>
-        _untyped.Generation == _generation
-            ? _untyped
-            : throw new ObjectDisposedException(null, "the call has ended; a handler must await all work that uses its call");
+    public readonly CallContext Untyped
+    {
+        get
+        {
+            Borrowed.IsKept = true;
+            return _untyped;
+        }
+    }
+
+    /// <summary>Like <see cref="Untyped"/>, without an allocation. After the handler has ended, it serves other calls.</summary>
+    internal readonly CallContext Borrowed => _untyped.Generation == _generation ? _untyped : throw CallContext.Ended();
+
+    /// <inheritdoc cref="CallContext.IsCanceled"/>
+    public readonly bool IsCanceled => Borrowed.IsCanceled;
 
     /// <summary>The parameters. Their capabilities are borrowed: <see cref="Capability.AddRef"/> keeps one beyond the call.</summary>
     public TParams Params { get; }
 
     /// <inheritdoc cref="CallContext.Cancellation"/>
-    public readonly CancellationToken Cancellation => Untyped.Cancellation;
+    public readonly CancellationToken Cancellation => Borrowed.Cancellation;
 
     /// <inheritdoc cref="CallContext.BorrowedCancellation"/>
-    internal readonly CancellationToken BorrowedCancellation => Untyped.BorrowedCancellation;
+    internal readonly CancellationToken BorrowedCancellation => Borrowed.BorrowedCancellation;
 
     /// <summary>The results, by reference, so that <c>call.Results.X = 1</c> compiles.</summary>
     [System.Diagnostics.CodeAnalysis.UnscopedRef]
@@ -54,7 +67,7 @@ public struct CallContext<TParams, TResults>
         {
             if (!_hasResults)
             {
-                _results = Untyped.InitResults<TResults>();
+                _results = Borrowed.InitResults<TResults>();
                 _hasResults = true;
             }
 
@@ -63,5 +76,5 @@ public struct CallContext<TParams, TResults>
     }
 
     /// <summary>Fails the call as unimplemented.</summary>
-    public readonly ValueTask UnimplementedAsync() => Untyped.UnimplementedAsync();
+    public readonly ValueTask UnimplementedAsync() => Borrowed.UnimplementedAsync();
 }

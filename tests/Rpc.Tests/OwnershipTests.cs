@@ -105,6 +105,29 @@ public sealed class OwnershipTests
         Assert.Equal([false, true], kept.Select(static one => one.Token.IsCancellationRequested));
     }
 
+    [Theory]
+    [InlineData("local")]
+    [InlineData("remote")]
+    public async Task A_kept_untyped_call_does_not_reach_the_next_call(string route)
+    {
+        List<CallContext> kept = [];
+        var server = new DelegateServer(untyped =>
+        {
+            kept.Add(new EchoCall(untyped).Untyped);
+            return default;
+        });
+        await using var pair = Pair.InMemory(server);
+        using var bench = route == "local" ? new(Capability.Serve(server)) : pair.Client.Bootstrap<Bench.Client>();
+        for (var n = 0; n < 10; n++)
+        {
+            await bench.Echo([]).WhenDoneAsync();
+        }
+
+        Assert.Equal(10, kept.Distinct().Count());
+        Assert.Throws<ObjectDisposedException>(() => kept[0].Results.SetText("late"));
+        Assert.Throws<ObjectDisposedException>(() => kept[0].Parameters.IsNull);
+    }
+
     [Fact]
     public void A_call_that_an_interceptor_has_seen_serves_no_other()
     {

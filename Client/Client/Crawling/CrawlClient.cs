@@ -286,6 +286,6 @@ public sealed class CrawlClient
     private sealed class ItemHandler(Inflow<(ulong, byte[])> items) : CrawlService.Handler.IServer
     {
         public ValueTask RecvAsync(CallContext<CrawlService.Handler.RecvParams.Reader, StreamResult.Builder> call) =>
-            items.TakeAsync(call.Untyped, (call.Params.Offset, call.Params.Page.ToArray()));
+            items.TakeAsync(call, (call.Params.Offset, call.Params.Page.ToArray()));
     }
 }

@@ -83,7 +83,7 @@ internal sealed class StandardStreams : IDisposable
                 ArrayPool<byte>.Shared.Return(buffer);
                 await stream.FlushAsync(call.Cancellation).ConfigureAwait(false);
             }
-            catch (Exception failure) when (!call.Untyped.IsCanceled)
+            catch (Exception failure) when (!call.IsCanceled)
             {
                 _failure = failure;
                 throw new RpcException(failure.Message);

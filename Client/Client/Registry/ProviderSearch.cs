@@ -72,7 +72,7 @@ public sealed class ProviderSearch : IDisposable
 
             var node = PeerId.TryFromBytes(wire.Node.Span, out var lists) ? lists : PeerId.None;
             var account = PeerId.TryFromBytes(wire.Account.Span, out var provides) ? provides : PeerId.None;
-            return found.TakeAsync(call.Untyped, new FoundProvider(location, node, account));
+            return found.TakeAsync(call, new FoundProvider(location, node, account));
         }
     }
 }

@@ -142,7 +142,7 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
         var isArchive = call.Params.Archive;
         using var handler = call.Params.Handler.AddRef();
         RequireOwn((await book.FindAsync(id, isLinear: true).WaitAsync(call.Cancellation).ConfigureAwait(false)).Status);
-        while (!call.Untyped.IsCanceled)
+        while (!call.IsCanceled)
         {
             var page = await book.ResultsAsync(id, next, isArchive).WaitAsync(call.Cancellation).ConfigureAwait(false);
             foreach (var entry in page.Entries)

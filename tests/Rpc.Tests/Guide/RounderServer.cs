@@ -5,7 +5,7 @@ internal sealed class RounderServer : Rounder.IServer
     private readonly Inflow<double> _items = new(itemsMax: 64);
 
     public ValueTask PushAsync(CallContext<Rounder.PushParams.Reader, StreamResult.Builder> call) =>
-        _items.TakeAsync(call.Untyped, call.Params.Celsius);
+        _items.TakeAsync(call, call.Params.Celsius);
 
     public ValueTask DoneAsync(CallContext<Rounder.DoneParams.Reader, Rounder.DoneResults.Builder> call)
     {

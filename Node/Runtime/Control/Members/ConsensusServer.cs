@@ -72,7 +72,7 @@ internal sealed class ConsensusServer(PeerId peer, Route? route, ILocalMember co
 
         // The RPC's return message need not be flushed at once. It can leave with the next Raft message on the same connection, which this
         // node sends at the latest after a heartbeat interval.
-        call.Untyped.AnswerCanWait = _route is { } back && consensus.Links.Uses(new NodeId(call.Params.Node), back);
+        call.Borrowed.AnswerCanWait = _route is { } back && consensus.Links.Uses(new NodeId(call.Params.Node), back);
         var arrived = ArrayPool<RaftEvent>.Shared.Rent(messages.Count);
         var count = 0;
         foreach (var wire in messages)
@@ -88,7 +88,7 @@ internal sealed class ConsensusServer(PeerId peer, Route? route, ILocalMember co
             }
         }
 
-        MessageCodec.KeepPayloads(arrived.AsSpan(0, count), call.Untyped);
+        MessageCodec.KeepPayloads(arrived.AsSpan(0, count), call.Borrowed);
 
         // Posted together, so that the answers of all groups are also sent together.
         var isTaken = consensus.Loop.Post(arrived.AsSpan(0, count));

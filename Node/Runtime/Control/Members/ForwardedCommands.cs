@@ -31,7 +31,7 @@ internal sealed class ForwardedCommands
     )
     {
         var commands = Pool<ForwardedCommands>.Rent();
-        commands.Propose(loop, timeout, call.Params, call.Untyped.IsRemote ? Resumption.Inline : Resumption.Alone);
+        commands.Propose(loop, timeout, call.Params, call.Borrowed.IsRemote ? Resumption.Inline : Resumption.Alone);
         // The Raft loop reads the commands from the call's parameters, so the call must not end before the last outcome, even by an
         // exception.
         for (var i = 0; i < commands._pending.Count; i++)

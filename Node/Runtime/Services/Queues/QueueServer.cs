@@ -67,7 +67,7 @@ internal sealed class QueueServer(
             group,
             call.Params.Command.DangerousGetMemory(),
             key: null,
-            RecipientOf(call.Untyped, reply),
+            RecipientOf(call.Borrowed, reply),
             call.BorrowedCancellation
         );
         var outcome = await sending.ConfigureAwait(false);
@@ -187,7 +187,7 @@ internal sealed class QueueServer(
             group,
             call.Params.Stale,
             call.Params.Query.DangerousGetMemory(),
-            RecipientOf(call.Untyped, reply),
+            RecipientOf(call.Borrowed, reply),
             call.BorrowedCancellation
         );
         var answer = await asking.ConfigureAwait(false);

@@ -62,7 +62,7 @@ internal sealed class ViewServer(TableView table, SlowReads slow, bool isReverse
         using var handler = call.Params.Handler.AddRef();
         var records = table.Snapshot.Select(query).GetEnumerator();
         var batch = new RecordBatch();
-        while (!call.Untyped.IsCanceled && records.MoveNext())
+        while (!call.IsCanceled && records.MoveNext())
         {
             if (batch.Add(in records.Current))
             {
