@@ -23,7 +23,7 @@ public sealed record CrawlRequest(IReadOnlyList<string> Seeds)
     public bool IgnoreRobots { get; init; }
 
     /// <summary>
-    /// A program that extracts an item from each page (see docs/guides/scraping.md); empty for no program.
+    /// A program that extracts an item from each page (see docs/reference/crawler.md); empty for no program.
     /// A request that is read from the cluster does not contain it.
     /// </summary>
     public ReadOnlyMemory<byte> Rom { get; init; }
@@ -58,7 +58,7 @@ public sealed record CrawlRequest(IReadOnlyList<string> Seeds)
     /// <summary>If there are any, only links with these schemes are followed.</summary>
     public IReadOnlyList<string> Schemes { get; init; } = [];
 
-    /// <summary>If there are any, only links that match one of these patterns are followed (see docs/guides/crawler.md).</summary>
+    /// <summary>If there are any, only links that match one of these patterns are followed (see docs/reference/crawler.md).</summary>
     public IReadOnlyList<string> Include { get; init; } = [];
 
     /// <summary>Links that match one of these patterns are not followed.</summary>

@@ -1,6 +1,6 @@
 namespace Wetware.Protocol.Crawls;
 
-/// <summary>What a crawl extracts from each page into <see cref="PageItem.Items"/>. See docs/guides/scraping.md.</summary>
+/// <summary>What a crawl extracts from each page into <see cref="PageItem.Items"/>. See docs/guides/crawler.md.</summary>
 public sealed record ExtractSettings
 {
     /// <summary>Nothing is extracted.</summary>

@@ -1,6 +1,6 @@
 namespace Wetware.Protocol.Crawls;
 
-/// <summary>How a crawl fetches and reads each page. See docs/guides/fetching.md.</summary>
+/// <summary>How a crawl fetches and reads each page. See docs/reference/crawler.md.</summary>
 public sealed record FetchSettings
 {
     /// <summary>The defaults.</summary>

@@ -708,7 +708,7 @@ public static class FetchSpec
     }
 }
 
-/// <summary>What a crawl extracts from each page. docs/guides/scraping.md describes the settings.</summary>
+/// <summary>What a crawl extracts from each page. docs/guides/crawler.md describes the settings.</summary>
 public static class ExtractSpec
 {
     /// <summary>The id of the type.</summary>

@@ -1,5 +1,5 @@
 @0xd3a7c41e95b2f608;
-# How a crawl fetches and reads each page. docs/guides/fetching.md describes the settings.
+# How a crawl fetches and reads each page. docs/reference/crawler.md describes the settings.
 
 struct FetchSpec {
   userAgent @0 :Text;
@@ -52,7 +52,7 @@ struct FetchSpec {
 }
 
 struct ExtractSpec {
-  # What a crawl extracts from each page. docs/guides/scraping.md describes the settings.
+  # What a crawl extracts from each page. docs/guides/crawler.md describes the settings.
 
   fields @0 :List(Field);
   each @1 :Text;

@@ -5,7 +5,7 @@ using Wetware.Crawler;
 namespace Wetware.Host.Services.Crawling;
 
 /// <summary>
-/// The input for a crawl's program: lines "name: value", an empty line, and the unchanged body. See docs/guides/scraping.md.
+/// The input for a crawl's program: lines "name: value", an empty line, and the unchanged body. See docs/reference/crawler.md.
 /// </summary>
 internal static class PageEnvelope
 {
