@@ -1,6 +1,6 @@
 namespace Wetware.Tooling;
 
-/// <summary>The folder with the test data that other projects publish. docs/internals/recipes.md lists its content.</summary>
+/// <summary>The folder with the test data that other projects publish. tests/README.md lists its content.</summary>
 internal static class ConformanceFolder
 {
     public const string Variable = "WW_CONFORMANCE";

@@ -24,7 +24,7 @@ internal static class WasiSuite
         var programs = Array.FindAll(files, static path => path.Contains("wasm32-wasip1", StringComparison.Ordinal));
         if (programs.Length == 0)
         {
-            Console.Error.WriteLine($"{folder} has no programs; see {ConformanceFolder.Variable} in docs/internals/recipes.md");
+            Console.Error.WriteLine($"{folder} has no programs; see {ConformanceFolder.Variable} in tests/README.md");
             return 1;
         }
 

@@ -11,6 +11,7 @@ public partial class DocumentTests
             .. Directory.EnumerateFiles(Sources.Root, "*.md"),
             .. Directory.EnumerateFiles(Path.Combine(Sources.Root, "bench"), "*.md"),
             Path.Combine(Sources.Root, "tests", "Published", "README.md"),
+            Path.Combine(Sources.Root, "tests", "README.md"),
             Path.Combine(Sources.Root, "fuzz", "README.md"),
             .. Directory.EnumerateFiles(Path.Combine(Sources.Root, "docs"), "*.md", SearchOption.AllDirectories),
             .. Directory.EnumerateFiles(Path.Combine(Sources.Root, "samples"), "README.md", SearchOption.AllDirectories),

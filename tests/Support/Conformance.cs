@@ -21,7 +21,7 @@ internal static class Conformance
         var isWaived = (Environment.GetEnvironmentVariable("WW_CONFORMANCE_ABSENT") ?? "").Split(' ').Contains(relative);
         var isRequired = !isWaived && Environment.GetEnvironmentVariable("CI") == "true" && Directory.Exists(ConformanceFolder.FullPath);
         Assert.True(Path.Exists(path) || !isRequired, $"the conformance data lacks {path}");
-        Assert.SkipUnless(Path.Exists(path), $"{path} is absent; see {ConformanceFolder.Variable} in docs/internals/recipes.md");
+        Assert.SkipUnless(Path.Exists(path), $"{path} is absent; see {ConformanceFolder.Variable} in tests/README.md");
         return path;
     }
 }
