@@ -224,7 +224,6 @@ internal static class Commands
             new(Programs, "kill", KillCommand.Create),
             new(Programs, "registry", RegistryCommand.Create),
             new(Crawl, "crawl", CrawlCommand.Create),
-            new(Crawl, "cancel", CrawlControls.HiddenCancel),
             new(Crawl, "results", ResultsCommand.Create),
             new(Operate, "member", MemberCommand.Create),
             new(Operate, "group", GroupCommand.Create),

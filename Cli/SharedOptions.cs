@@ -86,9 +86,6 @@ internal static class SharedOptions
             HelpName = "file",
         };
 
-    /// <summary>Turns a command's warnings about likely mistakes into errors. Like a node's option, it can come from WW_STRICT or a file.</summary>
-    public static Option<bool> Strict(string description) => new("--strict") { Description = description };
-
     public static Option<bool> Json() => new("--json") { Description = "Print JSON, one object per line." };
 
     public static Option<double> Timeout() =>
@@ -112,7 +109,7 @@ internal static class SharedOptions
         };
 
     /// <summary>
-    /// The option <c>--placement-group</c>, with the hidden alias <c>--group</c>. A placement group is a shard: a Raft group with its own
+    /// The option <c>--placement-group</c>. A placement group is a shard: a Raft group with its own
     /// queues and keys.
     /// </summary>
     public static Option<ulong> PlacementGroup(string description = "The placement group. Each has its own keys.")
@@ -130,7 +127,7 @@ internal static class SharedOptions
                 result.AddError("--placement-group starts at 1.");
             }
         });
-        return OldNames.Hide(option, "--group");
+        return option;
     }
 
     /// <summary>Parses the value of an option. Call it from the option's <c>CustomParser</c>.</summary>

@@ -30,7 +30,6 @@ internal sealed class ChangeOptions
         if (confirmation is not null)
         {
             command.Add(confirmation);
-            command.Add(SharedOptions.Strict("Changes nothing here: each dangerous change needs its flag."));
         }
     }
 

@@ -14,16 +14,6 @@ internal sealed class Completion
 {
     private const string Prefix = "WW_";
 
-    /// <summary>
-    /// The deprecated environment variables, by option name. Each applies only if the option's current variable is not set.
-    /// </summary>
-    private static readonly Dictionary<string, string> s_deprecated = new(StringComparer.Ordinal)
-    {
-        ["data-folder"] = "WW_DATA",
-        ["identity-file"] = "WW_IDENTITY",
-        ["namespace"] = "WW_NS",
-    };
-
     private readonly Lazy<HashSet<string>> _known;
     private readonly Dictionary<string, string> _origins;
 
@@ -77,7 +67,7 @@ internal sealed class Completion
         var file = string.IsNullOrEmpty(path) ? [] : ConfigurationFile.Read(path, known.Value);
         var (origins, typed) = (new Dictionary<string, string>(StringComparer.Ordinal), line.ArgumentCount);
         AddSpec(line, parsed, origins);
-        Fill(option => isChosen && Name(option) != "timeout" ? null : FromEnvironment(option));
+        Fill(option => isChosen && Name(option) != "timeout" ? null : FromEnvironment(option) ?? RefuseShortVariable(option, known));
         Fill(option => file.FirstOrDefault(value => value.Name == Name(option)));
         return new Completion(origins.Count == 0 && line.ArgumentCount == typed ? parsed : line.Parse(), known, origins);
 
@@ -108,7 +98,7 @@ internal sealed class Completion
     /// <exception cref="WetwareOptionsException">A variable does not belong to an option. The message names the first one.</exception>
     public void CheckVariables()
     {
-        string[] known = [.. _known.Value.Append(Name(FileOption)).Append(Name(Contexts.Option)).Select(Variable), .. s_deprecated.Values];
+        string[] known = [.. _known.Value.Append(Name(FileOption)).Append(Name(Contexts.Option)).Select(Variable)];
         foreach (var name in Environment.GetEnvironmentVariables().Keys.OfType<string>().Order(StringComparer.Ordinal))
         {
             if (name.StartsWith(Prefix, StringComparison.Ordinal) && !known.Contains(name))
@@ -176,14 +166,28 @@ internal sealed class Completion
     private static GivenValue? FromEnvironment(Option option)
     {
         var variable = Variable(Name(option));
-        if (string.IsNullOrEmpty(Environment.GetEnvironmentVariable(variable)))
-        {
-            variable = s_deprecated.GetValueOrDefault(Name(option), variable);
-        }
-
         return ProcessText.Variable(variable) is not { Length: > 0 } text
             ? null
             : new GivenValue(Name(option), option.Arity.MaximumNumberOfValues > 1 ? Setting.Split(text) : [text], variable);
+    }
+
+    /// <summary>
+    /// Refuses a variable that is named after a short flag of an unset option, as WW_DATA is after <c>--data</c>. If it were ignored, a node
+    /// would start on another folder than its user has named.
+    /// </summary>
+    /// <returns>Null.</returns>
+    private static GivenValue? RefuseShortVariable(Option option, Lazy<HashSet<string>> known)
+    {
+        foreach (var alias in option.Aliases.Where(static alias => alias.StartsWith("--", StringComparison.Ordinal)))
+        {
+            var variable = Variable(alias[2..]);
+            if (!string.IsNullOrEmpty(Environment.GetEnvironmentVariable(variable)) && known.Value.Contains(Name(option)))
+            {
+                throw new WetwareOptionsException($"there is no option for the variable {variable}; rename it to {Variable(Name(option))}");
+            }
+        }
+
+        return null;
     }
 
     private static string Name(Option option) => option.Name.TrimStart('-');

@@ -13,7 +13,6 @@ internal sealed class NodeOptions
 {
     private readonly WetwareOptions _defaults;
     private readonly List<(Setting Setting, Option Option)> _options = [];
-    private readonly Option<bool> _noVote = new("--no-vote") { Description = "The same as --votes=false.", Hidden = true };
 
     private NodeOptions(WetwareOptions defaults) => _defaults = defaults;
 
@@ -38,12 +37,10 @@ internal sealed class NodeOptions
 
         if (only.Length == 0)
         {
-            command.Add(options._noVote);
             Conflicts.Refuse(
                 command,
                 [.. options._options.Where(static one => one.Setting.Name is "secret" or "secret-file").Select(static one => one.Option)]
             );
-            Conflicts.Refuse(command, options._noVote, options._options.Find(static one => one.Setting.Name == "votes").Option);
         }
 
         return options;
@@ -64,7 +61,6 @@ internal sealed class NodeOptions
 
         return options with
         {
-            Votes = options.Votes && !parsed.GetValue(_noVote),
             Processes = options.Processes with { Engines = [new WasmtimeEngine()] },
         };
     }

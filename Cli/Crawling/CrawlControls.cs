@@ -15,20 +15,11 @@ internal static class CrawlControls
         crawl.Add(Show());
         crawl.Add(Change("pause", "Stop fetching until the crawl is resumed.", "paused", static crawls => crawls.PauseAsync));
         crawl.Add(Change("resume", "Continue a paused crawl.", "resumed", static crawls => crawls.ResumeAsync));
-        crawl.Add(Cancel());
+        crawl.Add(
+            Change("cancel", "End a crawl, and free its frontier. Its results remain.", "ended", static crawls => crawls.CancelAsync)
+        );
         crawl.Add(Remove());
     }
-
-    /// <summary><c>ww cancel</c>, a deprecated name of <c>ww crawl cancel</c>.</summary>
-    public static Command HiddenCancel()
-    {
-        var command = Cancel();
-        command.Hidden = true;
-        return command;
-    }
-
-    private static Command Cancel() =>
-        Change("cancel", "End a crawl, and free its frontier. Its results remain.", "ended", static crawls => crawls.CancelAsync);
 
     private static Command Remove()
     {

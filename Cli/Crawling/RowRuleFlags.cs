@@ -28,7 +28,10 @@ internal sealed class RowRuleFlags
         Description = "Replace the earlier file although its rows or values fall by this much. [default: 50%]",
         HelpName = "count|share",
     };
-    private readonly Option<bool> _strict = SharedOptions.Strict("Also fail if a page seems withdrawn, or the rows fall by over 20%.");
+    private readonly Option<bool> _strict = new("--strict")
+    {
+        Description = "Also fail if a page seems withdrawn, or the rows fall by over 20%.",
+    };
 
     public Option[] Options => [_require, _rows, _loss, _drop, _strict];
 

@@ -98,8 +98,6 @@ internal static class FindCommand
                 name = NodeName.Of(provider.Node),
                 nodeName = NodeName.Of(provider.Node),
                 peer = provider.Node.ToString(),
-                // The deprecated name of "peer".
-                node = provider.Node.ToString(),
                 account = provider.Account.ToString(),
             }
         );

@@ -37,7 +37,7 @@ internal sealed class HelpText(int width)
         {
             foreach (var task in tasks)
             {
-                Table(task.Key, Commands(task.Select(word => CommandPath.Find(command, word)!).Where(static one => !one.Hidden)));
+                Table(task.Key, Commands(task.Select(word => CommandPath.Find(command, word)!)));
             }
 
             Table(
@@ -47,7 +47,7 @@ internal sealed class HelpText(int width)
         }
         else
         {
-            Table("Commands", Commands(command.Subcommands.Where(static one => !one.Hidden)));
+            Table("Commands", Commands(command.Subcommands));
         }
 
         Table("Arguments", command.Arguments.Select(ManualPage.Row));

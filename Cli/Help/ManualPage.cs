@@ -23,8 +23,7 @@ internal sealed record ManualPage(string Path, Command Command)
 
     public string Name => Path.Replace(' ', '-');
 
-    private IEnumerable<ManualPage> Children =>
-        Command.Subcommands.Where(static child => !child.Hidden).Select(child => new ManualPage($"{Path} {child.Name}", child));
+    private IEnumerable<ManualPage> Children => Command.Subcommands.Select(child => new ManualPage($"{Path} {child.Name}", child));
 
     public string Usage =>
         string.Join(
@@ -115,7 +114,7 @@ internal sealed record ManualPage(string Path, Command Command)
     }
 
     private static string Syntax(Option option) =>
-        string.Join(", ", OldNames.Shown(option).Prepend(option.Name))
+        string.Join(", ", option.Aliases.Where(static alias => alias[0] == '-').Prepend(option.Name))
         + (option is Option<bool> || option.Arity.MaximumNumberOfValues == 0 ? "" : $" <{option.HelpName ?? Choices(option)}>");
 
     private static string Choices(Option option) =>

@@ -34,9 +34,7 @@ internal static class Suggestions
             .SelectMany(set => set.Intersect(names))
             .FirstOrDefault()
             ?? names.FirstOrDefault(name => word.Length > 2 && name.StartsWith(word, StringComparison.OrdinalIgnoreCase));
-        var deeper = group
-            .Subcommands.Where(below => !below.Hidden && CommandPath.Find(below, word) is not null)
-            .Select(below => $"'{below.Name} {word}'");
+        var deeper = group.Subcommands.Where(below => CommandPath.Find(below, word) is not null).Select(below => $"'{below.Name} {word}'");
         var advice =
             meant is not null && (group is not RootCommand || !deeper.Any()) ? $"; did you mean '{meant}'?"
             : string.Join(" or ", deeper.Take(4)) is { Length: > 0 } paths ? $"; did you mean {paths}?"

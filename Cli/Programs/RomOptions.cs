@@ -51,8 +51,6 @@ internal sealed class RomOptions
     };
 
     private readonly JsonFlag _json = new() { Description = "Print each line of the program's output as JSON, and then its outcome." };
-    private readonly Option<bool> _dial = new("--dial") { Description = "The same as --grant all.", Hidden = true };
-    private readonly Option<bool> _local = new("--local") { Description = "Grant nothing, which is the default.", Hidden = true };
 
     private RomOptions()
     {
@@ -113,21 +111,6 @@ internal sealed class RomOptions
             Function = parsed.GetValue(_invoke) ?? spec.Function,
             Engine = parsed.GetValue(Engine) ?? spec.Engine,
         };
-
-    /// <summary>Adds <c>--dial</c> and <c>--local</c>, which <c>--grant</c> replaces.</summary>
-    public void AddDeprecatedGrants(Command command)
-    {
-        command.Add(_dial);
-        command.Add(_local);
-        command.Validators.Add(result =>
-        {
-            bool[] given = [result.GetValue(_dial), result.GetValue(_local), result.GetResult(_grant) is not null];
-            if (given.Count(static isGiven => isGiven) > 1)
-            {
-                result.AddError("--local, --dial and --grant exclude each other.");
-            }
-        });
-    }
 
     /// <summary>Creates the object that connects a program to the console.</summary>
     /// <param name="parsed">The command line.</param>
@@ -200,7 +183,7 @@ internal sealed class RomOptions
             Environment = SymbolValues.Pairs(parsed.GetValue(_environment) ?? []),
         };
 
-    private string[]? Grants(ParseResult parsed) => parsed.GetValue(_dial) ? ["all"] : parsed.GetValue(_grant);
+    private string[]? Grants(ParseResult parsed) => parsed.GetValue(_grant);
 
     /// <summary>
     /// Splits a list of grants at commas. After an equals sign, a comma belongs to the resource's name, unless the name of a service

@@ -42,7 +42,6 @@ internal static class RunCommand
             readable,
         };
         var rom = RomOptions.AddTo(command);
-        rom.AddDeprecatedGrants(command);
         var settings = NodeOptions.AddTo(command, SharedOptions.DefaultAddress, s_settings);
         var connect = ConnectOptions.AddTo(command);
         command.SetAction(

@@ -30,14 +30,11 @@ internal sealed class PublishSettings
         HelpName = "number",
     };
 
-    private readonly Option<string?> _group = OldNames.Hide(
-        new Option<string?>("--message-group")
-        {
-            Description = "Deliver it after all earlier messages of this group are done.",
-            HelpName = "name",
-        },
-        "--group"
-    );
+    private readonly Option<string?> _group = new("--message-group")
+    {
+        Description = "Deliver it after all earlier messages of this group are done.",
+        HelpName = "name",
+    };
 
     private readonly Option<string[]> _headers;
 

@@ -33,7 +33,6 @@ internal static class QueuePeekCommand
             Description = "Continue where the last reader with this name stopped, and remember the position. A new name starts at --from.",
             HelpName = "name",
         };
-        OldNames.Hide(readerName, "--group");
         var skips = new Option<bool>("--skip-removed")
         {
             Description = "With --reader, go on if messages were removed before it got them. Otherwise that is an error.",

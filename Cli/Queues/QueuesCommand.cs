@@ -95,7 +95,7 @@ internal static class QueuesCommand
             }
         });
         command.Add(partitions);
-        command.Add(OldNames.Hide(group, "--group"));
+        command.Add(group);
         var result = new ResultLine(command);
         return WithQueues(command, async (parsed, queues, timeout, stop) =>
         {

@@ -9,8 +9,7 @@ public static class MachineClientServiceCollectionExtensions
 {
     /// <summary>
     /// Adds the <see cref="IRemoteMachine{TCommand, TQuery, TReply}"/> of a state machine, and the class that implements it. Both, and the
-    /// untyped <see cref="IRemoteMachine"/>, are also keyed services under the machine's name. <c>AddWetwareMachine</c> does this by
-    /// itself.
+    /// untyped <see cref="IRemoteMachine"/>, are also keyed services under the machine's name. <c>AddMachine</c> does this by itself.
     /// </summary>
     public static IServiceCollection AddWetwareMachineClient<TCommand, TQuery, TReply>(
         this IServiceCollection services,

@@ -27,14 +27,14 @@ internal sealed class ServiceGraph(IServiceCollection services, IServiceProvider
     {
         if (ClassOf(Find(service, key)) is { } type)
         {
-            Require(type, part, onScoped: null, seen: []);
+            Require(type, part, allowsScoped: true, seen: []);
         }
     }
 
-    /// <summary>Checks that all dependencies of a class are registered, and reports each one that needs a scope.</summary>
-    /// <exception cref="InvalidOperationException">A dependency is missing.</exception>
-    public void RequireUnscoped([DynamicallyAccessedMembers(Constructors)] Type type, string part, Action<string> onScoped) =>
-        Require(type, part, onScoped, seen: []);
+    /// <summary>Checks that all dependencies of a class are registered, and that none needs a scope.</summary>
+    /// <exception cref="InvalidOperationException">A dependency is missing or scoped.</exception>
+    public void RequireUnscoped([DynamicallyAccessedMembers(Constructors)] Type type, string part) =>
+        Require(type, part, allowsScoped: false, seen: []);
 
     /// <summary>
     /// Whether one instance of a service can be shared by all scopes: the service is a singleton, or its only fields are injected
@@ -84,7 +84,7 @@ internal sealed class ServiceGraph(IServiceCollection services, IServiceProvider
         : service.IsKeyedService ? service.KeyedImplementationType
         : service.ImplementationType;
 
-    private void Require([DynamicallyAccessedMembers(Constructors)] Type type, string part, Action<string>? onScoped, HashSet<Type> seen)
+    private void Require([DynamicallyAccessedMembers(Constructors)] Type type, string part, bool allowsScoped, HashSet<Type> seen)
     {
         if (!seen.Add(type) || type.GetConstructors() is not [var constructor])
         {
@@ -109,9 +109,9 @@ internal sealed class ServiceGraph(IServiceCollection services, IServiceProvider
 
             foreach (var service in FindAll(wanted, key))
             {
-                if (service.Lifetime == ServiceLifetime.Scoped)
+                if (service.Lifetime == ServiceLifetime.Scoped && !allowsScoped)
                 {
-                    onScoped?.Invoke(
+                    throw new InvalidOperationException(
                         $"{part} has no scope, but {type.Name} takes the scoped service {NameOf(service.ServiceType)}; give it only singletons "
                             + "that never change, and publish a message to a handler for other work"
                     );
@@ -119,7 +119,7 @@ internal sealed class ServiceGraph(IServiceCollection services, IServiceProvider
 
                 if (ClassOf(service) is { } inner)
                 {
-                    Require(inner, part, onScoped, seen);
+                    Require(inner, part, allowsScoped, seen);
                 }
             }
         }

@@ -39,7 +39,7 @@ internal sealed partial class SingletonRunner(
     /// Creates the service in a scope without its lock, which reveals a fault even in an instance of the application that does not run the
     /// service; null to skip this trial.
     /// </summary>
-    public Action<IServiceProvider>? Trial { get; init; }
+    public required Action<IServiceProvider> Trial { get; init; }
 
     /// <summary>Moves the service to the first running instance of a new build; null to leave it where it is.</summary>
     public SingletonCanary? Canary { get; init; }
@@ -107,7 +107,7 @@ internal sealed partial class SingletonRunner(
             var scope = scopes.CreateAsyncScope();
             await using (scope.ConfigureAwait(false))
             {
-                Trial?.Invoke(scope.ServiceProvider);
+                Trial(scope.ServiceProvider);
             }
 
             _hasFailedTrial = false;

@@ -1,48 +1,20 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Wetware.Core;
-using Wetware.Protocol.Health;
 
 namespace Wetware.Client.Hosting;
 
 /// <summary>Adds hosted services that run on one instance of an application.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class SingletonServiceCollectionExtensions
+internal static class SingletonServiceCollectionExtensions
 {
-    /// <summary>
-    /// Runs a hosted service on the one instance that holds its lock. The service moves to another instance when that instance stops, dies
-    /// or loses the cluster, and when the service throws. Each run gets a new scope and a new <typeparamref name="TService"/>, whose
-    /// constructor can take the <see cref="ILockHandle"/>. A service that ends without an exception keeps the lock, so it is not started
-    /// again while its host runs.
-    /// </summary>
-    /// <typeparam name="TService">The service, usually a <see cref="BackgroundService"/>.</typeparam>
-    /// <param name="services">The host's services, with a node or a client. If they have a <see cref="LockClient"/>, that is used.</param>
-    /// <param name="name">The name of the lock; by default, the full name of the type.</param>
-    /// <param name="options">
-    /// The time to live of the lock, and the number of instances that can hold it at once; the defaults if null.
-    /// </param>
-    /// <exception cref="WetwareException">The name or an option is invalid.</exception>
-    /// <exception cref="InvalidOperationException">The host already has a singleton with this name.</exception>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public static IServiceCollection AddWetwareSingleton<
+    /// <summary>Registers a singleton for <c>AddSingletonService</c>. If the services have a <see cref="LockClient"/>, that is used.</summary>
+    public static IServiceCollection AddSingletonRunner<
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TService
-    >(this IServiceCollection services, string? name = null, LockOptions? options = null)
-        where TService : class, IHostedService => services.AddSingletonRunner<TService>(name, options, hasTrial: false);
-
-    /// <summary>
-    /// Registers a singleton. With <c>hasTrial</c>, each instance of the application creates and disposes the service at its start without
-    /// running it, and the first instance of a new build takes the service over.
-    /// </summary>
-    internal static IServiceCollection AddSingletonRunner<
-        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TService
-    >(this IServiceCollection services, string? name, LockOptions? options, bool hasTrial)
+    >(this IServiceCollection services, string? name, LockOptions? options)
         where TService : class, IHostedService
     {
-        ArgumentNullException.ThrowIfNull(services);
         // Use ToString, not FullName: the FullName of a generic type contains assembly versions, which differ during a rolling deployment.
         var key = new Key(name ?? typeof(TService).ToString());
         Ticket.RequireName(key.Name);
@@ -50,7 +22,7 @@ public static class SingletonServiceCollectionExtensions
         if (services.Any(service => key.Equals(service.ServiceKey)))
         {
             throw new InvalidOperationException(
-                $"AddWetwareSingleton was already called for '{key.Name}'; give each singleton its own name"
+                $"AddSingletonService was already called for '{key.Name}'; give each singleton its own name"
             );
         }
 
@@ -66,25 +38,12 @@ public static class SingletonServiceCollectionExtensions
             var locks = provider.GetService<LockClient>() ?? ServiceGraph.SessionOf(provider, part).Locks;
             provider.GetRequiredService<ServiceGraph>().RequireResolvable(typeof(TService), key, part);
             var application = provider.GetRequiredService<ApplicationConditions>();
-            var isStrict = HostedConnection.StrictOptionOf(provider);
             var health = new SingletonHealth(key.Name, application);
             var logger = provider.GetRequiredService<ILoggerFactory>().CreateLogger("Wetware");
-            var canary =
-                hasTrial && provider.GetService<WetwareSession>() is { } session
-                    ? new SingletonCanary(key.Name, SingletonCanary.BuildOf(typeof(TService)), session.Keys, health, logger)
-                    : null;
-            application.Add(() =>
-                health.Read() switch
-                {
-                    // An exception does not prove a broken build: the service may only have started before its database.
-                    { StopsRollout: true } early when !hasTrial && !isStrict() => early with
-                    {
-                        Severity = ConditionSeverity.Warning,
-                        StopsRollout = false,
-                    },
-                    var condition => condition ?? canary?.Condition,
-                }
-            );
+            var canary = provider.GetService<WetwareSession>() is { } session
+                ? new SingletonCanary(key.Name, SingletonCanary.BuildOf(typeof(TService)), session.Keys, health, logger)
+                : null;
+            application.Add(() => health.Read() ?? canary?.Condition);
             return new SingletonRunner(
                 locks,
                 key.Name,
@@ -95,7 +54,7 @@ public static class SingletonServiceCollectionExtensions
                 logger
             )
             {
-                Trial = hasTrial ? Try : null,
+                Trial = Try,
                 Canary = canary,
             };
         });
@@ -133,7 +92,7 @@ public static class SingletonServiceCollectionExtensions
         public LockHandle Take()
         {
             IsMissed = Handle is null;
-            return Handle ?? throw new InvalidOperationException("only the services of AddWetwareSingleton can take a LockHandle");
+            return Handle ?? throw new InvalidOperationException("only the services of AddSingletonService can take a LockHandle");
         }
     }
 }

@@ -576,17 +576,9 @@ public record RuntimeOptions
         }
 
         MachineRegistration.Validate(Machines);
-        Require(
-            Machines.Count == 0 || Services.All(static service => service.Name != ServiceNames.Machines),
-            $"a node with an own service named '{ServiceNames.Machines}' cannot host Machines; rename the service"
-        );
         Require(Votes || Machines.Count == 0, "a node without a vote cannot host Machines; it can call them without registering them");
         Require(
-            // Earlier releases let applications use these three names. Such a service replaces the built-in one.
-            Services.All(static service =>
-                service.Name is ServiceNames.Machines or ServiceNames.Http or ServiceNames.Detach
-                || (service.Name.Length > 0 && !ServiceNames.All.Contains(service.Name))
-            )
+            Services.All(static service => service.Name.Length > 0 && !ServiceNames.All.Contains(service.Name))
                 && Services.DistinctBy(static service => service.Name).Count() == Services.Count,
             $"Services must have different names, none of them empty or one of {string.Join(", ", ServiceNames.All)}"
         );

@@ -11,7 +11,6 @@ using OpenTelemetry.Trace;
 using Wetware.Bench.Brokers;
 using Wetware.Client;
 using Wetware.Core;
-using Wetware.Host.Hosting;
 
 namespace Wetware.Bench.Embedding;
 
@@ -76,7 +75,7 @@ internal static class OrderHost
             "--Wetware:FoundAfter=00:00:00",
         ]);
         builder.Logging.ClearProviders();
-        builder.Services.AddWetware(builder.Configuration.GetSection("Wetware"));
+        builder.AddWetware();
         builder
             .Services.AddOpenTelemetry()
             .WithTracing(static traces =>

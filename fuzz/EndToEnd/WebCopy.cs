@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -30,7 +31,7 @@ internal static class WebCopy
         builder.WebHost.UseKestrelCore().ConfigureKestrel(static server => server.Listen(IPAddress.Any, Port));
         builder.Logging.AddProvider(host.Logs).SetMinimumLevel(LogLevel.Trace).AddFilter("Microsoft", LogLevel.Warning);
         builder.Services.AddRoutingCore().AddSingleton(setup);
-        builder.Services.AddWetware(options =>
+        var wetware = builder.AddWetware(options =>
             cluster.Configure(options) with
             {
                 Release = Release.Current with { LevelMax = setup.Level, Commit = "" },
@@ -43,29 +44,32 @@ internal static class WebCopy
                 HasSmallChunks = setup.HasBulk,
             }
         );
-        builder.Services.AddWetwareMachine<Tally>(Tally.Name, version);
-        builder.Services.AddQueueConsumer<JobHandler>(
-            Jobs,
-            new()
-            {
-                Handling = new() { Concurrency = 2, Visibility = TimeSpan.FromSeconds(3) },
-            }
-        );
-        builder.Services.AddWetwareSingleton<Numberer>(Numberer.Name, new() { TimeToLive = TimeSpan.FromSeconds(3) });
+        wetware.AddMachine<Tally>(Tally.Name, machine => machine with { Version = version });
+        wetware
+            .AddQueue(Jobs, serializer: new Bytes())
+            .AddHandler<JobHandler>(new() { Concurrency = 2, Visibility = TimeSpan.FromSeconds(3) });
+        wetware.AddSingletonService<Numberer>(Numberer.Name, new() { TimeToLive = TimeSpan.FromSeconds(3) });
         builder.Services.AddHostedService<ReadinessAudit>();
         var app = builder.Build();
         app.MapWetware(new() { AllowAnonymous = true });
         return app;
     }
 
-    /// <summary>Moves a job to the results, in one transaction.</summary>
-    private sealed class JobHandler(WetwareSession session) : IQueueHandler
+    private sealed class Bytes : IPayloadSerializer<byte[]>
     {
-        public async ValueTask HandleAsync(QueueMessage message, CancellationToken cancellationToken)
+        public void Serialize(byte[] value, IBufferWriter<byte> output) => output.Write(value);
+
+        public byte[] Deserialize(ReadOnlySpan<byte> payload) => payload.ToArray();
+    }
+
+    /// <summary>Moves a job to the results, in one transaction.</summary>
+    private sealed class JobHandler(WetwareSession session) : IMessageHandler<byte[]>
+    {
+        public async ValueTask HandleAsync(QueueMessage<byte[]> message, CancellationToken cancellationToken)
         {
             var results = await session.Queues.FindAsync(Results, cancellationToken);
             await Task.Delay(Random.Shared.Next(100), cancellationToken);
-            await session.Queues.Transaction().Ack(message.Lease).Publish(results, message.Payload).CommitAsync(cancellationToken);
+            await session.Queues.Transaction().Ack(message.Message.Lease).Publish(results, message.Value).CommitAsync(cancellationToken);
         }
     }
 }

@@ -4,6 +4,7 @@ using System.Diagnostics;
 using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Wetware.Client;
 using Wetware.Core.Threading;
 using Wetware.Fuzz.Processes;
 using Wetware.Host;
@@ -88,7 +89,7 @@ internal sealed class RestartedHost : IDisposable
             builder
                 .Logging.SetMinimumLevel(LogLevel.Warning)
                 .AddConsole(static console => console.LogToStandardErrorThreshold = LogLevel.Trace);
-            builder.Services.AddWetwareRuntime(options =>
+            builder.AddWetwareRuntime(options =>
                 options with
                 {
                     DataFolder = settings[0],

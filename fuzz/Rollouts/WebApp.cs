@@ -26,16 +26,10 @@ internal static class WebApp
                 console.SingleLine = true;
                 console.TimestampFormat = "HH:mm:ss.f ";
             });
-        builder.Services.AddSingleton(build);
-        builder.Services.AddWetwareMachine<Ledger>(Ledger.Contract.Name);
-        builder.Services.AddWetwareMachine<Seats>(Seats.Name, machine =>
-            machine with
-            {
-                Version = build.Version,
-                HoldUpgrade = build.Holds,
-            }
-        );
-        builder.Services.AddWetwareSingleton<Numberer>(Numberer.Name);
+        var wetware = new WetwareBuilder(builder.Services.AddSingleton(build));
+        wetware.AddMachine<Ledger>(Ledger.Contract.Name);
+        wetware.AddMachine<Seats>(Seats.Name, machine => machine with { Version = build.Version, HoldUpgrade = build.Holds });
+        wetware.AddSingletonService<Numberer>(Numberer.Name);
 
         using var app = OrdersApp.Build(builder);
         var seats = Seats.ContractOf(build);

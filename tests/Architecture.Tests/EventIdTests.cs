@@ -19,7 +19,6 @@ public partial class EventIdTests
         "3120: Client/Client.Hosting/Consumers/HostedConsumer.cs Client/Client.Hosting/SingletonRunner.cs",
         "3121: Client/Client.Hosting/Consumers/HostedConsumer.cs Client/Client.Hosting/SingletonRunner.cs",
         "3122: Client/Client.Hosting/Consumers/HostedConsumer.cs Client/Client.Hosting/SingletonRunner.cs",
-        "3123: Client/Client.Hosting/Consumers/ConsumerQueue.cs Client/Client.Hosting/SingletonRunner.cs",
     ];
 
     [Fact]

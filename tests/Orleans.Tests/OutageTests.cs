@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Orleans.Serialization;
+using Wetware.Client;
 using Wetware.Fuzz.Processes;
 using Wetware.Host;
 using Wetware.Host.Backup;
@@ -48,7 +49,9 @@ public sealed class OutageTests : IDisposable
             Join = [$"/ip4/127.0.0.1/tcp/{Ports.Take()}"],
             ProposalTimeout = TimeSpan.FromSeconds(1),
         };
-        using var host = new HostBuilder().ConfigureServices(services => services.AddWetware(_ => options)).Build();
+        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
+        builder.AddWetware(_ => options);
+        using var host = builder.Build();
         await host.StartAsync(Stop);
         using var silo = Providers.On(host.Services.GetRequiredService<WetwareNode>().Session, static one =>
             one.Timeout = TimeSpan.FromSeconds(3)

@@ -44,16 +44,10 @@ internal sealed class ConsumerHealth(string queue, ApplicationConditions applica
     public void OnHandlerRecovered() => _handler = null;
 
     /// <param name="reason">Why the consumer cannot consume.</param>
-    /// <param name="isAwaited">Whether the consumer is configured to wait for its queue, and has not found the queue yet.</param>
-    public void OnFailed(string reason, bool isAwaited)
+    public void OnFailed(string reason)
     {
         var hasNeverWorked = _consumer?.HasLeased != true && _consumption?.StopsRollout == true;
-        _consumption = isAwaited
-            ? Failing(reason, stopsRollout: false) with
-            {
-                Severity = ConditionSeverity.Warning,
-            }
-            : Failing(reason, hasNeverWorked);
+        _consumption = Failing(reason, hasNeverWorked);
         _consumer = null;
     }
 

@@ -2,46 +2,34 @@ namespace Wetware.Client.Hosting;
 
 /// <summary>What a <see cref="HostedConsumer"/> runs.</summary>
 /// <param name="Queue">The name of its queue.</param>
-/// <param name="Options">How the queue is opened and processed.</param>
+/// <param name="Options">Its concurrency, retries and drain.</param>
 /// <param name="Handler">The service that handles the messages.</param>
 /// <param name="Process">Processes the open queue with instances of that service, until the token is cancelled.</param>
 internal sealed record ConsumerPlan(
     string Queue,
-    QueueConsumerOptions Options,
+    HandlerOptions Options,
     Type Handler,
     Func<PartitionedQueue, HandlerSource, HandlerOptions, CancellationToken, Task> Process
 )
 {
-    /// <summary>
-    /// Whether the consumer was declared with a <c>QueueBuilder</c>. Such a consumer creates a handler at startup as a check, and waits
-    /// until all declared queues are open.
-    /// </summary>
-    public bool IsDeclared { get; init; }
-
     /// <summary>Whether one instance of the handler takes all messages.</summary>
     public bool IsShared { get; init; }
 
     /// <summary>A consumer that gives each message to an instance of a service.</summary>
-    public static ConsumerPlan Of(
-        string queue,
-        QueueConsumerOptions options,
-        Type handler,
-        Func<object, QueueMessage, CancellationToken, ValueTask> handle
-    ) =>
-        new(queue, options, handler, (opened, handlers, handling, stop) =>
+    public static ConsumerPlan Of<T, THandler>(string queue, HandlerOptions options, IPayloadSerializer<T> serializer)
+        where THandler : class, IMessageHandler<T>
+    {
+        Func<object, QueueMessage, CancellationToken, ValueTask> handle = (handler, message, stop) =>
+            ((THandler)handler).HandleAsync(new(message, TypedPayloads.Read(serializer, message.Current)), stop);
+        return new(queue, options, typeof(THandler), (opened, handlers, handling, stop) =>
             opened.ProcessAsync((message, lost) => handlers.CallAsync(handle, ReleaseAsync, message, lost), handling, stop)
         );
-
-    public static ConsumerPlan Of<T, THandler>(string queue, QueueConsumerOptions options, IPayloadSerializer<T> serializer)
-        where THandler : class, IQueueHandler<T> =>
-        Of(queue, options, typeof(THandler), (handler, message, stop) =>
-            ((THandler)handler).HandleAsync(new(message, TypedPayloads.Read(serializer, message.Current)), stop)
-        );
+    }
 
     /// <summary>A consumer that gives batches to instances of a service. A payload that is no valid value fails before it joins one.</summary>
     public static ConsumerPlan OfBatches<T, THandler>(
         string queue,
-        QueueConsumerOptions options,
+        HandlerOptions options,
         BatchOptions batches,
         IPayloadSerializer<T> serializer
     )

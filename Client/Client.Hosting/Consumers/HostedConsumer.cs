@@ -15,7 +15,7 @@ internal sealed partial class HostedConsumer : BackgroundService
     private readonly ConsumerPlan _plan;
     private readonly IServiceProvider _services;
     private readonly IServiceScopeFactory _scopes;
-    private readonly ConsumerQueue _queue;
+    private readonly QueueClient _queues;
     private readonly ILogger _logger;
     private readonly ConsumerHealth _health;
     private object? _shared;
@@ -36,13 +36,7 @@ internal sealed partial class HostedConsumer : BackgroundService
         var application = services.GetRequiredService<ApplicationConditions>();
         _health = new(plan.Queue, application);
         application.Add(_health.Read);
-        services.GetRequiredService<DeclarationAudit>().Declare(QueueOwners.KeyOf(plan.Queue), needsRecord: false);
-        _queue = new(plan.Queue, plan.Options.CreateWith, session, _logger);
-        application.Add(() => _queue.Condition);
-        if (plan.Options.CreateWith is { } owned && owned != default)
-        {
-            session.Queues.Commands.Owners.Add(plan.Queue, owned);
-        }
+        _queues = session.Queues;
     }
 
     public string Queue => _plan.Queue;
@@ -50,13 +44,21 @@ internal sealed partial class HostedConsumer : BackgroundService
     /// <inheritdoc cref="ConsumerHealth.IsIdle"/>
     public bool IsIdle => _health.IsIdle;
 
+    public static void AddTo(IServiceCollection services, Func<IServiceProvider, ConsumerPlan> plan)
+    {
+        ServiceGraph.AddTo(services);
+
+        // AddHostedService would keep only the first consumer.
+        services.AddSingleton<IHostedService>(provider => new HostedConsumer(plan(provider), provider));
+    }
+
     /// <summary>Returns the first failure of a handler since the last call, for a test; null if there was none.</summary>
     public Exception? TakeFailure() => Interlocked.Exchange(ref _failure, null);
 
     /// <exception cref="InvalidOperationException">The container cannot resolve the handler.</exception>
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
-        if (_plan.IsDeclared && await TryHandlerAsync().ConfigureAwait(false) is InvalidOperationException failure)
+        if (await TryHandlerAsync().ConfigureAwait(false) is InvalidOperationException failure)
         {
             throw new InvalidOperationException($"the handler of queue '{_plan.Queue}' cannot be created: {failure.Message}", failure);
         }
@@ -75,17 +77,12 @@ internal sealed partial class HostedConsumer : BackgroundService
         // The host stops its services one after another. Listen to ApplicationStopping too, so that all consumers begin to drain at once.
         var lifetime = _services.GetRequiredService<IHostApplicationLifetime>();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken, lifetime.ApplicationStopping);
-        var watching = _queue.WatchAsync(stop.Token);
         try
         {
-            if (_plan.IsDeclared)
-            {
-                // Wait for all declared queues: this consumer's queue must have its limit on attempts, and the handler may use the
-                // others in a transaction.
-                var opened = _services.GetServices<QueueReconciler>().Select(static queue => queue.Opened);
-                await Task.WhenAll(opened).WaitAsync(stop.Token).ConfigureAwait(false);
-            }
-
+            // Wait for all declared queues: this consumer's queue must have its limit on attempts, and the handler may use the others in a
+            // transaction.
+            var opened = _services.GetServices<QueueReconciler>().Select(static queue => queue.Opened);
+            await Task.WhenAll(opened).WaitAsync(stop.Token).ConfigureAwait(false);
             await ProcessAsync(stop.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -96,17 +93,12 @@ internal sealed partial class HostedConsumer : BackgroundService
         {
             Ended(_logger, _plan.Queue, failure.Message);
         }
-        finally
-        {
-            await stop.CancelAsync().ConfigureAwait(false);
-            await watching.ConfigureAwait(false);
-        }
     }
 
     private async Task ProcessAsync(CancellationToken stop)
     {
         var ended = (Exception?)null;
-        var handling = _plan.Options.Handling with
+        var handling = _plan.Options with
         {
             OnError = Report,
             OnDead = SessionLog.For(_logger),
@@ -124,7 +116,7 @@ internal sealed partial class HostedConsumer : BackgroundService
                     await TryHandlerAsync().ConfigureAwait(false);
                 }
 
-                var queue = await _queue.OpenAsync(stop).ConfigureAwait(false);
+                var queue = await _queues.FindPartitionedAsync(_plan.Queue, stop).ConfigureAwait(false);
                 await RunAsync(queue, handling, stop).ConfigureAwait(false);
                 _health.OnDrained();
             }
@@ -133,8 +125,7 @@ internal sealed partial class HostedConsumer : BackgroundService
                 CannotConsume(_logger, _plan.Queue, failure.Message);
                 if (!Outages.IsOutage(failure) && !IncarnationException.HasCaused(failure))
                 {
-                    var waits = !_queue.HasOpened && _plan is { IsDeclared: false, Options.CreateWith: null };
-                    _health.OnFailed(failure.Message, isAwaited: waits && failure.Reason == FailureReason.NotFound);
+                    _health.OnFailed(failure.Message);
                 }
 
                 await retry.DelayAsync(stop).ConfigureAwait(false);
@@ -151,7 +142,7 @@ internal sealed partial class HostedConsumer : BackgroundService
             Failed(_logger, failure is MessageException { Reason: FailureReason.Failed } ? failure.InnerException : null, failure.Message);
             try
             {
-                _plan.Options.Handling.OnError?.Invoke(failure);
+                _plan.Options.OnError?.Invoke(failure);
             }
             catch (Exception thrown)
             {

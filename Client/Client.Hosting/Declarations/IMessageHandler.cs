@@ -1,9 +1,10 @@
-using Wetware.Client.Hosting;
-
 namespace Wetware.Client;
 
-/// <summary>
-/// Handles the values of a declared queue. A message is acked when the handler returns, and retried when it throws. This interface adds
-/// nothing to its base; with it, an application needs only this namespace.
-/// </summary>
-public interface IMessageHandler<T> : IQueueHandler<T>;
+/// <summary>Handles the values of a declared queue. Each message has its own scope of services, from which the handler is resolved.</summary>
+public interface IMessageHandler<T>
+{
+    /// <summary>Handles a message. It is acked when this returns, and nacked with a backoff when this throws.</summary>
+    /// <param name="message">Valid until the returned task has completed.</param>
+    /// <param name="cancellationToken">Cancelled when the lease is lost, or the drain at shutdown times out.</param>
+    ValueTask HandleAsync(QueueMessage<T> message, CancellationToken cancellationToken);
+}

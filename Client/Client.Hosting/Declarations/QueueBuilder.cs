@@ -46,8 +46,8 @@ public sealed class QueueBuilder<T>
     /// <param name="options">Its concurrency, timeout, retries and drain; the defaults if null. Errors also go to the host's log.</param>
     /// <exception cref="WetwareOptionsException">An option is invalid, or the queue has a handler already.</exception>
     public QueueBuilder<T> AddHandler<[DynamicallyAccessedMembers(HandlerMembers)] THandler>(HandlerOptions? options = null)
-        where THandler : class, IQueueHandler<T> =>
-        AddConsumer<THandler>(options, (consumer, serializer) => ConsumerPlan.Of<T, THandler>(_name, consumer, serializer));
+        where THandler : class, IMessageHandler<T> =>
+        AddConsumer<THandler>(options, (handling, serializer) => ConsumerPlan.Of<T, THandler>(_name, handling, serializer));
 
     /// <summary>Like <see cref="AddHandler"/>, but the handler gets several messages in each call, and each call gets one scope.</summary>
     /// <typeparam name="THandler">Implements <see cref="IBatchHandler{T}"/>.</typeparam>
@@ -64,8 +64,8 @@ public sealed class QueueBuilder<T>
     {
         var batches = new BatchOptions(size, wait ?? BatchOptions.WaitDefault);
         Check($"the handler of queue '{_name}'", () => batches.Validate(options?.Concurrency ?? 1));
-        return AddConsumer<THandler>(options, (consumer, serializer) =>
-            ConsumerPlan.OfBatches<T, THandler>(_name, consumer, batches, serializer)
+        return AddConsumer<THandler>(options, (handling, serializer) =>
+            ConsumerPlan.OfBatches<T, THandler>(_name, handling, batches, serializer)
         );
     }
 
@@ -88,7 +88,7 @@ public sealed class QueueBuilder<T>
         HandlerOptions? options = null,
         QueueOptions? queueOptions = null
     )
-        where THandler : class, IQueueHandler<T> => AddSubscriber(name, queue => queue.AddHandler<THandler>(options), queueOptions);
+        where THandler : class, IMessageHandler<T> => AddSubscriber(name, queue => queue.AddHandler<THandler>(options), queueOptions);
 
     /// <inheritdoc cref="AddSubscriber{THandler}" path="/summary|/exception"/>
     /// <param name="name">Its name among the queue's subscribers, of which there can be 16.</param>
@@ -196,12 +196,12 @@ public sealed class QueueBuilder<T>
 
     private QueueBuilder<T> AddConsumer<[DynamicallyAccessedMembers(HandlerMembers)] THandler>(
         HandlerOptions? options,
-        Func<QueueConsumerOptions, IPayloadSerializer<T>, ConsumerPlan> plan
+        Func<HandlerOptions, IPayloadSerializer<T>, ConsumerPlan> plan
     )
         where THandler : class
     {
-        var consumer = new QueueConsumerOptions { Handling = options ?? HandlerOptions.Default, CreateWith = null };
-        Check($"the handler of queue '{_name}'", consumer.Handling.Validate);
+        var handling = options ?? HandlerOptions.Default;
+        Check($"the handler of queue '{_name}'", handling.Validate);
         if (_hasHandler)
         {
             throw new WetwareOptionsException(
@@ -219,10 +219,9 @@ public sealed class QueueBuilder<T>
         _hasHandler = true;
         _services.AddKeyedSingleton(_name, new SubscriberDeclaration.Handled());
         _services.TryAddScoped<THandler>();
-        _services.AddConsumer(provider =>
-            plan(consumer, _serializer(provider)) with
+        HostedConsumer.AddTo(_services, provider =>
+            plan(handling, _serializer(provider)) with
             {
-                IsDeclared = true,
                 IsShared = provider.GetRequiredService<ServiceGraph>().IsShareable(typeof(THandler)),
             }
         );

@@ -18,7 +18,7 @@ internal sealed class QueueDeclaration(string name, QueueOptions options, QueueC
     /// write it.
     /// </summary>
     /// <exception cref="WetwareException">No quorum answered.</exception>
-    public static async Task MarkOwnedAsync(string name, KeyClient keys, CancellationToken stop)
+    private static async Task MarkOwnedAsync(string name, KeyClient keys, CancellationToken stop)
     {
         try
         {

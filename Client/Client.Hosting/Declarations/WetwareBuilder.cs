@@ -140,7 +140,7 @@ public sealed class WetwareBuilder(IServiceCollection services)
     )
         where TService : class, IHostedService
     {
-        Services.AddSingletonRunner<TService>(name, options, hasTrial: true);
+        Services.AddSingletonRunner<TService>(name, options);
         return this;
     }
 

@@ -8,10 +8,11 @@ public static class WetwareClientExtensions
 {
     /// <summary>
     /// Connects the host to the nodes in <c>Wetware:Join</c> of its configuration, without running one. Adds the session, its clients, and
-    /// health checks with the tags "ready", "traffic" and "live".
+    /// health checks with the tags "ready", "traffic" and "live". If no node answers, the host starts anyway, and calls wait for up to
+    /// <see cref="WetwareClientOptions.OutageMax"/>.
     /// </summary>
     /// <param name="builder">The application.</param>
-    /// <param name="configure">Changes the default options.</param>
+    /// <param name="configure">Changes the default options, when the host starts.</param>
     /// <exception cref="InvalidOperationException">The host already has a node or a client.</exception>
     public static WetwareBuilder AddWetwareClient(
         this IHostApplicationBuilder builder,
@@ -19,6 +20,7 @@ public static class WetwareClientExtensions
     )
     {
         ArgumentNullException.ThrowIfNull(builder);
-        return new(builder.Services.AddWetwareClient(builder.Configuration.GetSection($"{WetwareBuilder.Section}:Join"), configure));
+        var addresses = ClientServiceCollectionExtensions.Read(builder.Configuration.GetSection($"{WetwareBuilder.Section}:Join"));
+        return new(builder.Services.AddWetwareClient(addresses, configure));
     }
 }

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Wetware.Core;
 using Wetware.Host;
 using Wetware.Host.Hosting;
 
@@ -11,16 +10,24 @@ public static class WetwareHostExtensions
 {
     /// <summary>
     /// Runs a node together with the host, with the options in the section <c>Wetware</c> of its configuration. Adds the node, its session
-    /// and clients, and health checks with the tags "ready", "traffic" and "live". A rollout must wait for "ready".
+    /// and clients, and health checks with the tags "ready", "traffic" and "live". A rollout must wait for "ready". The options are read and
+    /// checked when the host starts. After a transient fault the node restarts, and the injected objects stay valid. After a fatal one the
+    /// host stops, and its <c>Run</c> throws.
     /// </summary>
     /// <param name="builder">The application.</param>
     /// <param name="configure">Changes the options from the section.</param>
-    /// <exception cref="WetwareOptionsException">An option is unknown or invalid.</exception>
     /// <exception cref="InvalidOperationException">The host already has a node or a client.</exception>
     public static WetwareBuilder AddWetware(this IHostApplicationBuilder builder, Func<WetwareOptions, WetwareOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
         builder.Services.AddSingleton(new SectionCheck.OnBuilder(WetwareOptions.Default));
-        return new(builder.Services.AddWetware(builder.Configuration.GetSection(WetwareBuilder.Section), configure));
+        var section = builder.Configuration.GetSection(WetwareBuilder.Section);
+        return new(builder.Services.AddWetware(Bind));
+
+        WetwareOptions Bind(WetwareOptions defaults)
+        {
+            var options = OptionsBinder.Bind(section, defaults);
+            return configure?.Invoke(options) ?? options;
+        }
     }
 }

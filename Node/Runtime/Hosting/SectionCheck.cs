@@ -105,7 +105,7 @@ internal static class SectionCheck
 
         throw new WetwareOptionsException(
             $"the node does not read the section '{Usual}', so '{string.Join("', '", keys)}' has no effect; "
-                + "call AddWetware or AddWetwareRuntime on the builder, and not on its Services"
+                + "let the callback of AddWetware change the options that it gets, as in options => options with { ... }"
         );
     }
 

@@ -14,7 +14,8 @@ public static class WetwareRuntimeExtensions
     /// <summary>
     /// Runs a node without the optional modules together with the host, with the options in the section <c>Wetware</c> of its
     /// configuration. Adds the node, its session and clients, and health checks with the tags "ready", "traffic" and "live". A rollout must
-    /// wait for "ready".
+    /// wait for "ready". The options are read and checked when the host starts. After a transient fault the node restarts, and the injected
+    /// objects stay valid. After a fatal one the host stops, and its <c>Run</c> throws.
     /// </summary>
     /// <param name="builder">The application.</param>
     /// <param name="configure">Changes the options from the section.</param>
@@ -26,7 +27,14 @@ public static class WetwareRuntimeExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         builder.Services.AddSingleton(new SectionCheck.OnBuilder(RuntimeOptions.Default));
-        return new(builder.Services.AddWetwareRuntime(builder.Configuration.GetSection(WetwareBuilder.Section), configure));
+        var section = builder.Configuration.GetSection(WetwareBuilder.Section);
+        return new(HostedNode.Add(builder.Services, static supervisor => new WetwareRuntime(supervisor), _ => Bind()));
+
+        RuntimeOptions Bind()
+        {
+            var options = OptionsBinder.Bind(section, new RuntimeOptions());
+            return configure?.Invoke(options) ?? options;
+        }
     }
 
     /// <summary>
@@ -47,7 +55,7 @@ public static class WetwareRuntimeExtensions
         where TMachine : class, IReplicatedMachine
     {
         ArgumentNullException.ThrowIfNull(builder);
-        builder.Services.AddMachine<TMachine>(name, configure ?? (static machine => machine), hasTrial: true);
+        builder.Services.AddMachine<TMachine>(name, configure ?? (static machine => machine));
         return builder;
     }
 }

@@ -29,11 +29,7 @@ internal sealed class NodeServices(LocalNode node, IReadOnlyList<ISessionService
             node,
             service =>
                 service.Name is ServiceNames.Queues
-                || (
-                    service.Name is ServiceNames.View or ServiceNames.Machines
-                    && service is not ApplicationService
-                    && rights.Includes(service.Name)
-                ),
+                || (service.Name is ServiceNames.View or ServiceNames.Machines && rights.Includes(service.Name)),
             IdempotencyKeys.Of(rights)
         );
 

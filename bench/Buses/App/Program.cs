@@ -2,7 +2,7 @@ using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Wetware.Bench.Buses.App;
-using Wetware.Client.Hosting;
+using Wetware.Client;
 using Wetware.Measuring.Loops;
 using Wetware.Wolverine;
 using Wolverine;
@@ -13,31 +13,32 @@ using Wolverine.RabbitMQ;
 const ushort Prefetch = 1_000;
 var (queue, addresses) = (args[0], args[1..]);
 var pending = new PendingOrders();
-using var host = new HostBuilder()
-    .UseWolverine(options =>
+var builder = Host.CreateEmptyApplicationBuilder(null);
+builder.UseWolverine(options =>
+{
+    options.Services.AddSingleton(pending);
+    if (addresses[0].StartsWith("amqp:", StringComparison.Ordinal))
     {
-        options.Services.AddSingleton(pending);
-        if (addresses[0].StartsWith("amqp:", StringComparison.Ordinal))
-        {
-            options
-                .UseRabbitMq(new Uri(addresses[0]))
-                .DisableDeadLetterQueueing()
-                .ConfigureChannelCreation(static channel =>
-                {
-                    channel.PublisherConfirmationsEnabled = true;
-                    channel.PublisherConfirmationTrackingEnabled = true;
-                });
-            options.PublishMessage<Order>().ToRabbitQueue(queue).SendInline();
-            options.ListenToRabbitQueue(queue).ProcessInline().PreFetchCount(Prefetch);
-        }
-        else
-        {
-            options.Services.AddWetwareClient(addresses);
-            options.PublishMessage<Order>().ToWetwareQueue(queue).SendInline();
-            options.ListenToWetwareQueue(queue).ProcessInline().PreFetchCount(Prefetch);
-        }
-    })
-    .Build();
+        options
+            .UseRabbitMq(new Uri(addresses[0]))
+            .DisableDeadLetterQueueing()
+            .ConfigureChannelCreation(static channel =>
+            {
+                channel.PublisherConfirmationsEnabled = true;
+                channel.PublisherConfirmationTrackingEnabled = true;
+            });
+        options.PublishMessage<Order>().ToRabbitQueue(queue).SendInline();
+        options.ListenToRabbitQueue(queue).ProcessInline().PreFetchCount(Prefetch);
+    }
+    else
+    {
+        builder.Configuration["Wetware:Join"] = string.Join(',', addresses);
+        builder.AddWetwareClient();
+        options.PublishMessage<Order>().ToWetwareQueue(queue).SendInline();
+        options.ListenToWetwareQueue(queue).ProcessInline().PreFetchCount(Prefetch);
+    }
+});
+using var host = builder.Build();
 await host.StartAsync();
 
 var text = new string('x', 100);

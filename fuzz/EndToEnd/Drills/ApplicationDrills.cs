@@ -13,7 +13,7 @@ internal static class ApplicationDrills
     public static async Task ConsumerWithoutQueueAsync(Drill drill)
     {
         await drill.StartAsync(1);
-        await DeployAsync(drill, static wetware => wetware.Services.AddQueueConsumer<Handler>(Jobs));
+        await DeployAsync(drill, static wetware => wetware.AddQueue<int>(Jobs).AddHandler<Handler>());
         await drill.SettleAsync();
         await drill.Session.Queues.DeleteAsync(Jobs);
         await drill.Nodes[0].ShowsAsync(ConditionKind.ConsumerFailing, seconds: 60);
@@ -93,9 +93,9 @@ internal static class ApplicationDrills
         await drill.SettleAsync();
     }
 
-    private sealed class Handler : IQueueHandler
+    private sealed class Handler : IMessageHandler<int>
     {
-        public ValueTask HandleAsync(QueueMessage message, CancellationToken cancellationToken) => default;
+        public ValueTask HandleAsync(QueueMessage<int> message, CancellationToken cancellationToken) => default;
     }
 
     private sealed class Crashing : BackgroundService

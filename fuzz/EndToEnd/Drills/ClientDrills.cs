@@ -127,9 +127,7 @@ internal static class ClientDrills
     {
         await drill.StartAsync(1);
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
-        builder
-            .Services.AddLogging()
-            .AddWetware(_ => drill.Options with { Namespace = "other", FoundAfter = TimeSpan.Zero, Services = [new PingService()] });
+        builder.AddWetware(_ => drill.Options with { Namespace = "other", FoundAfter = TimeSpan.Zero, Services = [new PingService()] });
         using var application = builder.Build();
         var session = application.Services.GetRequiredService<WetwareSession>();
         var unknown = PingAsync("other");
@@ -292,13 +290,8 @@ internal static class ClientDrills
         var node = drill.Nodes[0];
         node.Host.Kill();
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
-        builder.Services.AddWetwareClient([node.Address], static options =>
-            options with
-            {
-                Insecure = true,
-                OutageMax = TimeSpan.FromSeconds(6),
-            }
-        );
+        builder.Configuration["Wetware:Join"] = node.Address;
+        builder.AddWetwareClient(static options => options with { Insecure = true, OutageMax = TimeSpan.FromSeconds(6) });
         using var application = builder.Build();
         var session = application.Services.GetRequiredService<WetwareSession>();
         await application.StartAsync();

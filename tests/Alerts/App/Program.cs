@@ -3,13 +3,13 @@ using Microsoft.Extensions.DependencyInjection;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
 using Wetware.AspNetCore;
+using Wetware.Client;
 using Wetware.Core;
-using Wetware.Host.Hosting;
 
 // An application with a node, which exports its metrics as docs/reference/telemetry.md says.
 var builder = WebApplication.CreateBuilder(args);
 var pushes = builder.Configuration["OTEL_EXPORTER_OTLP_ENDPOINT"] is not null;
-builder.Services.AddWetware(builder.Configuration.GetSection("Wetware"));
+builder.AddWetware();
 builder
     .Services.AddOpenTelemetry()
     .ConfigureResource(resource => resource.AddService(builder.Configuration["OTEL_SERVICE_NAME"]!))

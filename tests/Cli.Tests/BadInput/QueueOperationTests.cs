@@ -157,7 +157,6 @@ public sealed class QueueOperationTests(LiveNode live) : IClassFixture<LiveNode>
     [Theory]
     [InlineData("script", "", 1, "repeat the command with --yes")]
     [InlineData("confirmed", "--yes", 0, "removed: 1 messages")]
-    [InlineData("strict", "--strict --yes", 0, "removed: 1 messages")]
     public async Task Dropping_all_dead_messages_needs_the_flag(string name, string flags, int code, string says)
     {
         var limit = TestContext.Current.CancellationToken;

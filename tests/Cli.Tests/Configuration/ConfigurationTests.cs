@@ -91,6 +91,25 @@ public sealed class ConfigurationTests : IDisposable
         Assert.Equal(("false", "2d"), (Line(shown, "votes")[1], Line(shown, "replace-dead-after")[1]));
     }
 
+    [Theory]
+    [InlineData("WW_DATA", "WW_DATA_FOLDER")]
+    [InlineData("WW_IDENTITY", "WW_IDENTITY_FILE")]
+    [InlineData("WW_NS", "WW_NAMESPACE")]
+    [InlineData("WW_POLICY", "WW_POLICY_FILE")]
+    public async Task A_variable_that_is_named_after_a_short_flag_is_refused(string variable, string right) =>
+        Assert.Contains(
+            $"variable {variable}; rename it to {right}",
+            (await Ww.RunAsync([(variable, "x")], "start")).Error,
+            StringComparison.Ordinal
+        );
+
+    [Fact]
+    public async Task Such_a_variable_does_no_harm_if_its_option_is_set()
+    {
+        var shown = await Ww.RunAsync([("WW_NS", "a"), ("WW_NAMESPACE", "b"), ("WW_DATA", "c")], "config", "show", "--data", "d");
+        Assert.Equal("b", Line(shown.Succeeded(), "namespace")[1]);
+    }
+
     [Fact]
     public async Task A_node_and_its_clients_share_one_file()
     {

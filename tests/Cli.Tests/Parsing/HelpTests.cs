@@ -35,20 +35,6 @@ public sealed partial class HelpTests
         });
     }
 
-    [Theory]
-    [InlineData("kv get k", "--placement-group")]
-    [InlineData("queue create q", "--placement-group")]
-    [InlineData("queue pub q", "--message-group")]
-    [InlineData("queue peek q", "--reader")]
-    public void Group_is_a_hidden_alias_of_each_of_its_meanings(string words, string name)
-    {
-        var line = new WordReader(_root, [.. words.Split(' '), "--group", "2"]).Read();
-        Assert.Equal("2", Assert.Single(line.Parse().GetResult(name)!.Tokens).Value);
-        var help = new HelpText(80).Of(new ManualPage(line.Path, line.Command), Array.Empty<string>().ToLookup(static task => task));
-        Assert.Contains(name, help, StringComparison.Ordinal);
-        Assert.DoesNotContain("--group", help, StringComparison.Ordinal);
-    }
-
     [GeneratedRegex("""(?:^|\| )ww (?<words>(?:"[^"]*"|[^|<>"])*)""", RegexOptions.ExplicitCapture, 10_000)]
     private static partial Regex Call();
 }

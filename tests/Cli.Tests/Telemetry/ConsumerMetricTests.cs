@@ -33,12 +33,17 @@ public sealed class ConsumerMetricTests
         using var folder = new Folder();
         await using var node = await WetwareNode.StartAsync(WetwareOptions.Default with { DataFolder = folder.File("data") }, null, Limit);
         var queues = node.Session.Queues;
-        await (await queues.OpenPartitionedAsync("bills", 2, cancellationToken: Limit)).PublishAsync(new byte[1], cancellationToken: Limit);
+        await (await queues.OpenPartitionedAsync("bills", 2, cancellationToken: Limit)).PublishAsync(
+            "1"u8.ToArray(),
+            cancellationToken: Limit
+        );
         await Task.WhenAll(Enumerable.Range(0, 110).Select(number => PublishAsync($"tenant-{number}")));
         await PublishAsync("mails");
 
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(new());
-        builder.Services.AddSingleton(node.Session).AddQueueConsumer<Handler>("mails").AddQueueConsumer<Handler>("bills");
+        var wetware = new WetwareBuilder(builder.Services.AddSingleton(node.Session));
+        wetware.AddQueue<int>("mails").AddHandler<Handler>();
+        wetware.AddQueue<int>("bills").AddHandler<Handler>();
         using var host = builder.Build();
         await host.StartAsync(Limit);
         foreach (var queue in new[] { "mails", "bills" })
@@ -56,7 +61,7 @@ public sealed class ConsumerMetricTests
         Assert.Contains(published, static one => one.Queue is "_OTHER");
 
         async Task PublishAsync(string name) =>
-            await (await queues.OpenAsync(name, cancellationToken: Limit)).PublishAsync(new byte[1], default, Limit);
+            await (await queues.OpenAsync(name, cancellationToken: Limit)).PublishAsync("1"u8.ToArray(), default, Limit);
 
         void See(Instrument instrument, ReadOnlySpan<KeyValuePair<string, object?>> tags)
         {
@@ -65,8 +70,8 @@ public sealed class ConsumerMetricTests
         }
     }
 
-    private sealed class Handler : IQueueHandler
+    private sealed class Handler : IMessageHandler<int>
     {
-        public ValueTask HandleAsync(QueueMessage message, CancellationToken cancellationToken) => ValueTask.CompletedTask;
+        public ValueTask HandleAsync(QueueMessage<int> message, CancellationToken cancellationToken) => ValueTask.CompletedTask;
     }
 }

@@ -18,22 +18,13 @@ public sealed class ApplicationHealthTests : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _copies.DisposeAsync();
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_handler_that_cannot_be_constructed_stops_the_rollout_and_costs_no_attempt(bool isDeclared)
+    [Fact]
+    public async Task A_handler_that_cannot_be_constructed_stops_the_rollout_and_costs_no_attempt()
     {
         var host = await _copies.StartAsync(wetware =>
         {
             wetware.Services.AddSingleton(_isBroken);
-            if (isDeclared)
-            {
-                wetware.AddQueue<int>("jobs", new() { AttemptsMax = 1 }).AddHandler<Fragile>();
-            }
-            else
-            {
-                wetware.Services.AddQueueConsumer<Fragile>("jobs", new() { CreateWith = new(AttemptsMax: 1) });
-            }
+            wetware.AddQueue<int>("jobs", new() { AttemptsMax = 1 }).AddHandler<Fragile>();
         });
         var jobs = await _copies.Queues.OpenAsync("jobs", new(AttemptsMax: 1), Stop);
         await jobs.PublishAsync("1"u8, default, Stop);
@@ -53,7 +44,11 @@ public sealed class ApplicationHealthTests : IAsyncDisposable
     public async Task A_deleted_queue_is_an_error_that_leaves_running_copies_ready()
     {
         _isBroken.Value = false;
-        var host = await _copies.StartReadyAsync(wetware => wetware.Services.AddSingleton(_isBroken).AddQueueConsumer<Fragile>("jobs"));
+        var host = await _copies.StartReadyAsync(wetware =>
+        {
+            wetware.Services.AddSingleton(_isBroken);
+            wetware.AddQueue<int>("jobs").AddHandler<Fragile>();
+        });
         await _copies.Queues.DeleteAsync("jobs", Stop);
         await UntilAsync(host, HealthStatus.Degraded, "there is no queue 'jobs'");
         Assert.True(_copies.Node.Conditions is [{ Kind: ConditionKind.ConsumerFailing, Severity: ConditionSeverity.Error }]);
@@ -63,19 +58,10 @@ public sealed class ApplicationHealthTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_singleton_that_throws_on_a_new_copy_degrades_it()
-    {
-        var host = await _copies.StartAsync(wetware => wetware.Services.AddSingleton(_isBroken).AddWetwareSingleton<Crashing>("job"));
-        await UntilAsync(host, HealthStatus.Degraded, "singleton 'job' does not work: IOException: a bug");
-        Assert.True(_copies.Node.IsReady);
-    }
-
-    [Fact]
     [NeedsVirtualTime]
-    public async Task A_singleton_in_a_crash_loop_stops_the_rollout_of_a_strict_host()
+    public async Task A_singleton_in_a_crash_loop_stops_the_rollout()
     {
-        _copies.IsStrict = true;
-        var host = await _copies.StartAsync(wetware => wetware.Services.AddSingleton(_isBroken).AddWetwareSingleton<Crashing>("job"));
+        var host = await _copies.StartAsync(wetware => wetware.AddSingletonService<Crashing>("job").Services.AddSingleton(_isBroken));
         await UntilAsync(host, HealthStatus.Unhealthy, "singleton 'job' does not work: IOException: a bug");
         for (var i = 0; i < 20; i++)
         {
@@ -98,7 +84,7 @@ public sealed class ApplicationHealthTests : IAsyncDisposable
         await UntilAsync(host, HealthStatus.Healthy);
     }
 
-    private sealed class Fragile : BackgroundService, IQueueHandler, IMessageHandler<int>
+    private sealed class Fragile : BackgroundService, IMessageHandler<int>
     {
         public Fragile(StrongBox<bool> isBroken)
         {
@@ -107,8 +93,6 @@ public sealed class ApplicationHealthTests : IAsyncDisposable
                 throw new IOException("no database");
             }
         }
-
-        public ValueTask HandleAsync(QueueMessage message, CancellationToken cancellationToken) => default;
 
         public ValueTask HandleAsync(QueueMessage<int> message, CancellationToken cancellationToken) => default;
 

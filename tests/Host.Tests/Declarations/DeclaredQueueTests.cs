@@ -53,18 +53,12 @@ public sealed class DeclaredQueueTests : IAsyncDisposable
         }
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_producer_without_options_opens_a_queue_that_has_an_owner(bool isDeclared)
+    [Fact]
+    public async Task A_producer_without_options_opens_a_queue_that_has_an_owner()
     {
         var options = new QueueOptions(AttemptsMax: 2);
         await _copies.StartAsync();
-        await _copies.StartReadyAsync(wetware =>
-            _ = isDeclared
-                ? wetware.AddQueue<Parcel>("parcels", options)
-                : (object)wetware.Services.AddQueueConsumer<Ignorer>("parcels", new() { CreateWith = options })
-        );
+        await _copies.StartReadyAsync(wetware => wetware.AddQueue<Parcel>("parcels", options));
 
         // Open the queue often enough that the later calls are served from the cache.
         for (var i = 0; i < 2 * OpenedQueues.LookupsMin; i++)
@@ -81,26 +75,14 @@ public sealed class DeclaredQueueTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_producer_that_precedes_the_consumer_of_its_host_creates_the_queue_with_the_options_of_that()
+    public async Task A_producer_that_precedes_the_declaration_of_its_host_creates_the_queue_with_the_declared_options()
     {
         await _copies.StartReadyAsync(static wetware =>
-            wetware.Services.AddHostedService<Producer>().AddQueueConsumer<Ignorer>("parcels", new() { CreateWith = new(AttemptsMax: 2) })
-        );
+        {
+            wetware.Services.AddHostedService<Producer>();
+            wetware.AddQueue<Parcel>("parcels", new(AttemptsMax: 2));
+        });
         Assert.Equal(2u, (await _copies.Queues.DescribeAsync("parcels", Stop)).Options.AttemptsMax);
-    }
-
-    [Fact]
-    public async Task An_option_of_CreateWith_that_the_queue_lacks_is_a_condition_until_it_has_one()
-    {
-        await _copies.StartReadyAsync();
-        await _copies.Queues.OpenAsync("parcels", default, Stop);
-        var host = await _copies.StartAsync(static wetware =>
-            wetware.Services.AddQueueConsumer<Ignorer>("parcels", new() { CreateWith = new(AttemptsMax: 2) })
-        );
-        await UntilAsync(host, HealthStatus.Degraded, "the limit on attempts is none, not 2");
-
-        await _copies.Queues.UpdateAsync("parcels", static options => options with { AttemptsMax = 3 }, Stop);
-        await UntilAsync(host, HealthStatus.Healthy);
     }
 
     [Fact]
@@ -290,11 +272,6 @@ public sealed class DeclaredQueueTests : IAsyncDisposable
             seen.Enqueue(this);
             return default;
         }
-    }
-
-    private sealed class Ignorer : IQueueHandler
-    {
-        public ValueTask HandleAsync(QueueMessage message, CancellationToken cancellationToken) => default;
     }
 
     private sealed class Producer(WetwareSession session) : IHostedService

@@ -76,15 +76,15 @@ public sealed class SingletonCanaryTests : IAsyncDisposable
     [Fact]
     public async Task A_holder_that_does_not_yield_delays_a_rollout_but_does_not_stop_it()
     {
-        await _copies.StartReadyAsync(wetware => wetware.Services.AddSingleton(_runs).AddWetwareSingleton<Earlier>("job"));
-        await Eventually.TrueAsync(() => _runs.Count == 1);
+        await _copies.StartReadyAsync();
+        await using var held = await _copies.Node.Session.Locks.AcquireAsync("job", null, Stop);
         await _copies.Node.Session.Keys.PutAsync(BuildsKey, "an earlier build"u8.ToArray(), cancellationToken: Stop);
 
         var later = await StartAsync<Later>();
         await Task.Delay(TimeSpan.FromSeconds(50), Stop);
         await UntilAsync(later, HealthStatus.Unhealthy, "singleton 'job' is starting");
         await UntilAsync(later, HealthStatus.Healthy);
-        Assert.Equal(1, _runs.Count);
+        Assert.Equal(0, _runs.Count);
     }
 
     private async Task StartEarlierAsync(int copies)

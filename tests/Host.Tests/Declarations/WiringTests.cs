@@ -21,7 +21,6 @@ public sealed partial class WiringTests : IDisposable
     {
         const string Remedy = "Repository needs Database; add it to the host's services";
         await FailsAsync(Remedy, static wetware => WithRepository(wetware).AddQueue<int>("q").AddHandler<Worker>());
-        await FailsAsync(Remedy, static wetware => WithRepository(wetware).Services.AddQueueConsumer<Worker>("q"));
         await FailsAsync(Remedy, static wetware => WithRepository(wetware).AddSingletonService<Worker>());
         await FailsAsync(Remedy, static wetware => WithRepository(wetware).AddMachine<Dependent>("m"));
     }
@@ -123,10 +122,8 @@ public sealed partial class WiringTests : IDisposable
 
     private sealed record Repository(Database Database);
 
-    private sealed class Worker(Repository repository) : BackgroundService, IQueueHandler, IMessageHandler<int>
+    private sealed class Worker(Repository repository) : BackgroundService, IMessageHandler<int>
     {
-        public ValueTask HandleAsync(QueueMessage message, CancellationToken cancellationToken) => default;
-
         public ValueTask HandleAsync(QueueMessage<int> message, CancellationToken cancellationToken) => default;
 
         protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.FromResult(repository);

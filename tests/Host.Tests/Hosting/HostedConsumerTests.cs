@@ -29,8 +29,8 @@ public sealed class HostedConsumerTests(QueueNode shared) : IClassFixture<QueueN
             .Publish(queue, new byte[] { 1 })
             .Publish(queue, new byte[] { 2 })
             .CommitAsync(Limit);
-        var options = new QueueConsumerOptions { Handling = new() { DrainTimeout = TimeSpan.FromMinutes(10) } };
-        using var host = Build(services => services.AddQueueConsumer<byte, Handler>("scoped", new OneByte(), options));
+        var options = new HandlerOptions { DrainTimeout = TimeSpan.FromMinutes(10) };
+        using var host = Build(wetware => wetware.AddQueue("scoped", serializer: new OneByte()).AddHandler<Handler>(options));
         await host.StartAsync(Limit);
         await _journal.Waits.Task.WaitAsync(Limit);
 
@@ -38,27 +38,28 @@ public sealed class HostedConsumerTests(QueueNode shared) : IClassFixture<QueueN
         Assert.False(stopping.IsCompleted);
         _journal.Go.SetResult();
         await stopping;
-        Assert.Equal(["", "1", "2"], _journal.Disposed);
+
+        // The first is the trial at the start, and the second belongs to the payload that is no byte.
+        Assert.Equal(["", "", "1", "2"], _journal.Disposed);
         Assert.True(await queue.StatsAsync(Limit) is { Acked: 2, Dead: 1, Leased: 0 });
     }
 
     [Fact]
-    public async Task One_consumer_creates_its_queue_and_another_waits_for_its_own()
+    public async Task The_timeout_of_the_host_ends_the_drain_of_each_consumer()
     {
-        using var host = Build(services =>
-            services
-                .AddQueueConsumer<Handler>("awaited", new() { CreateWith = null })
-                .AddQueueConsumer<Handler>("created", new() { CreateWith = new(AttemptsMax: 7) })
-        );
+        using var host = Build(static wetware =>
+        {
+            wetware.AddQueue("created", serializer: new OneByte()).AddHandler<Handler>();
+            wetware.AddQueue("awaited", serializer: new OneByte()).AddHandler<Handler>();
+        });
         await host.StartAsync(Limit);
-        var created = await Queues.OpenAsync("created", new QueueOptions(AttemptsMax: 7), Limit);
+        var created = await Queues.OpenAsync("created", default, Limit);
         await created.PublishAsync(new byte[] { 1 }, default, Limit);
         await _journal.Handled.Task.WaitAsync(Limit);
-        var awaited = await Queues.OpenAsync("awaited", new QueueOptions(AttemptsMax: 8), Limit);
+        var awaited = await Queues.OpenAsync("awaited", default, Limit);
         await awaited.PublishAsync(new byte[] { 2 }, default, Limit);
         await _journal.Waits.Task.WaitAsync(Limit);
 
-        // The host's timeout ends the drain.
         await host.StopAsync(new CancellationToken(canceled: true));
         await Task.WhenAll(host.Services.GetServices<IHostedService>().OfType<BackgroundService>().Select(static one => one.ExecuteTask!));
         Assert.Equal((1UL, 1UL), ((await created.StatsAsync(Limit)).Acked, (await awaited.StatsAsync(Limit)).Ready));
@@ -67,14 +68,14 @@ public sealed class HostedConsumerTests(QueueNode shared) : IClassFixture<QueueN
     [Fact]
     public void Invalid_options_are_refused_at_the_registration() =>
         Assert.Throws<WetwareOptionsException>(() =>
-            new ServiceCollection().AddQueueConsumer<Handler>("jobs", new() { Handling = new() { Concurrency = 0 } })
+            new WetwareBuilder(new ServiceCollection()).AddQueue<byte>("jobs").AddHandler<Handler>(new() { Concurrency = 0 })
         );
 
-    private IHost Build(Action<IServiceCollection> add)
+    private IHost Build(Action<WetwareBuilder> add)
     {
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(new());
         builder.Services.Configure<HostOptions>(static options => options.ShutdownTimeout = TimeSpan.FromMinutes(10));
-        add(builder.Services.AddSingleton(shared.Node.Session).AddSingleton(_journal));
+        add(new(builder.Services.AddSingleton(shared.Node.Session).AddSingleton(_journal)));
         return builder.Build();
     }
 
@@ -90,15 +91,12 @@ public sealed class HostedConsumerTests(QueueNode shared) : IClassFixture<QueueN
     }
 
     /// <summary>A handler that blocks on a message with the value 2, until the test lets it continue.</summary>
-    private sealed class Handler(Journal journal) : IQueueHandler, IQueueHandler<byte>, IDisposable
+    private sealed class Handler(Journal journal) : IMessageHandler<byte>, IDisposable
     {
         private string _seen = "";
 
         public ValueTask HandleAsync(QueueMessage<byte> message, CancellationToken cancellationToken) =>
             HandleAsync(message.Value, cancellationToken);
-
-        public ValueTask HandleAsync(QueueMessage message, CancellationToken cancellationToken) =>
-            HandleAsync(message.Payload.Span[0], cancellationToken);
 
         public void Dispose() => journal.Disposed.Enqueue(_seen);
 

@@ -32,14 +32,14 @@ public sealed class HostingTests : IDisposable
             }
         );
         var seen = WetwareOptions.Default;
-        builder.Services.AddWetware(builder.Configuration.GetSection("Wetware"), options => seen = options);
+        builder.AddWetware(options => seen = options);
+        using var host = builder.Build();
+        await host.StartAsync(Limit);
         Assert.Equal([UnixAddress.Of(Path.Combine(_folder, "s"))], seen.Listen);
         Assert.Equal(
             (7, TimeSpan.FromSeconds(20), TimeSpan.FromMinutes(2), "north", 1 << 20),
             (seen.ElectionTicks, seen.HeartbeatTtl, seen.JoinTimeout, seen.Meta["region"], (int)seen.Processes.MemoryBytesMax)
         );
-        using var host = builder.Build();
-        await host.StartAsync(Limit);
         Assert.Single(host.Services.GetRequiredService<WetwareNode>().Addresses);
         await host.StopAsync(Limit);
         // The defaults are shared, so a section must not change them.
@@ -52,42 +52,56 @@ public sealed class HostingTests : IDisposable
     [InlineData("Wetware:HeartbeatTtl", "3d", "from 1s to 1h")]
     [InlineData("Wetware:ElectionTicks", "many", "ElectionTicks")]
     [InlineData("Wetware:Listen:0", "nowhere", "nowhere")]
-    public void An_error_in_a_section_is_reported(string key, string value, string named)
+    public async Task An_error_in_a_section_fails_the_start(string key, string value, string named)
     {
         var builder = Builder(new() { [key] = value });
-        var failure = Assert.Throws<WetwareOptionsException>(() =>
-            builder.Services.AddWetware(builder.Configuration.GetSection("Wetware"))
-        );
+        builder.AddWetware();
+        using var host = builder.Build();
+        var failure = await Assert.ThrowsAsync<WetwareOptionsException>(() => host.StartAsync(Limit));
         Assert.Equal(FailureReason.Invalid, failure.Reason);
         Assert.Contains(named, failure.Message, StringComparison.Ordinal);
         Assert.DoesNotContain('\n', failure.Message);
     }
 
     [Fact]
-    public async Task Other_services_help_to_set_the_options_up_and_are_asked_when_the_host_starts()
+    public async Task The_callback_runs_once_with_the_final_configuration()
     {
-        var builder = Builder([]);
-        builder.Services.AddSingleton(new Folder(Path.Combine(_folder, "b")));
-        builder.Services.AddWetware((provider, options) => options with { DataFolder = provider.GetRequiredService<Folder>().Path });
+        var builder = Builder(new() { ["Shop:Data"] = "real" });
+        var calls = 0;
+        builder.AddWetware(options =>
+            options with
+            {
+                DataFolder = Path.Combine(_folder, $"{builder.Configuration["Shop:Data"]}-{++calls}"),
+            }
+        );
+        builder.Configuration.AddInMemoryCollection([new("Shop:Data", "test")]);
         using var host = builder.Build();
-        Assert.False(Directory.Exists(Path.Combine(_folder, "b")));
         await host.StartAsync(Limit);
-        Assert.True(Directory.Exists(Path.Combine(_folder, "b")));
         await host.StopAsync(Limit);
+        Assert.Equal("test-1", Path.GetFileName(Assert.Single(Directory.GetDirectories(_folder))));
     }
 
     [Fact]
     public void A_second_call_is_refused_with_advice()
     {
-        var services = new ServiceCollection();
-        services.AddWetware();
+        var builder = Builder([]);
+        builder.AddWetware();
         Assert.Contains(
             "WetwareNode.StartAsync",
-            Assert.Throws<InvalidOperationException>(() => services.AddWetware()).Message,
+            Assert.Throws<InvalidOperationException>(() => builder.AddWetware()).Message,
             StringComparison.Ordinal
         );
-        Assert.Throws<InvalidOperationException>(() => services.AddWetwareClient(["/ip4/127.0.0.1/tcp/1"]));
-        Assert.Throws<WetwareOptionsException>(() => new ServiceCollection().AddWetwareClient([]));
+        Assert.Throws<InvalidOperationException>(() => builder.AddWetwareClient());
+    }
+
+    [Fact]
+    public async Task A_client_without_an_address_fails_the_start()
+    {
+        var builder = Builder([]);
+        builder.AddWetwareClient();
+        using var host = builder.Build();
+        var failure = await Assert.ThrowsAsync<WetwareOptionsException>(() => host.StartAsync(Limit));
+        Assert.Contains("'Wetware:Join'", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -100,8 +114,8 @@ public sealed class HostingTests : IDisposable
             },
             cancellationToken: Limit
         );
-        var builder = Builder([]);
-        builder.Services.AddWetwareClient([node.Addresses[0].ToString()]);
+        var builder = Builder(new() { ["Wetware:Join"] = node.Addresses[0].ToString() });
+        builder.AddWetwareClient();
         using var host = builder.Build();
         await host.StartAsync(Limit);
         Assert.Equal(node.Peer, host.Services.GetRequiredService<WetwareSession>().Peer);
@@ -117,6 +131,4 @@ public sealed class HostingTests : IDisposable
         builder.Services.AddLogging();
         return builder;
     }
-
-    private sealed record Folder(string Path);
 }

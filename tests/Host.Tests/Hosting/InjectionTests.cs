@@ -36,15 +36,15 @@ public sealed class InjectionTests : IDisposable
     {
         var builder = Builder();
         builder.Configuration["Wetware:DataFolder"] = Path.Combine(_folder, "real");
-        builder.Services.AddWetware(builder.Configuration.GetSection("Wetware")).AddWetwareMachine<Seats>("seats");
+        builder.AddWetware().AddMachine<Seats>("seats");
         builder.Configuration["Wetware:DataFolder"] = Path.Combine(_folder, "test");
         using var node = builder.Build();
         await node.StartAsync(Stop);
         Assert.Equal("test", Path.GetFileName(Assert.Single(Directory.GetDirectories(_folder))));
 
         builder = Builder();
-        builder.Services.AddWetwareClient(builder.Configuration.GetSection("Nodes")).AddWetwareMachineClient(Seats.Contract);
-        builder.Configuration["Nodes:0"] = node.Services.GetRequiredService<WetwareNode>().Addresses[0].ToString();
+        builder.AddWetwareClient().Services.AddWetwareMachineClient(Seats.Contract);
+        builder.Configuration["Wetware:Join:0"] = node.Services.GetRequiredService<WetwareNode>().Addresses[0].ToString();
         using var client = builder.Build();
         await client.StartAsync(Stop);
 
@@ -72,10 +72,7 @@ public sealed class InjectionTests : IDisposable
     public void Machines_of_one_type_are_told_apart_by_their_names()
     {
         var builder = Builder();
-        builder
-            .Services.AddWetware(options => options with { DataFolder = _folder })
-            .AddWetwareMachine<Seats>("a")
-            .AddWetwareMachine<Seats>("b");
+        builder.AddWetware(options => options with { DataFolder = _folder }).AddMachine<Seats>("a").AddMachine<Seats>("b");
         using var host = builder.Build();
         Assert.NotSame(host.Services.GetRequiredKeyedService<ISeats>("a"), host.Services.GetRequiredKeyedService<ISeats>("b"));
         Assert.Contains(
@@ -92,7 +89,8 @@ public sealed class InjectionTests : IDisposable
         var steps = new System.Collections.Concurrent.ConcurrentQueue<string>();
         var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var builder = Builder();
-        builder.Services.AddSingleton(lab.Connect().Locks).AddSingleton<Func<string, Task>>(StepAsync).AddWetwareSingleton<Stepper>();
+        builder.Services.AddSingleton(lab.Connect().Locks).AddSingleton<Func<string, Task>>(StepAsync);
+        new WetwareBuilder(builder.Services).AddSingletonService<Stepper>();
         using var host = builder.Build();
         await host.StartAsync(Stop);
         await started.Task.WaitAsync(TimeSpan.FromMinutes(2), Stop);

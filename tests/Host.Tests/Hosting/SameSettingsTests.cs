@@ -87,9 +87,9 @@ public sealed class SameSettingsTests : IDisposable
     [InlineData("'Wetwar:Namespace' has no effect; write 'Wetware:Namespace'", "Wetwar:Namespace=shop")]
     [InlineData("'WETWARE_JOIN_TIMEOUT' has no effect", "WETWARE_JOIN_TIMEOUT=1m", "Wetware:ExpectedNodes=1")]
     [InlineData("'Wetwear:Allow:0' has no effect", "Wetwear:Allow:0=x", "Wetware:Join=127.0.0.1:1")]
-    public async Task The_builder_also_refuses_what_a_released_program_may_mean(string message, params string[] settings)
+    public async Task A_misspelt_or_empty_key_fails_the_start(string message, params string[] settings)
     {
-        var failure = await Assert.ThrowsAsync<WetwareOptionsException>(() => StartAsync(isOnBuilder: true, settings));
+        var failure = await Assert.ThrowsAsync<WetwareOptionsException>(() => StartAsync(settings));
         Assert.Contains(message, failure.Message, StringComparison.Ordinal);
     }
 
@@ -97,15 +97,13 @@ public sealed class SameSettingsTests : IDisposable
     [InlineData("Wetware:Join=", "Wetware:ExpectedNodes=1")]
     [InlineData("WETWARE_SERVICE_HOST=10.0.0.1", "WETWARE_PORT=tcp://10.0.0.1:8822", "Software:Namespace=x", "Wetware2:Namespace=x")]
     [InlineData("WETWARE_DATA_FOLDER=the program has read this itself")]
-    public async Task The_builder_leaves_the_settings_of_others_alone(params string[] settings)
+    public async Task The_settings_of_others_are_left_alone(params string[] settings)
     {
-        var node = await StartAsync(isOnBuilder: true, settings);
+        var node = await StartAsync(settings);
         await Eventually.TrueAsync(() => node.IsReady);
     }
 
-    private Task<WetwareNode> StartAsync(params string[] settings) => StartAsync(isOnBuilder: false, settings);
-
-    private async Task<WetwareNode> StartAsync(bool isOnBuilder, string[] settings)
+    private async Task<WetwareNode> StartAsync(params string[] settings)
     {
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
         builder.Configuration.AddInMemoryCollection(
@@ -113,15 +111,7 @@ public sealed class SameSettingsTests : IDisposable
         );
         var folder = Path.Combine(_folder, $"{_hosts.Count}");
         builder.Services.AddSingleton<ILoggerFactory>(_warnings);
-        if (isOnBuilder)
-        {
-            builder.AddWetware(options => options with { DataFolder = folder });
-        }
-        else
-        {
-            builder.Services.AddWetware(builder.Configuration.GetSection("Wetware"), options => options with { DataFolder = folder });
-        }
-
+        builder.AddWetware(options => options with { DataFolder = folder });
         _hosts.Add(builder.Build());
         await _hosts[^1].StartAsync(Limit);
         return _hosts[^1].Services.GetRequiredService<WetwareNode>();

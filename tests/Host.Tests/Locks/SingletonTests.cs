@@ -85,14 +85,15 @@ public sealed class SingletonTests : IDisposable
     [Fact]
     public void A_second_registration_is_refused() =>
         Assert.Throws<InvalidOperationException>(static () =>
-            new ServiceCollection().AddWetwareSingleton<Job>().AddWetwareSingleton<Job>()
+            new WetwareBuilder(new ServiceCollection()).AddSingletonService<Job>().AddSingletonService<Job>()
         );
 
     private async Task<IHost> StartAsync(LockLab.Connection connection)
     {
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
         builder.ConfigureContainer(new DefaultServiceProviderFactory(new() { ValidateOnBuild = true, ValidateScopes = true }));
-        builder.Services.AddSingleton(connection.Locks).AddSingleton(_started.Writer).AddWetwareSingleton<Job>("job");
+        builder.Services.AddSingleton(connection.Locks).AddSingleton(_started.Writer);
+        new WetwareBuilder(builder.Services).AddSingletonService<Job>("job");
         var host = builder.Build();
         await host.StartAsync(Stop);
         return host;

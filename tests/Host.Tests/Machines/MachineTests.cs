@@ -102,10 +102,15 @@ public sealed class MachineTests : IAsyncDisposable
     {
         var twice = Options with { Machines = [.. Options.Hosting().Machines, .. Options.Hosting().Machines] };
         Assert.Equal("machine 'sum' is registered twice", Assert.Throws<WetwareOptionsException>(twice.Validate).Message);
-        var services = new ServiceCollection().AddWetwareMachine<ScriptedMachine>("sum", version: 2);
-        Assert.Throws<WetwareOptionsException>(() => services.AddWetwareMachine<ScriptedMachine>("sum"));
+        var wetware = new WetwareBuilder(new ServiceCollection()).AddMachine<ScriptedMachine>("sum", static one =>
+            one with
+            {
+                Version = 2,
+            }
+        );
+        Assert.Throws<WetwareOptionsException>(() => wetware.AddMachine<ScriptedMachine>("sum"));
 
-        using var provider = services.BuildServiceProvider();
+        using var provider = wetware.Services.BuildServiceProvider();
         var added = Assert.Single(Options.WithMachinesOf(provider).Machines);
         Assert.Equal(("sum", 2), (added.Name, added.Version));
         Assert.NotSame(added.Create(), added.Create());

@@ -140,7 +140,7 @@ public sealed class LeanNodeTests : IDisposable
     public async Task A_host_reads_its_section_at_the_start()
     {
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
-        builder.Services.AddLogging().AddWetwareRuntime(builder.Configuration.GetSection("Wetware"));
+        builder.AddWetwareRuntime();
         builder.Configuration.AddInMemoryCollection([new("Wetware:DataFolder", _folder)]);
         using var host = builder.Build();
         await host.StartAsync(Limit);

@@ -122,7 +122,7 @@ public sealed class NodeTests : IDisposable
     public async Task AddWetware_runs_a_node_with_the_host()
     {
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
-        builder.Services.AddLogging().AddWetware(options => options with { DataFolder = Path.Combine(_folder, "di") });
+        builder.AddWetware(options => options with { DataFolder = Path.Combine(_folder, "di") });
         using var host = builder.Build();
         await host.StartAsync(Limit);
         var session = host.Services.GetRequiredService<WetwareSession>();

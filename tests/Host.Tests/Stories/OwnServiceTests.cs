@@ -58,7 +58,7 @@ public sealed class OwnServiceTests : IDisposable
     public async Task Its_calls_wait_for_the_start_of_a_host()
     {
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
-        builder.Services.AddLogging().AddWetware(options => options with { DataFolder = _folder, Services = [new EchoService()] });
+        builder.AddWetware(options => options with { DataFolder = _folder, Services = [new EchoService()] });
         using var host = builder.Build();
         var session = host.Services.GetRequiredService<WetwareSession>();
         var said = SayAsync(session, "early");

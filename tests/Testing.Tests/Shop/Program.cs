@@ -1,9 +1,9 @@
-using Wetware.Host.Hosting;
+using Wetware.Client;
 
 var builder = WebApplication.CreateBuilder();
 if (Environment.MachineName != "kiosk")
 {
-    builder.Services.AddWetware(builder.Configuration.GetSection("Wetware"));
+    builder.AddWetware();
 }
 
 builder.Services.AddControllers();

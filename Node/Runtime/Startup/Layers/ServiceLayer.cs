@@ -299,13 +299,6 @@ internal sealed class ServiceLayer : IConnectionServices, IAccounts
     {
         var own = _node.Env.Options.Services;
         List<ISessionService> all = [.. CreateRuntimeServices(), .. Modules.Instances.SelectMany(static module => module.CreateServices())];
-
-        // An application's service replaces the built-in one with one of these names, because earlier releases allowed applications to use
-        // them.
-        all.RemoveAll(service =>
-            service.Name is ServiceNames.Machines or ServiceNames.Http or ServiceNames.Detach
-            && own.Any(other => other.Name == service.Name)
-        );
         all.AddRange(own.Select(static service => new ApplicationService(service)));
         var names = new HashSet<string>(StringComparer.Ordinal) { "" };
         if (all.Find(service => !names.Add(service.Name)) is { } refused)
