@@ -9,7 +9,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with: { fetch-depth: 50 }
       - uses: ./.github/actions/prepare
       - run: bash .ci/run
@@ -17,8 +17,8 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-dotnet@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-dotnet@v6
         with: { global-json-file: global.json }
       - run: bash .ci/nightly native
   platforms:
@@ -30,8 +30,8 @@ jobs:
     timeout-minutes: 30
     defaults: { run: { shell: bash } }
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-dotnet@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-dotnet@v6
         with: { global-json-file: global.json }
       - run: dotnet publish Cli -o artifacts/ww -p:Analyze=false
       - run: .ci/acceptance "$PWD/artifacts/ww/ww"
@@ -46,7 +46,7 @@ jobs:
     timeout-minutes: 30
     env: { COMPOSE_FILE: deploy/compose.yaml }
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - run: sudo apt-get update && sudo apt-get install -y python3-jsonschema python3-yaml
       - run: .ci/manifests
       - run: docker compose run --rm --entrypoint promtool prometheus test rules /etc/prometheus/alerts.test.yml

@@ -9,7 +9,7 @@ jobs:
     timeout-minutes: 5
     outputs: { areas: "${{ steps.list.outputs.areas }}" }
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - id: list
         shell: bash
         run: bash .ci/nightly --list | jq -Rnr '"areas=\([inputs])"' >> "$GITHUB_OUTPUT"
@@ -22,7 +22,7 @@ jobs:
       matrix:
         area: ${{ fromJSON(needs.list.outputs.areas) }}
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with: { fetch-depth: 0 }
       - uses: ./.github/actions/prepare
       # Only root can cut links, fill disks and set clocks.
@@ -37,10 +37,10 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 360
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - uses: ./.github/actions/prepare
       - run: sudo apt-get install -y capnproto libcapnp-dev etcd-server nats-server rabbitmq-server redis-server python3-doc
-      - uses: actions/cache@v5
+      - uses: actions/cache@v6
         with: { path: artifacts/history.jsonl, key: "bench-${{ github.run_id }}", restore-keys: bench- }
       # All areas together need more time and disk space than a runner has. The area `bench` above runs the others briefly.
       - run: >-

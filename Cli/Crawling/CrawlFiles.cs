@@ -123,7 +123,7 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
     {
         if (plan.File!.EndsWith(".warc", StringComparison.OrdinalIgnoreCase))
         {
-            using var records = new GZipStream(new MemoryStream(members.ToArray()), CompressionMode.Decompress);
+            using var records = new GZipStream(new ReadOnlyMemoryStream(members), CompressionMode.Decompress);
             records.CopyTo(Output!.Stream);
         }
         else

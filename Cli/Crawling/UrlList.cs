@@ -116,7 +116,7 @@ internal sealed partial class UrlList(string name, Action<string> note)
     private static IEnumerable<(long Number, string Text)> Records(IEnumerable<string> lines)
     {
         var (number, open) = (0L, ((long Number, string Text)?)null);
-        foreach (var line in lines.Select(static line => line.TrimStart('\uFEFF')))
+        foreach (var line in lines)
         {
             (long Number, string Text) record = (++number, line);
             if (

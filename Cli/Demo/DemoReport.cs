@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
-using Spectre.Console;
+using Wetware.Cli.ConsoleIO;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Demo;
@@ -96,23 +96,24 @@ internal sealed record DemoReport
             return;
         }
 
-        var table = new Table().Border(TableBorder.Rounded).AddColumn("").AddColumn(new TableColumn("").RightAligned()).HideHeaders();
-        Row(table, "reachable URLs", $"{Expected}");
-        Row(table, "results", $"{Results}");
-        Row(table, "pages read", $"{Pages}");
-        Row(table, "bytes", $"{Bytes}");
-        Row(table, "seconds", $"{Elapsed.TotalSeconds:0.00}");
-        Row(table, "results per second", $"{Results / seconds:0}");
-        Row(table, "retries", $"{Retries}");
-        Row(table, "leader changes", $"{LeaderChanges}");
-        Row(table, "lost", $"{Lost}");
-        Row(table, "duplicates", $"{Duplicates}");
-        Row(table, "not expected", $"{Unexpected}");
-        Row(table, "digest of all three replicas", $"{Digest:x16}");
-        AnsiConsole.Write(table);
+        string[][] rows =
+        [
+            Row("reachable URLs", $"{Expected}"),
+            Row("results", $"{Results}"),
+            Row("pages read", $"{Pages}"),
+            Row("bytes", $"{Bytes}"),
+            Row("seconds", $"{Elapsed.TotalSeconds:0.00}"),
+            Row("results per second", $"{Results / seconds:0}"),
+            Row("retries", $"{Retries}"),
+            Row("leader changes", $"{LeaderChanges}"),
+            Row("lost", $"{Lost}"),
+            Row("duplicates", $"{Duplicates}"),
+            Row("not expected", $"{Unexpected}"),
+            Row("digest of all three replicas", $"{Digest:x16}"),
+        ];
+        Console.WriteLine(string.Join(Environment.NewLine, TextTable.Lines(rows)));
         Console.WriteLine(IsComplete ? "complete: every reachable URL is in the results exactly once" : "NOT complete");
     }
 
-    private static void Row(Table table, string name, FormattableString value) =>
-        table.AddRow(name, value.ToString(CultureInfo.InvariantCulture));
+    private static string[] Row(string name, FormattableString value) => [name, value.ToString(CultureInfo.InvariantCulture)];
 }

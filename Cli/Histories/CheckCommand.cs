@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text;
 using Wetware.Cli.ConsoleIO;
+using Wetware.Core.Files;
 using Wetware.Linearizability;
 
 namespace Wetware.Cli.Histories;
@@ -84,7 +85,7 @@ internal sealed class CheckCommand
         return command;
     }
 
-    private static DecodingReader Open(string path) =>
+    private static TextFileReader Open(string path) =>
         path == "-"
             ? new(Console.OpenStandardInput(), "standard input")
             : new(new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite), path);

@@ -1,7 +1,6 @@
 using System.Text;
 using Wetware.Compiler;
 using Wetware.Core.Files;
-using Wetware.Core.Text;
 
 namespace Wetware.Cli.Schemas;
 
@@ -14,13 +13,13 @@ internal static class SchemaFiles
         );
 
     /// <summary>
-    /// Converts text input to UTF-8 with LF if it has a byte order mark, looks like UTF-16, or has only CR line ends. Other input is left
+    /// Converts text input to UTF-8 with LF if it has a byte order mark, or only CR line ends. Other input is left
     /// unchanged, because its strings can contain any bytes, as the reference capnp tool prints them.
     /// </summary>
     /// <exception cref="IOException">The input is marked as Unicode, and cannot be decoded.</exception>
     public static byte[] Messages(byte[] input) =>
-        input is [0xef, 0xbb, 0xbf, ..] or [0xff, 0xfe, ..] or [0xfe, 0xff, ..] or [0, ..] or [_, 0, ..]
+        input is [0xef, 0xbb, 0xbf, ..] or [0xff, 0xfe, ..] or [0xfe, 0xff, ..] or [0, 0, 0xfe, 0xff, ..]
         || (input.Contains((byte)'\r') && !input.Contains((byte)'\n'))
-            ? Encoding.UTF8.GetBytes(TextDecoder.Decode(input, "the input"))
+            ? Encoding.UTF8.GetBytes(TextFile.Read(new MemoryStream(input), "the input", input.Length))
             : input;
 }

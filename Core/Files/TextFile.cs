@@ -5,8 +5,7 @@ using Wetware.Core.Text;
 namespace Wetware.Core.Files;
 
 /// <summary>
-/// Reads text as people save it: UTF-8, UTF-16 or UTF-32, with or without a byte order mark, and with LF, CR LF or CR at the ends of lines.
-/// Bytes that cannot be decoded are refused, never replaced. The length of a pipe or a device is unknown, so limits apply while reading.
+/// Reads text through a <see cref="TextFileReader"/>. The length of a pipe or a device is unknown, so limits apply while reading.
 /// </summary>
 internal static class TextFile
 {
@@ -40,7 +39,9 @@ internal static class TextFile
             );
         }
 
-        return TextDecoder.Decode(all.GetBuffer().AsSpan(0, (int)all.Length), name);
+        all.Position = 0;
+        using var text = new TextFileReader(all, name);
+        return text.ReadToEnd();
     }
 
     /// <summary>Says why a file could not be read, beginning with its name.</summary>
@@ -49,39 +50,35 @@ internal static class TextFile
         : failure.Message.StartsWith(path, StringComparison.Ordinal) ? failure.Message
         : $"{path}: {failure.Message}";
 
-    /// <summary>Reads lines as they arrive, without their ends.</summary>
+    /// <summary>Reads lines as they arrive, without their ends, and then closes the stream.</summary>
     /// <exception cref="IOException">
     /// The stream cannot be read, is not text, or has a line above the limit. The message gives the line's number.
     /// </exception>
     public static IEnumerable<string> Lines(Stream input, string name, int lineCharsMax)
     {
-        var (decoder, text, buffer, number) = (new TextDecoder(name), new StringBuilder(), new byte[ReadBytes], 1L);
-        for (var isLast = false; !isLast; )
+        using var text = new TextFileReader(input, name);
+        var line = new StringBuilder();
+        while (text.Read() is >= 0 and var next)
         {
-            var count = input.Read(buffer);
-            isLast = count == 0;
-            decoder.Decode(buffer.AsSpan(0, count), isLast, text);
-            var lines = text.ToString().Split('\n');
-            for (var i = 0; i < lines.Length; i++)
+            if (next == '\n')
             {
-                if (lines[i].Length > lineCharsMax)
-                {
-                    throw new IOException(
-                        string.Create(
-                            CultureInfo.InvariantCulture,
-                            $"{name}:{number}: the line is longer than the limit of {lineCharsMax:N0} characters"
-                        )
-                    );
-                }
-
-                if (i < lines.Length - 1 || (isLast && lines[i].Length > 0))
-                {
-                    number++;
-                    yield return lines[i];
-                }
+                yield return line.ToString();
+                line.Clear();
             }
+            else if (line.Append((char)next).Length > lineCharsMax)
+            {
+                throw new IOException(
+                    string.Create(
+                        CultureInfo.InvariantCulture,
+                        $"{name}:{text.Line}: the line is longer than the limit of {lineCharsMax:N0} characters"
+                    )
+                );
+            }
+        }
 
-            text.Clear().Append(lines[^1]);
+        if (line.Length > 0)
+        {
+            yield return line.ToString();
         }
     }
 }

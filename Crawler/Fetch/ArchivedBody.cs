@@ -14,7 +14,7 @@ public static class ArchivedBody
     {
         ArgumentNullException.ThrowIfNull(response);
         using var member = new GZipStream(
-            new MemoryStream(response.Records[..response.ResponseLength].ToArray()),
+            new ReadOnlyMemoryStream(response.Records[..response.ResponseLength]),
             CompressionMode.Decompress
         );
         var record = await Body.ReadAsync(member, null, 2 * Limits.BodyBytesMax, null, cancellationToken).ConfigureAwait(false);

@@ -1,7 +1,6 @@
 using System.IO.Compression;
 using Wetware.Core;
-using ZstdSharp;
-using ZstdSharp.Unsafe;
+using Wetware.Core.Files;
 
 namespace Wetware.Crawler.Fetch;
 
@@ -10,8 +9,6 @@ namespace Wetware.Crawler.Fetch;
 /// <param name="IsCut">Whether the body is incomplete: it exceeded a limit, or the server sent only a part of it.</param>
 internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
 {
-    /// <summary>RFC 9659: a decoder of the content coding zstd needs a window of at most 8 MiB.</summary>
-    private const int ZstdWindowBits = 23;
     private const int GzipBytesMin = 20;
 
     public bool IsGzip => Bytes.AsSpan() is [0x1F, 0x8B, ..];
@@ -93,7 +90,7 @@ internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
                 var decoded = decoder is null
                     ? body
                     : await ReadAsync(decoder, body.Bytes.Count * 5L, most, permit, CancellationToken.None).ConfigureAwait(false);
-                var isTruncated = source.IsDrained && decoder is not DecompressionStream && !body.EndsGzipOf(decoded);
+                var isTruncated = source.IsDrained && decoder is not Zstd && !body.EndsGzipOf(decoded);
                 if (isTruncated && decoded.Bytes.Count == 0)
                 {
                     return null;
@@ -102,7 +99,7 @@ internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
                 body = decoded with { IsCut = body.IsCut || decoded.IsCut || isTruncated };
             }
         }
-        catch (Exception failure) when (failure is InvalidDataException or InvalidOperationException or IOException or ZstdException)
+        catch (Exception failure) when (failure is InvalidDataException or InvalidOperationException or IOException)
         {
             return null;
         }
@@ -141,11 +138,36 @@ internal readonly record struct Body(ArraySegment<byte> Bytes, bool IsCut)
             case "br":
                 return new BrotliStream(source, CompressionMode.Decompress);
             case "zstd":
-                var zstd = new DecompressionStream(source, checkEndOfStream: !IsCut);
-                zstd.SetParameter(ZSTD_dParameter.ZSTD_d_windowLogMax, ZstdWindowBits);
-                return zstd;
+                return new Zstd(source, IsCut);
             default:
                 return null;
+        }
+    }
+
+    /// <summary>Decodes zstd. Unlike the other decoders, it throws at truncated input, unless the body is known to be cut.</summary>
+    private sealed class Zstd(Source source, bool isCut) : SequentialStream(FileAccess.Read)
+    {
+        /// <summary>RFC 9659: a decoder of the content coding zstd needs a window of at most 8 MiB.</summary>
+        private const int WindowBitsMax = 23;
+
+        private readonly ZstandardStream _decoder = new(source, new ZstandardDecompressionOptions { MaxWindowLog2 = WindowBitsMax });
+
+        public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            try
+            {
+                return await _decoder.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
+            }
+            catch (InvalidDataException) when (isCut && source.IsDrained)
+            {
+                return 0;
+            }
+        }
+
+        protected override void Dispose(bool disposing)
+        {
+            _decoder.Dispose();
+            base.Dispose(disposing);
         }
     }
 

@@ -8,19 +8,15 @@ using System.Runtime.InteropServices;
 const string Peers = "127.0.0.1:8821,127.0.0.1:8822,127.0.0.1:8823";
 
 var root = (string)AppContext.GetData("EntryPointFileDirectoryPath")!;
-using (var build = Start("build", "src", "--verbosity", "quiet"))
+var build = await Process.RunAsync(Dotnet("build", "src", "--verbosity", "quiet"));
+if (build.ExitCode != 0)
 {
-    await build.WaitForExitAsync();
-    if (build.ExitCode != 0)
-    {
-        return build.ExitCode;
-    }
+    return build.ExitCode;
 }
 
-using var query = Process.Start(
-    new ProcessStartInfo("dotnet", "build src --getProperty:TargetPath") { WorkingDirectory = root, RedirectStandardOutput = true }
-)!;
-var service = (await query.StandardOutput.ReadToEndAsync()).Trim();
+var service = (
+    await Process.RunAndCaptureTextAsync("dotnet", ["build", Path.Combine(root, "src"), "--getProperty:TargetPath"])
+).StandardOutput.Trim();
 var copies = Array.ConvertAll([1, 2, 3], number =>
     Start(
         service,
@@ -41,4 +37,6 @@ using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => A
 await Task.WhenAll(copies.Select(copy => copy.WaitForExitAsync()));
 return copies.All(copy => copy.ExitCode == 0) ? 0 : 1;
 
-Process Start(params string[] arguments) => Process.Start(new ProcessStartInfo("dotnet", arguments) { WorkingDirectory = root })!;
+Process Start(params string[] arguments) => Process.Start(Dotnet(arguments))!;
+
+ProcessStartInfo Dotnet(params string[] arguments) => new("dotnet", arguments) { WorkingDirectory = root };

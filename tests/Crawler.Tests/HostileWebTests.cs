@@ -43,6 +43,34 @@ public class HostileWebTests
         );
 
     [Theory]
+    [InlineData(23, true)]
+    [InlineData(24, false)]
+    public async Task The_window_of_zstd_is_limited(int bits, bool isDecoded)
+    {
+        using var packed = new MemoryStream();
+        using (var packer = new ZstandardStream(packed, new ZstandardCompressionOptions { WindowLog2 = bits }, leaveOpen: true))
+        {
+            // After a flush, the encoder cannot shrink its window to the length of the content.
+            packer.Write("<p>text"u8);
+            packer.Flush();
+        }
+
+        Assert.Equal(isDecoded, await new Body(packed.ToArray(), IsCut: false).DecodeAsync("zstd", 100, null) is not null);
+    }
+
+    [Fact]
+    public async Task A_part_of_zstd_is_decoded_only_if_the_body_is_known_to_be_cut()
+    {
+        var text = string.Join(' ', Enumerable.Range(0, 100_000));
+        var half = Encoding.Latin1.GetBytes(Pack(text, "zstd"))[..^100];
+        Assert.Null(await new Body(half, IsCut: false).DecodeAsync("zstd", 1 << 20, null));
+
+        var part = (await new Body(half, IsCut: true).DecodeAsync("zstd", 1 << 20, null))!.Value;
+        Assert.True(part is { IsCut: true, Bytes.Count: > 0 });
+        Assert.StartsWith(Encoding.Latin1.GetString(part.Bytes), text, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("gzip", 2 << 20)]
     [InlineData("gzip,gzip", Limits.DecompressedBytesMin)]
     [InlineData("zstd", Limits.DecompressedBytesMin)]
@@ -358,7 +386,7 @@ public class HostileWebTests
                 "zlib" => new ZLibStream(packed, CompressionLevel.Optimal),
                 "deflate" => new DeflateStream(packed, CompressionLevel.Optimal),
                 "br" => new BrotliStream(packed, CompressionLevel.Optimal),
-                _ => new ZstdSharp.CompressionStream(packed),
+                _ => new ZstandardStream(packed, CompressionLevel.Optimal),
             };
             packer.Write(Encoding.Latin1.GetBytes(bytes));
             packer.Dispose();

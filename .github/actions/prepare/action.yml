@@ -3,8 +3,10 @@ description: Gives a job on Ubuntu what .ci/run and .ci/nightly expect.
 runs:
   using: composite
   steps:
-    - uses: actions/setup-dotnet@v5
+    - uses: actions/setup-dotnet@v6
       with: { global-json-file: global.json }
+    - uses: actions/setup-node@v7
+      with: { node-version: 26 }
     # The scripts install their oracles from conda-forge.
     - uses: mamba-org/setup-micromamba@v3
       with: { init-shell: none }

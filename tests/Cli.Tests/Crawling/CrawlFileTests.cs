@@ -1,6 +1,8 @@
+using System.Text;
 using Wetware.Cli.Crawling;
 using Wetware.Cli.Export;
 using Wetware.Core;
+using Wetware.Core.Files;
 
 namespace Wetware.Cli.Tests.Crawling;
 
@@ -13,7 +15,10 @@ public sealed class CrawlFileTests
     [InlineData("url,note\nhttps://a.example/1,\"two\nlines\"\nhttps://a.example/2,")]
     [InlineData("\uFEFF# mine\na.example/1\n\n  a.example/2 # second")]
     public void A_list_has_the_same_URLs_however_it_is_saved(string text) =>
-        Assert.Equal(["https://a.example/1", "https://a.example/2"], new UrlList("list", _ => { }).Read(text.Split('\n')));
+        Assert.Equal(
+            ["https://a.example/1", "https://a.example/2"],
+            new UrlList("list", _ => { }).Read(TextFile.Lines(new MemoryStream(Encoding.UTF8.GetBytes(text)), "list", 100))
+        );
 
     [Fact]
     public void A_bad_line_is_reported_with_its_text_or_skipped()

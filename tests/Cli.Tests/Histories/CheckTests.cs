@@ -1,6 +1,6 @@
 using System.Text;
-using Wetware.Cli.Histories;
 using Wetware.Cli.Tests.Programs;
+using Wetware.Core.Files;
 using Wetware.Linearizability;
 
 namespace Wetware.Cli.Tests.Histories;
@@ -12,20 +12,20 @@ public sealed class CheckTests
 
     [Theory]
     [InlineData("utf-8", "\uFEFF")]
-    [InlineData("utf-16", "")]
+    [InlineData("utf-16", "\uFEFF")]
     [InlineData("utf-16BE", "\uFEFF")]
-    [InlineData("utf-32", "")]
+    [InlineData("utf-32", "\uFEFF")]
     public void A_history_can_have_any_Unicode_encoding(string encoding, string mark)
     {
         var lines = string.Concat(Enumerable.Repeat("0 :invoke :write \"\u20ac\"\r\n0 :ok :write \"\u20ac\"\r\n", 1_000));
-        using var text = new DecodingReader(new MemoryStream(Encoding.GetEncoding(encoding).GetBytes(mark + lines)), "history");
+        using var text = new TextFileReader(new MemoryStream(Encoding.GetEncoding(encoding).GetBytes(mark + lines)), "history");
         Assert.Equal(1_999, HistoryFile.Read(text).LineOf(999));
     }
 
     [Theory]
     [InlineData("0 :ok :read 1", "1GiB", 0, "linearizable: 3 operations")]
     [InlineData("0 :ok :read nil", "1GiB", 1, "line 5, client 0")]
-    [InlineData("0 :ok :read \"\u00ff\"", "1GiB", 2, "history:6: the byte 0xff is not valid UTF-8")]
+    [InlineData("0 :ok :read \"\u00ff\"", "1GiB", 2, "history:6: the line is not valid UTF-8")]
     [InlineData("0 :ok :read 1", "1", 6, "memory budget")]
     public async Task The_exit_code_is_the_verdict(string last, string memory, int code, string text)
     {
