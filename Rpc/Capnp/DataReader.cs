@@ -26,7 +26,7 @@ public readonly struct DataReader : IPointerReader<DataReader>
     /// The bytes, which stay valid after the message has ended. Each use of this property copies them, unless the message is read in place
     /// from an array that you have given to a <see cref="MessageReader"/>.
     /// </summary>
-    public ReadOnlyMemory<byte> Memory => _segment?.Arena.Lend(DangerousGetMemory(), _segment.Bytes) ?? default;
+    public ReadOnlyMemory<byte> Memory => Confirm(_segment?.Arena.Lend(DangerousGetMemory(), _segment.Bytes) ?? default);
 
     /// <summary>The number of bytes.</summary>
     public int Length => _length;
@@ -52,11 +52,19 @@ public readonly struct DataReader : IPointerReader<DataReader>
     public ReadOnlyMemory<byte> DangerousGetMemory() => new(Bytes, _start, _length);
 
     /// <summary>A copy of the bytes.</summary>
-    public byte[] ToArray() => Span.ToArray();
+    public byte[] ToArray() => Confirm(Span.ToArray());
 
     /// <summary>The bytes.</summary>
     public static implicit operator ReadOnlySpan<byte>(DataReader data) => data.Span;
 
     /// <summary>The content in the notation of schemas, for logs and debuggers.</summary>
     public override string ToString() => ReaderText.Of(this);
+
+    /// <summary>Returns a copy of the bytes, unless another thread has ended the message while it was made.</summary>
+    internal T Confirm<T>(T copy)
+    {
+        Volatile.ReadBarrier();
+        _segment?.Check(_generation);
+        return copy;
+    }
 }

@@ -58,6 +58,20 @@ public abstract class MessageArena : IDisposable
     /// <param name="disposing">True unless run by a finalizer.</param>
     protected abstract void Dispose(bool disposing);
 
+    /// <summary>
+    /// Ends a message that another thread may be using at this moment. Its readers and builders become stale, and an access that has begun
+    /// finds the message as it was. The caller must leave the message and its memory to the garbage collector.
+    /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public void Abandon()
+    {
+        Capabilities.Clear();
+        foreach (var segment in _segments)
+        {
+            segment?.Generation += 1;
+        }
+    }
+
     /// <summary>Charges words that are about to be read to the traversal limit.</summary>
     /// <param name="words">Their number.</param>
     /// <param name="isCovered">Whether the caller has seen that enough are left.</param>

@@ -27,7 +27,7 @@ public readonly struct TextReader : IPointerReader<TextReader>, IEquatable<strin
     public static TextReader Read(PointerReader pointer) => pointer.GetText();
 
     /// <summary>The text as a string. Invalid UTF-8 becomes U+FFFD.</summary>
-    public override string ToString() => _bytes.IsEmpty ? "" : Encoding.UTF8.GetString(Utf8);
+    public override string ToString() => _bytes.IsEmpty ? "" : _bytes.Confirm(Encoding.UTF8.GetString(Utf8));
 
     /// <summary>Whether the texts are equal.</summary>
     public bool Equals(string? other) => other is not null && Equals(other.AsSpan());

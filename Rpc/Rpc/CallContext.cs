@@ -196,8 +196,24 @@ public abstract class CallContext
             throw Ended();
         }
 
-        Invariant.Check(_tail is null && ResultsMessage is null);
+        if (_tail is not null || ResultsMessage is not null)
+        {
+            request.Dispose();
+            throw new InvalidOperationException("the call has results already; a handler either uses Results, or makes one tail call");
+        }
+
         request.SendTail(this);
+    }
+
+    /// <summary>
+    /// Takes the call and its messages out of their pools. A handler that fails or is canceled often leaves work behind, as
+    /// <c>Task.Run(Fill).WaitAsync(call.Cancellation)</c> does. That work may be in the middle of a write, past the check that would stop it.
+    /// </summary>
+    internal void LeavePools()
+    {
+        IsKept = true;
+        Params?.MayStayInUse = true;
+        ResultsMessage?.MayStayInUse = true;
     }
 
     internal static ObjectDisposedException Ended() => new(null, "the call has ended; a handler must await all work that uses its call");

@@ -22,7 +22,9 @@ public readonly struct Request : IDisposable
     public PointerBuilder Params => Live.Params!.Content;
 
     private OutgoingCall Live =>
-        _call is not null && _call.Version == _version ? _call : throw new ObjectDisposedException(nameof(Request));
+        IsUnsent ? _call : throw new ObjectDisposedException(nameof(Request), "the request has been sent or disposed; make a new one");
+
+    private bool IsUnsent => _call is { IsUnsent: true } && _call.Version == _version;
 
     /// <summary>Sends the request.</summary>
     /// <param name="cancellationToken">Cancels the call: the callee is notified, and the answer fails.</param>
@@ -78,8 +80,14 @@ public readonly struct Request : IDisposable
     public TParams InitParams<TParams>()
         where TParams : struct, IStructBuilder<TParams> => TParams.Wrap(Params.InitStruct(TParams.Size));
 
-    /// <summary>Drops a request that was not sent.</summary>
-    public void Dispose() => _call?.Dispose(_version);
+    /// <summary>Drops a request that was not sent. One that was sent belongs to its answer, and is not affected.</summary>
+    public void Dispose()
+    {
+        if (IsUnsent)
+        {
+            _call.Dispose(_version);
+        }
+    }
 
     internal static Request Start(ClientHook destination, long referenceMadeAt, ulong interfaceId, ushort methodId)
     {

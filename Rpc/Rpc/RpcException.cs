@@ -20,9 +20,15 @@ public sealed class RpcException : WetwareException
     /// <param name="type">How the caller should react.</param>
     /// <param name="message">One sentence for people. It is sent to the caller.</param>
     /// <param name="remoteTrace">The stack trace of the other side, if it sent one.</param>
-    /// <param name="inner">The cause on this side.</param>
+    /// <param name="inner">The cause on this side. If it has caused a disconnection, peers get an id in place of the message.</param>
     public RpcException(RpcErrorType type, string message, string? remoteTrace = null, Exception? inner = null)
-        : this(type, ReasonOf(type), null, message, remoteTrace, inner) { }
+        : this(type, ReasonOf(type), null, message, remoteTrace, inner)
+    {
+        if (type == RpcErrorType.Disconnected && inner is not null)
+        {
+            Private = new(inner);
+        }
+    }
 
     private RpcException(
         RpcErrorType type,

@@ -120,7 +120,7 @@ public static class StreamSink
             catch (Exception failure)
             {
                 Items.Complete(failure);
-                throw RpcException.From(failure).WithoutCause();
+                throw new RpcException("the receiver of the stream has failed to read an item");
             }
         }
     }

@@ -41,6 +41,33 @@ public sealed class ErrorTests
         Assert.Equal(Secret, (await FailAsync(served)).Message);
     }
 
+    [Theory]
+    [InlineData("tail call")]
+    [InlineData("returned")]
+    public async Task A_backend_that_cannot_be_reached_keeps_its_cause_at_home(string way)
+    {
+        var thrown = new FormatException(Secret);
+        using var backend = new ReconnectingCapability(() => throw thrown).Capability;
+        using var handler = Capability.Serve(new DelegateServer(call => Tail(call, backend)));
+        await using var route = new Route("local");
+        var error = await FailAsync(route.Connect(way == "returned" ? backend : handler, Logging));
+        Assert.Equal(RpcErrorType.Failed, error.Type);
+        Assert.True(IsLogged(error, thrown));
+    }
+
+    [Fact]
+    public async Task A_connection_that_a_tail_call_has_lost_is_not_the_callers()
+    {
+        await using var behind = Pair.InMemory(new BenchServer());
+        using var backend = behind.Client.Bootstrap();
+        using var handler = Capability.Serve(new DelegateServer(call => Tail(call, backend)));
+        await using var route = new Route("local");
+        var front = route.Connect(handler, Logging);
+        behind.Server.Dispose();
+        Assert.Equal(RpcErrorType.Failed, (await FailAsync(front)).Type);
+        Assert.Single(_log);
+    }
+
     [Fact]
     public async Task A_broken_promise_keeps_its_cause_at_home()
     {
@@ -90,6 +117,12 @@ public sealed class ErrorTests
         var relayed = route.Connect(intercepted.Capability, Logging);
         behind.Server.Dispose();
         Assert.Equal(RpcErrorType.Disconnected, (await FailAsync(relayed)).Type);
+    }
+
+    private static ValueTask Tail(CallContext call, Capability target)
+    {
+        call.TailCall(target.NewRequest(1, 1));
+        return default;
     }
 
     private static Task<RpcException> FailAsync(Capability target) =>

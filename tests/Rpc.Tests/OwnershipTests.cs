@@ -128,6 +128,73 @@ public sealed class OwnershipTests
         Assert.Throws<ObjectDisposedException>(() => kept[0].Parameters.IsNull);
     }
 
+    /// <summary>The memory stands for a write that has passed its check when the handler ends.</summary>
+    [Theory]
+    [InlineData("local")]
+    [InlineData("remote")]
+    public async Task The_memory_of_a_failed_handler_serves_no_other_call(string route)
+    {
+        List<ReadOnlyMemory<byte>> inUse = [];
+        EchoCall failed = default;
+        var server = new DelegateServer(untyped =>
+        {
+            var call = new EchoCall(untyped);
+            call.Results.SetData(call.Params.Data);
+            if (inUse.Count > 0)
+            {
+                return default;
+            }
+
+            inUse.AddRange(call.Params.Data.DangerousGetMemory(), call.Results.AsReader().Data.DangerousGetMemory());
+            failed = call;
+            throw new RpcException("no");
+        });
+        await using var pair = Pair.InMemory(server);
+        using var bench = route == "local" ? new(Capability.Serve(server)) : pair.Client.Bootstrap<Bench.Client>();
+        await Assert.ThrowsAsync<RpcException>(() => bench.Echo(Filled(7, 100)).WhenDoneAsync());
+        for (var n = 0; n < 10; n++)
+        {
+            await bench.Echo(Filled(8, 100)).WhenDoneAsync();
+        }
+
+        Assert.All(inUse, memory => Assert.Equal(Filled(7, 100), memory.ToArray()));
+        Assert.Throws<ObjectDisposedException>(() => failed.Params.Data.Length);
+        Assert.Throws<ObjectDisposedException>(() => failed.Results.SetData("late"u8));
+    }
+
+    [Fact]
+    public async Task A_sent_request_belongs_to_its_answer()
+    {
+        using var bench = Bench.Client.Serve(new BenchServer());
+        var request = bench.EchoRequest();
+        request.Params.SetData("tea"u8);
+        using var answer = request.Send();
+        request.Dispose();
+        Assert.Throws<ObjectDisposedException>(() => request.Send());
+        Assert.Equal("tea"u8.ToArray(), (await answer).Data.ToArray());
+    }
+
+    [Fact]
+    public async Task An_exception_after_a_tail_call_is_reported()
+    {
+        var (thrown, reported) = (new IOException(), new TaskCompletionSource());
+        using var stop = new CancellationTokenSource();
+        var watching = CleanupFailures.WatchAsync(failure => _ = failure == thrown && reported.TrySetResult(), stop.Token);
+        using var backend = Capability.Serve(new DelegateServer(static _ => default));
+        using var front = Capability.Serve(
+            new DelegateServer(call =>
+            {
+                call.TailCall(backend.NewRequest(1, 1));
+                Assert.Throws<InvalidOperationException>(() => call.TailCall(backend.NewRequest(1, 1)));
+                throw thrown;
+            })
+        );
+        await front.NewRequest(1, 1).Send().WhenDoneAsync();
+        Assert.True(reported.Task.IsCompleted);
+        await stop.CancelAsync();
+        await watching;
+    }
+
     [Fact]
     public void A_call_that_an_interceptor_has_seen_serves_no_other()
     {

@@ -35,6 +35,9 @@ internal sealed class LocalRun
     /// <summary>The object whose handler is running, and which this call keeps alive. Invariant: null in <c>NoHandler</c>.</summary>
     private LocalHook? _target;
 
+    /// <summary>Whether the call has a handler that does more than forward it.</summary>
+    private bool _hasOwnHandler;
+
     /// <summary>Whether the handler wants later calls to wait. <see cref="Handle"/> reads it once.</summary>
     private bool _holdsLaterCalls;
 
@@ -78,6 +81,7 @@ internal sealed class LocalRun
         Invariant.Check(_target is null && _stage == Stage.NoHandler);
         _target = target;
         _stage = Stage.Handling;
+        _hasOwnHandler = target.Server is not IForwarder;
         target.AddUse();
         Handle(AwaitContext.Exists ? BeginOutsideContext(target) : Begin(target));
     }
@@ -117,6 +121,13 @@ internal sealed class LocalRun
         var held = _held;
         _held = null;
         _tailResults = null;
+        if (error is { Type: RpcErrorType.Disconnected, Private: null } lost && _hasOwnHandler)
+        {
+            // The handler, or its tail call, has lost a connection that is none of the caller's business.
+            error = lost.Copy();
+            error.Private = new(lost);
+        }
+
         if (error is not null)
         {
             _call.Fail(error);
@@ -139,6 +150,7 @@ internal sealed class LocalRun
         Invariant.Check(_stage == Stage.NoHandler && _target is null && _held is null);
         _tailError = null;
         _holdsLaterCalls = false;
+        _hasOwnHandler = false;
     }
 
     private ValueTask Begin(LocalHook target) => _call.Span is { } span ? DispatchIn(span, target) : Dispatch(target);
@@ -209,7 +221,7 @@ internal sealed class LocalRun
 
     /// <summary>
     /// Runs when the handler's task has completed. If the handler has made a tail call, the outcome of that call counts, even if the
-    /// handler has thrown afterwards.
+    /// handler has thrown afterwards. That exception goes to <see cref="CleanupFailures"/>.
     /// </summary>
     private void Handled()
     {
@@ -226,14 +238,15 @@ internal sealed class LocalRun
             // its own message.
             error = RpcException.OfPrivate(RpcErrorType.Failed, own);
         }
-        catch (RpcException lost) when (lost.Type == RpcErrorType.Disconnected && _target!.Server is not IForwarder)
-        {
-            lost.Private ??= new(lost);
-            error = lost;
-        }
         catch (Exception thrown)
         {
             error = RpcException.From(thrown);
+        }
+
+        var isCanceled = _call.IsCanceled;
+        if (error is not null || isCanceled)
+        {
+            _call.LeavePools();
         }
 
         // Copy the fields first. Once the lock is released, the tail call's thread may end the call, and this object may serve another.
@@ -249,6 +262,11 @@ internal sealed class LocalRun
         }
 
         Invariant.Check(before != Stage.NoHandler);
+        if (hasTail && error is not null && !isCanceled)
+        {
+            Guard.Report(error.InnerException ?? error);
+        }
+
         if (!hasTail)
         {
             End(null, error);

@@ -109,6 +109,9 @@ internal sealed class OutgoingCall : CallContext
     /// <summary>The id of the question. Valid only while the question is in the connection's table.</summary>
     public uint QuestionId { get; set; }
 
+    /// <summary>Whether the request is still being filled in.</summary>
+    public bool IsUnsent => _destination is not null;
+
     /// <summary>Whether the caller may read the results or the error.</summary>
     public bool IsSettled => _stage == Stage.Settled;
 

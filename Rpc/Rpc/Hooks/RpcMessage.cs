@@ -24,6 +24,9 @@ internal sealed class RpcMessage : FramedMessage
     /// <summary>Whether this process built the message. Otherwise it was received.</summary>
     public bool IsBuilder { get; private set; }
 
+    /// <summary>Whether a thread may use the content beyond the last release. Its memory then serves no other message.</summary>
+    public bool MayStayInUse { get; set; }
+
     /// <summary>The message's type: its union tag in rpc.capnp's <c>Message</c>.</summary>
     public ushort Kind { get; private set; }
 
@@ -366,9 +369,26 @@ internal sealed class RpcMessage : FramedMessage
         return this;
     }
 
+    private void Abandon()
+    {
+        MayStayInUse = false;
+        if (IsBuilder)
+        {
+            AbandonBuilder();
+            return;
+        }
+
+        _reader!.Abandon();
+        (_reader, _frame) = (null, null);
+    }
+
     private protected override void Recycle()
     {
-        if (IsBuilder)
+        if (MayStayInUse)
+        {
+            Abandon();
+        }
+        else if (IsBuilder)
         {
             EndBuilding();
         }

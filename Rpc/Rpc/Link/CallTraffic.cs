@@ -26,7 +26,7 @@ internal sealed class CallTraffic(LinkCore core)
     {
         if (results.SentBytesMax > FrameBytesMax)
         {
-            return TooLarge("the results of a call, in bytes,", results.SentBytesMax);
+            return TooLarge("the message with the results", results.SentBytesMax);
         }
 
         var count = results.CapabilityCount;
@@ -235,7 +235,7 @@ internal sealed class CallTraffic(LinkCore core)
     private RpcException? Refusal(OutgoingCall call) =>
         core.Tables.Closed is { } closed ? closed.ToException()
         : call.IsCanceled ? RpcException.Canceled()
-        : call.SentBytesMax > FrameBytesMax ? TooLarge("the parameters of a call, in bytes,", call.SentBytesMax)
+        : call.SentBytesMax > FrameBytesMax ? TooLarge("the message with the parameters", call.SentBytesMax)
         : core.Tables.Questions.Count >= core.Options.OutstandingCallsMax ? Overloaded("too many calls wait for an answer from the peer")
         : core.Tables.SendQueue.Bytes > core.Options.SendQueueBytesMax
             ? Overloaded("the send queue is full, because the peer does not read")

@@ -13,7 +13,8 @@ namespace Wetware.Rpc.Link;
 /// the peer takes. The peer's limits are not known, so the defaults are assumed, or this side's own if they are larger.
 /// <para>
 /// A stream with calls in flight gets room up to the bytes of the peer's running calls, 32 MiB. One without any gets room up to the bytes
-/// of its waiting calls, 64 MiB. So streams whose readers have paused leave room for the others.
+/// of its waiting calls, 64 MiB. So streams whose readers have paused leave room for the others. Plain calls never wait here, but
+/// they take from those 64 MiB. One streaming call may use all 96 MiB, because the plain ones may depend on it.
 /// </para>
 /// </remarks>
 internal sealed class StreamBacklog(LinkCore core)
@@ -27,14 +28,9 @@ internal sealed class StreamBacklog(LinkCore core)
     /// <summary>Needs no lock: a call that begins to wait meanwhile has calls in flight, whose answers cause another look.</summary>
     public bool IsEmpty => _lines.Count == 0;
 
-    /// <summary>At least the memory that the peer counts for a streaming call; zero for a plain call.</summary>
+    /// <summary>At least the memory that the peer counts for a call.</summary>
     public static long CostOf(OutgoingCall call)
     {
-        if (!call.Source.IsStreaming(call))
-        {
-            return 0;
-        }
-
         // A pooled array is up to a quarter larger than its content, and a small one up to twice as large.
         var bytes = call.SentBytesMax;
         var spare = bytes <= SmallArrays.BytesMax ? Math.Max(bytes, Limits.FrameBytesKept) : bytes / 4;
@@ -50,8 +46,13 @@ internal sealed class StreamBacklog(LinkCore core)
     /// <summary>Takes over a streaming call that must wait. Returns false if the call may be sent now.</summary>
     public bool TryHold(RemoteHook hook, OutgoingCall call)
     {
+        if (!call.Source.IsStreaming(call))
+        {
+            return false;
+        }
+
         var cost = CostOf(call);
-        if (cost == 0 || (Fits(hook, cost) && !_lines.ContainsKey(hook)) || !call.Source.BreaksStream(call))
+        if ((Fits(hook, cost) && !_lines.ContainsKey(hook)) || !call.Source.BreaksStream(call))
         {
             return false;
         }
@@ -119,8 +120,16 @@ internal sealed class StreamBacklog(LinkCore core)
         effects.Add(new Effect(EffectKind.Release, hook));
     }
 
-    private bool Fits(RemoteHook hook, long cost) =>
-        core.Tables.StreamBytes == 0 || core.Tables.StreamBytes + cost <= (hook.StreamBytes == 0 ? _idleBytesMax : _busyBytesMax);
+    private bool Fits(RemoteHook hook, long cost)
+    {
+        var (streams, all) = (core.Tables.StreamBytes, core.Tables.CallBytes);
+        if (streams == 0)
+        {
+            return all == 0 || all + cost - _busyBytesMax <= _idleBytesMax;
+        }
+
+        return all + cost <= _idleBytesMax && (hook.StreamBytes == 0 || streams + cost <= _busyBytesMax);
+    }
 
     private Line LineOf(RemoteHook hook)
     {

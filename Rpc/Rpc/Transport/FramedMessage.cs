@@ -127,6 +127,14 @@ internal abstract class FramedMessage
         s_builders.Return(builder);
     }
 
+    /// <summary>Like <see cref="EndBuilding"/>, but leaves the builder to the garbage collector.</summary>
+    private protected void AbandonBuilder()
+    {
+        Builder.LeaveBudget();
+        Builder.Abandon();
+        _builder = null;
+    }
+
     /// <summary>Records the size of a received message.</summary>
     private protected void Arrived(Frame frame) => (_sizeBytes, _heapBytes) = (frame.Length, frame.Bytes.Length + HeapCosts.Message);
 

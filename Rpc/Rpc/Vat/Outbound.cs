@@ -23,10 +23,10 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
     /// <param name="target">The target. It must not have been redirected.</param>
     /// <param name="call">The call. This method takes ownership of its parameters' message.</param>
     /// <param name="keepResults">Whether the peer must keep the results, because a Return of this side will refer to them.</param>
-    /// <param name="streamBytes">What a streaming call counts towards the bytes in flight; zero for a plain call.</param>
+    /// <param name="bytes">What the call counts towards the bytes in flight.</param>
     /// <param name="effects">Receives an action for each exported promise, which subscribes to its resolution.</param>
     /// <returns>The id of the question. The call must be bound to it before the connection's lock is released.</returns>
-    public uint Call(RemoteHook target, OutgoingCall call, bool keepResults, long streamBytes, List<Effect> effects)
+    public uint Call(RemoteHook target, OutgoingCall call, bool keepResults, long bytes, List<Effect> effects)
     {
         Invariant.Check(target.Resolution is null && call.Params is not null);
         var message = call.Params;
@@ -40,11 +40,13 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
         var id = AddQuestion(call);
         tables.Questions.TryGet(id, out var question);
         question!.IsTail = keepResults;
-        if (streamBytes > 0)
+        question.Bytes = bytes;
+        tables.CallBytes += bytes;
+        if (call.Source.IsStreaming(call))
         {
-            question.Stream = (target, streamBytes);
-            target.StreamBytes += streamBytes;
-            tables.StreamBytes += streamBytes;
+            question.StreamTarget = target;
+            target.StreamBytes += bytes;
+            tables.StreamBytes += bytes;
         }
 
         var wire = message.Call;
@@ -154,8 +156,13 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
     public void FreeQuestion(uint id, Question question)
     {
         tables.Questions.Remove(id);
-        question.Stream.Target?.StreamBytes -= question.Stream.Bytes;
-        tables.StreamBytes -= question.Stream.Bytes;
+        tables.CallBytes -= question.Bytes;
+        if (question.StreamTarget is { } target)
+        {
+            target.StreamBytes -= question.Bytes;
+            tables.StreamBytes -= question.Bytes;
+        }
+
         question.Clear();
         tables.SpareQuestions.Push(question);
     }

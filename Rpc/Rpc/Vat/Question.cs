@@ -34,8 +34,11 @@ internal sealed class Question
     /// </summary>
     public bool IsTail { get; set; }
 
-    /// <summary>For a streaming call, its target and what it counts towards the bytes in flight.</summary>
-    public (RemoteHook? Target, long Bytes) Stream { get; set; }
+    /// <summary>What the call counts towards the bytes in flight.</summary>
+    public long Bytes { get; set; }
+
+    /// <summary>The target of a streaming call; null for a plain call.</summary>
+    public RemoteHook? StreamTarget { get; set; }
 
     /// <summary>Clears the object for its next use.</summary>
     public void Clear()
@@ -48,6 +51,7 @@ internal sealed class Question
         IsReturned = false;
         Generation++;
         IsTail = false;
-        Stream = default;
+        Bytes = 0;
+        StreamTarget = null;
     }
 }

@@ -41,6 +41,9 @@ internal sealed class Tables(IVatLink link)
     /// <summary>The bytes of the streaming calls among the questions, as the peer counts them.</summary>
     public long StreamBytes { get; set; }
 
+    /// <summary>The same for all unanswered calls.</summary>
+    public long CallBytes { get; set; }
+
     /// <summary>Whether this side waits for the peer: for an answer, or for calls to a callback.</summary>
     public bool AwaitsPeer
     {

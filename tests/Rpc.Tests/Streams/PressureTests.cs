@@ -47,6 +47,26 @@ public sealed class PressureTests
     }
 
     [Fact]
+    [Medium]
+    public async Task Awaited_uploads_wait_beside_plain_calls_that_fill_the_connection()
+    {
+        await using var pair = Pair.InMemory(new SlowDisk(_disk.Task));
+        using var root = pair.Client.Bootstrap<Bench.Client>();
+        var opened = Enumerable.Range(0, 8).Select(_ => root.Next()).ToList();
+        await Task.WhenAll(opened.Select(static answer => answer.Untyped.AsTask()));
+        var puts = Enumerable.Range(0, 7).Select(_ => root.Put(_chunk).WhenDoneAsync()).ToArray();
+        var writes = opened.Select(answer => WriteTwiceAsync(answer.Pipeline.Node)).ToArray();
+        await root.Ping(1).WhenDoneAsync();
+        _disk.SetResult();
+        await Task.WhenAll([.. puts, .. writes]);
+        foreach (var answer in opened)
+        {
+            Assert.Equal(2u, await answer.Pipeline.Node.Done().ThenAsync(static done => done.Calls));
+            answer.Dispose();
+        }
+    }
+
+    [Fact]
     public async Task A_stream_keeps_its_window_when_its_promise_resolves()
     {
         var (opens, chunk) = (new TaskCompletionSource(), new byte[1 << 20]);
