@@ -1,6 +1,7 @@
 using System.Buffers;
 using Wetware.Core;
 using Wetware.Core.Threading;
+using Wetware.Raft.Driver.Links;
 using Wetware.Raft.Driver.Replicas;
 using Wetware.Raft.Driver.Wire;
 
@@ -10,7 +11,7 @@ namespace Wetware.Raft.Driver;
 /// The calls in progress on a member. It ends each at its deadline, without the loop, which may hang in the disk or in the user's code.
 /// Safe for concurrent use.
 /// </summary>
-internal sealed class Calls(TimeSpan timeout)
+internal sealed class Calls(TimeSpan timeout, Inbox inbox) : IWorkItem
 {
     /// <summary>The unused calls that are kept for reuse.</summary>
     private const int IdleMax = 4096;
@@ -28,7 +29,9 @@ internal sealed class Calls(TimeSpan timeout)
     // The calls that the loop has not ended, which include those whose callers have given up.
     private int _count;
     private long _bytes;
-    private bool _hasEnded;
+
+    // The calls that have ended since the last Resume.
+    private int _endedCount;
 
     private enum Phase : byte
     {
@@ -96,11 +99,21 @@ internal sealed class Calls(TimeSpan timeout)
     /// <summary>Lets the callers of the ended calls continue, on the thread pool.</summary>
     public void Resume()
     {
-        if (Interlocked.Exchange(ref _hasEnded, false))
+        var count = Interlocked.Exchange(ref _endedCount, 0);
+        if (count > 1)
+        {
+            inbox.Hold();
+            _ended.Add(this);
+        }
+
+        if (count > 0)
         {
             _ended.Schedule();
         }
     }
+
+    /// <summary>Runs when the callers of one <see cref="Resume"/> have continued.</summary>
+    void IWorkItem.Run() => inbox.Release();
 
     private void Expire(long until, FailureReason unsent, string why)
     {
@@ -249,7 +262,7 @@ internal sealed class Calls(TimeSpan timeout)
         {
             var calls = _calls;
             calls._ended.Add(this);
-            Volatile.Write(ref calls._hasEnded, true);
+            Interlocked.Increment(ref calls._endedCount);
         }
 
         private bool TryEnter(Phase phase)

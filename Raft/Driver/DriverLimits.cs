@@ -12,6 +12,12 @@ internal static class DriverLimits
     /// <summary>The size up to which commands share a frame, and the size of a chunk of a snapshot.</summary>
     public const int BatchBytesMax = 256 << 10;
 
+    /// <summary>The size up to which commands share an entry. Beyond it, the fixed costs of an entry no longer matter.</summary>
+    public const int PackedBytesMax = 16 << 10;
+
+    /// <summary>With this many held requests, the loop gets them although more callers are resuming. It then works while those do.</summary>
+    public const int HeldRequestsMax = 512;
+
     /// <summary>The bytes of unanswered commands or entries on their way to one peer. Further ones wait.</summary>
     public const int WindowBytesMax = 2 * CommandBytesMax;
 

@@ -40,7 +40,7 @@ public sealed class RaftMember : IAsyncDisposable
         var tick = options.ElectionTimeout / DriverLimits.ElectionTicks;
         _options = options;
         _tcp = tcp;
-        _calls = new(options.Timeout);
+        _calls = new(options.Timeout, _inbox);
         _errors = new(settings.Address, options.OnError);
         if (tcp?.Trouble is { } trouble)
         {

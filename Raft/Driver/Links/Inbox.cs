@@ -1,4 +1,5 @@
 using System.Buffers;
+using Wetware.Core;
 using Wetware.Raft.Driver.Replicas;
 
 namespace Wetware.Raft.Driver.Links;
@@ -7,6 +8,10 @@ namespace Wetware.Raft.Driver.Links;
 internal sealed class Inbox
 {
     private readonly object _gate = new();
+
+    /// <summary>The requests that wait for the end of a <see cref="Hold"/>. They came after all that have arrived.</summary>
+    private readonly List<IRequest> _held = [];
+    private int _holds;
     private Batch _arrived = new();
     private TaskCompletionSource? _room;
     private bool _isSignaled;
@@ -27,9 +32,35 @@ internal sealed class Inbox
                 return false;
             }
 
-            _arrived.Requests.Add(request);
-            Signal();
+            _held.Add(request);
+            if (_holds == 0 || _held.Count == DriverLimits.HeldRequestsMax)
+            {
+                PassHeld();
+            }
+
             return true;
+        }
+    }
+
+    /// <summary>Keeps new requests from the loop until <see cref="Release"/>, or the next tick, so that they share a sync.</summary>
+    /// <remarks>
+    /// A commit answers 64 callers, and each calls again. Without this, the first would wake the loop, which would sync for a few of them,
+    /// and then once more for the others.
+    /// </remarks>
+    public void Hold()
+    {
+        lock (_gate)
+        {
+            _holds++;
+        }
+    }
+
+    public void Release()
+    {
+        lock (_gate)
+        {
+            Invariant.Check(--_holds >= 0);
+            PassHeld();
         }
     }
 
@@ -76,6 +107,7 @@ internal sealed class Inbox
         {
             Volatile.Write(ref _ticks, _ticks + 1);
             _arrived.HasTick = true;
+            PassHeld();
             Signal();
         }
     }
@@ -86,6 +118,7 @@ internal sealed class Inbox
         lock (_gate)
         {
             _isClosed = true;
+            PassHeld();
             Signal();
         }
     }
@@ -111,6 +144,16 @@ internal sealed class Inbox
             _room?.SetResult();
             _room = null;
             return taken;
+        }
+    }
+
+    private void PassHeld()
+    {
+        if (_held.Count > 0)
+        {
+            _arrived.Requests.AddRange(_held);
+            _held.Clear();
+            Signal();
         }
     }
 

@@ -6,8 +6,9 @@ namespace Wetware.Raft.Driver.Replicas;
 /// <summary>
 /// On the leader: appends the requests of each <see cref="Proposer"/> once, and in order. It drops a request that comes too early, and its
 /// proposer repeats it. The numbers need no disk, because a leader that restarts never leads the same term again.
+/// The small commands of one frame share an entry.
 /// </summary>
-internal sealed class ProposalIntake(RawNode node, EntryMemory memory)
+internal sealed class ProposalIntake(RawNode node, EntryMemory memory, int packedBytesMax)
 {
     /// <summary>
     /// The lives of proposers that are remembered. Each restart of a member adds one, and the one that has been silent for the longest time
@@ -16,7 +17,14 @@ internal sealed class ProposalIntake(RawNode node, EntryMemory memory)
     private const int RunsMax = 1 << 14;
 
     private readonly EntryBuffer _batch = new();
+
+    /// <summary>The commands that wait for their entry, each behind its length.</summary>
+    private readonly FieldWriter _packed = new();
     private readonly LruCache<ulong, Cursor> _cursors = new(RunsMax);
+
+    /// <summary>The header of the first of the packed commands.</summary>
+    private EntryHeader _first;
+    private int _packedCount;
 
     /// <exception cref="InvalidDataException">The frame is malformed.</exception>
     public void Accept(NodeId from, ref FieldReader fields)
@@ -35,24 +43,74 @@ internal sealed class ProposalIntake(RawNode node, EntryMemory memory)
 
         // The proposer no longer waits for earlier numbers: they were applied, were given up, or belong to an earlier term.
         cursor.Next = Math.Max(cursor.Next, oldest);
+        var next = cursor.Next;
         _batch.Clear();
+        _packed.Clear();
+        _packedCount = 0;
         while (!fields.IsAtEnd)
         {
             var entry = fields.Bytes();
             var header = EntryHeader.Read(entry);
             FieldReader.Require(header.Run == run, "the entry of another proposer");
-            if (header.Sequence == cursor.Next + (ulong)_batch.Count)
+            FieldReader.Require(header.Kind != RequestKind.Commands, "a proposal of several commands");
+            if (header.Sequence == next)
             {
-                var copy = memory.Take(node.LastIndex.Next + (ulong)_batch.Count, entry.Length);
-                entry.CopyTo(copy.Span);
-                _batch.Add(new(copy));
+                Add(header, entry[EntryHeader.Bytes..]);
+                next++;
             }
         }
 
+        EndPacked();
         if (_batch.Count > 0 && node.Propose(_batch.Memory) == StepResult.Ok)
         {
-            cursor.Next += (ulong)_batch.Count;
+            cursor.Next = next;
         }
+    }
+
+    private void Add(in EntryHeader header, ReadOnlySpan<byte> payload)
+    {
+        var bytes = sizeof(int) + payload.Length;
+        if (header.Kind != RequestKind.Command || bytes > packedBytesMax)
+        {
+            EndPacked();
+            Append(header, payload);
+            return;
+        }
+
+        if (_packed.Written.Length + bytes > packedBytesMax)
+        {
+            EndPacked();
+        }
+
+        if (_packedCount++ == 0)
+        {
+            _first = header;
+        }
+
+        _packed.Bytes(payload);
+    }
+
+    private void EndPacked()
+    {
+        if (_packedCount == 1)
+        {
+            Append(_first, _packed.Written[sizeof(int)..]);
+        }
+        else if (_packedCount > 1)
+        {
+            Append(_first with { Kind = RequestKind.Commands }, _packed.Written);
+        }
+
+        _packed.Clear();
+        _packedCount = 0;
+    }
+
+    private void Append(in EntryHeader header, ReadOnlySpan<byte> payload)
+    {
+        var entry = memory.Take(node.LastIndex.Next + (ulong)_batch.Count, EntryHeader.Bytes + payload.Length);
+        header.Write(entry.Span);
+        payload.CopyTo(entry.Span[EntryHeader.Bytes..]);
+        _batch.Add(new(entry));
     }
 
     private sealed class Cursor

@@ -37,10 +37,15 @@ internal static class Recovery
             }
 
             var entry = page.Span[0];
-            if (!entry.IsConfChange && !entry.Data.IsEmpty && EntryHeader.Read(entry.Data.Span).Kind == RequestKind.Command)
+            if (entry.IsConfChange || entry.Data.IsEmpty)
+            {
+                continue;
+            }
+
+            foreach (var command in new EntryCommands(EntryHeader.Read(entry.Data.Span).Kind, entry.Data.Span[EntryHeader.Bytes..]))
             {
                 reply.ResetWrittenCount();
-                machine.Apply(entry.Data.Span[EntryHeader.Bytes..], reply);
+                machine.Apply(command, reply);
             }
         }
 

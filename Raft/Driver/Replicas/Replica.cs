@@ -91,7 +91,7 @@ internal sealed class Replica : IDisposable
         _codec = new(_memory);
         _peers = new(folder.Id, settings, host);
         _founding = new(folder.Id, settings, _peers);
-        _intake = new(_node, _memory);
+        _intake = new(_node, _memory, Math.Min(settings.BatchBytes, DriverLimits.PackedBytesMax));
         _proposer = new(_random.Next(), _node, _peers, _intake, settings.BatchBytes);
         _reads = new(_node, _random.Next());
         _changes = new(_node, _peers);
@@ -575,23 +575,28 @@ internal sealed class Replica : IDisposable
     {
         var header = EntryHeader.Read(entry.Data.Span);
         var payload = entry.Data.Span[EntryHeader.Bytes..];
-        if (header.Kind != RequestKind.Command)
+        if (header.Kind is not (RequestKind.Command or RequestKind.Commands))
         {
             _changes.Apply(header.Kind, payload, _proposer.Take(header));
             return;
         }
 
-        try
+        foreach (var command in new EntryCommands(header.Kind, payload))
         {
-            _reply.ResetWrittenCount();
-            _machine.Apply(payload, _reply);
-        }
-        catch (Exception failure)
-        {
-            throw new WetwareException($"the state machine's Apply has failed at entry {entry.Index}: {failure.Message}", failure);
-        }
+            try
+            {
+                _reply.ResetWrittenCount();
+                _machine.Apply(command, _reply);
+            }
+            catch (Exception failure)
+            {
+                throw new WetwareException($"the state machine's Apply has failed at entry {entry.Index}: {failure.Message}", failure);
+            }
 
-        _proposer.Take(header)?.Succeed(_reply.WrittenSpan);
+            _proposer.Take(header)?.Succeed(_reply.WrittenSpan);
+            header = header with { Sequence = header.Sequence + 1 };
+            SignalLifeIfLate();
+        }
     }
 
     private void Load(Snapshot snapshot)

@@ -14,4 +14,7 @@ internal enum RequestKind : byte
 
     /// <summary>The wish that an address be no member.</summary>
     RemoveMember = 3,
+
+    /// <summary>Commands of one proposer with consecutive numbers, each behind its length. Only a leader makes such an entry.</summary>
+    Commands = 4,
 }
