@@ -18,12 +18,22 @@ internal static class HandWrittenMembers
             && shape.Of(field.FieldType).IsReadable
             && (handWritten.Contains(one) || written.Contains(field) || (callsConstructor && shape.Construction.MayChange(one)))
         );
-
-        static bool IsDirect(Member member) =>
-            member.Field is { } field
-            && MethodEffects.FieldReturnedBy(member.Getter) == field
-            && (member.Setter is null || MethodEffects.FieldAssignedBy(member.Setter) == field);
     }
+
+    /// <summary>
+    /// Whether a member is as good as an auto-property: its accessors only return and assign its field. A getter can show a list, an array,
+    /// a set or a dictionary through an interface, because those are filled in the order in which they are enumerated.
+    /// </summary>
+    public static bool IsPlain(Member member) =>
+        member.IsAutomatic
+        || (
+            member is { Role: MemberRole.Backed or MemberRole.Settable, Field.FieldType: var type }
+            && IsDirect(member)
+            && (
+                type == member.Type
+                || (member is { Role: MemberRole.Backed, Type.IsInterface: true, HasConverter: false } && KeepsOrder(type))
+            )
+        );
 
     /// <summary>Each computed property that shows a field with <c>[JsonInclude]</c>. Release 0.9 has stored the field under its name.</summary>
     public static (Member View, Member Field)[] ViewsOf(Shape shape) =>
@@ -37,4 +47,15 @@ internal static class HandWrittenMembers
             where new MethodEffects(shape.Type, view.Getter).Reads.Contains(member.Field!)
             select (view, member),
         ];
+
+    private static bool IsDirect(Member member) =>
+        member.Field is { } field
+        && MethodEffects.FieldReturnedBy(member.Getter) == field
+        && (member.Setter is null || MethodEffects.FieldAssignedBy(member.Setter) == field);
+
+    private static bool KeepsOrder(Type type) =>
+        type.IsSZArray
+        || Declarations.Is(type, typeof(List<>))
+        || Declarations.Is(type, typeof(HashSet<>))
+        || Declarations.Is(type, typeof(Dictionary<,>));
 }

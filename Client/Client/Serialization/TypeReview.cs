@@ -128,7 +128,7 @@ internal static class TypeReview
             ?? owner.Info.Options.PreferredObjectCreationHandling;
         return member.Role != MemberRole.Computed
             && (
-                !member.IsAutomatic
+                !HandWrittenMembers.IsPlain(member)
                 || handling == JsonObjectCreationHandling.Populate
                 || !owner.Sent.Contains(member)
                 || owner.Construction.MayChange(member)

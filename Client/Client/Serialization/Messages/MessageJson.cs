@@ -46,7 +46,11 @@ internal sealed class MessageJson
         _hasFloatsOrConverters = TypeReview.HasFloatsOrConverters(Shape);
         _writer = _hasFloatsOrConverters ? Info : writing.Exact.GetTypeInfo(type);
         _actual = type == typeof(object) ? new() : null;
-        _isReadBack = Shape.InNewMessages().Exists(TypeReview.NeedsReadBack);
+
+        // The contracts of level 10 have no guards, which check the comparers behind a plain getter.
+        _isReadBack = Shape
+            .InNewMessages()
+            .Exists(part => TypeReview.NeedsReadBack(part) || (_isLevel10 && Array.Exists(part.Sent, static one => !one.IsAutomatic)));
         HasUnseenConstructors =
             !RuntimeFeature.IsDynamicCodeSupported
             && _parts.Exists(static one => one.IsApplicationObject && one.Construction.Arguments.Length > 0);

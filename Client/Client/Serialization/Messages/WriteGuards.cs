@@ -27,7 +27,7 @@ internal static class WriteGuards
         }
     }
 
-    /// <summary>Refuses the comparers in a field or an auto-property. A value with hand-written accessors is read back instead.</summary>
+    /// <summary>Refuses the comparers in a field or a plain property. A value with other accessors is read back instead.</summary>
     /// <param name="type">The contract of its owner.</param>
     /// <param name="shape">The type of its owner.</param>
     /// <param name="member">The member.</param>
@@ -36,7 +36,7 @@ internal static class WriteGuards
     public static void RequireComparers(JsonTypeInfo type, Shape shape, Member member, bool hasNames, bool isSet)
     {
         var stored = shape.Of(member.StoredType);
-        if (!member.IsAutomatic || member.HasConverter || !stored.HoldsComparers)
+        if (!HandWrittenMembers.IsPlain(member) || member.HasConverter || !stored.HoldsComparers)
         {
             return;
         }
