@@ -5,7 +5,10 @@ namespace Wetware.Protocol.Blobs;
 /// <summary>Cuts content into a balanced tree of blocks, and joins it again. Several blocks are transferred at a time.</summary>
 internal static class BlobTree
 {
-    /// <summary>Splits content into blocks and stores them. Returns the link to the root block once all are stored.</summary>
+    /// <summary>
+    /// Splits content into blocks and stores them. Returns the link to the root block once all are stored. A block's array is reused when
+    /// its <c>put</c> has succeeded.
+    /// </summary>
     public static async Task<BlobLink> WriteAsync(
         Stream content,
         ContentHash hash,
@@ -14,18 +17,25 @@ internal static class BlobTree
     )
     {
         var (level, pending) = (new List<BlobLink>(), new Queue<Task>());
-        var buffer = new byte[Limits.BlockBytesMax];
         int count;
         do
         {
+            var buffer = BlockArrays.Rent(Limits.BlockBytesMax);
             count = await content
                 .ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, cancellationToken)
                 .ConfigureAwait(false);
+            if (count < buffer.Length)
+            {
+                var whole = buffer;
+                buffer = whole[..count];
+                BlockArrays.Return(whole);
+            }
+
             if (count > 0 || level.Count == 0)
             {
-                level.Add(new BlobLink(await PutAsync(buffer[..count], isTree: false).ConfigureAwait(false), count, count));
+                level.Add(new BlobLink(await PutAsync(buffer, isTree: false).ConfigureAwait(false), count, count));
             }
-        } while (count == buffer.Length);
+        } while (count == Limits.BlockBytesMax);
 
         while (level.Count > 1)
         {
@@ -45,17 +55,23 @@ internal static class BlobTree
         async Task<Cid> PutAsync(byte[] block, bool isTree)
         {
             var cid = Cid.Of(block, hash, isTree);
-            pending.Enqueue(put(cid, block));
+            pending.Enqueue(StoreAsync(cid, block));
             await (pending.Count < Limits.Window ? Task.CompletedTask : pending.Dequeue()).ConfigureAwait(false);
             return cid;
+        }
+
+        async Task StoreAsync(Cid cid, byte[] block)
+        {
+            await put(cid, block).ConfigureAwait(false);
+            BlockArrays.Return(block);
         }
     }
 
     /// <summary>Writes the content of a blob to a stream.</summary>
     /// <param name="root">The blob.</param>
     /// <param name="get">
-    /// Returns the verified block of an id. Its other arguments are the offset at which the block's content starts, and the content's size
-    /// if known.
+    /// Returns the verified block of an id, in an array that it gives up. Its other arguments are the offset at which the block's content
+    /// starts, and the content's size if known.
     /// </param>
     /// <param name="destination">Receives the content in order. For <see cref="Stream.Null"/>, a repeated part is read once.</param>
     /// <param name="progress">Called with the bytes written so far, and the size of the blob.</param>
@@ -79,6 +95,7 @@ internal static class BlobTree
             {
                 await destination.WriteAsync(block, cancellationToken).ConfigureAwait(false);
                 progress?.Invoke(offset + block.Length, size);
+                BlockArrays.Return(block);
                 return;
             }
 

@@ -121,7 +121,7 @@ public sealed class BlobClient
     internal static async Task<byte[]> BlockAsync(BlobStore.Client blobs, Cid cid, Cid root, CancellationToken cancellationToken)
     {
         using var answer = blobs.Get(cid.Span, root.Span, cancellationToken);
-        var block = (await answer.ConfigureAwait(false)).Block.ToArray();
+        var block = BlockArrays.Copy((await answer.ConfigureAwait(false)).Block.Span);
         return cid.Identifies(block) ? block : throw new WetwareException($"the node sent other content than {cid}");
     }
 
@@ -132,7 +132,7 @@ public sealed class BlobClient
             return null;
         }
 
-        var block = new byte[size];
+        var block = BlockArrays.Rent((int)size);
         return RandomAccess.Read(file, block, offset) == size && cid.Identifies(block) ? block : null;
     }
 

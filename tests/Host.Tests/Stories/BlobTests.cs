@@ -90,11 +90,11 @@ public class BlobTests
         var root = await BlobTree.WriteAsync(
             new MemoryStream(new byte[bytes]),
             ContentHash.Sha256,
-            (cid, block) => Task.FromResult(blocks[cid] = block),
+            (cid, block) => Task.FromResult(blocks[cid] = [.. block]),
             default
         );
         using var back = new MemoryStream(bytes);
-        await BlobTree.ReadAsync(root.Cid, (cid, _, _) => Task.FromResult(blocks[cid]), back, null, default);
+        await BlobTree.ReadAsync(root.Cid, (cid, _, _) => Task.FromResult(blocks[cid].ToArray()), back, null, default);
         Assert.Equal((id, bytes), ($"{root.Cid}", back.Length));
         var reads = new List<Cid>();
         await BlobTree.ReadAsync(root.Cid, CountAsync, Stream.Null, null, default);
@@ -103,7 +103,7 @@ public class BlobTests
         Task<byte[]> CountAsync(Cid cid, long offset, long? size)
         {
             reads.Add(cid);
-            return Task.FromResult(blocks[cid]);
+            return Task.FromResult(blocks[cid].ToArray());
         }
     }
 

@@ -23,7 +23,7 @@ internal sealed class BlobsServer(
     {
         PeerText.Require("a block", call.Params.Block.Span.Length, ExceededLimit.Of(Protocol.Blobs.Limits.BlockBytesMax));
         var cid = Check(call.Params.Cid.Span, GrantText.Write);
-        var block = call.Params.Block.ToArray();
+        var block = BlockArrays.Copy(call.Params.Block.Span);
         if (!cid.Identifies(block))
         {
             throw new WetwareException(FailureReason.Invalid, $"the block is not the content of {cid}");
@@ -38,6 +38,8 @@ internal sealed class BlobsServer(
         {
             throw folder.Full();
         }
+
+        BlockArrays.Return(block);
     }
 
     public async ValueTask GetAsync(CallContext<BlobStore.GetParams.Reader, BlobStore.GetResults.Builder> call)
@@ -51,6 +53,7 @@ internal sealed class BlobsServer(
             : await rights.Life.Limiter.ForBlockAsync(call.Cancellation).ConfigureAwait(false);
         var block = await exchange.GetAsync(cid, root, call.Cancellation).ConfigureAwait(false);
         call.Results.SetBlock(block);
+        BlockArrays.Return(block);
     }
 
     public async ValueTask PinAsync(CallContext<BlobStore.PinParams.Reader, BlobStore.PinResults.Builder> call)

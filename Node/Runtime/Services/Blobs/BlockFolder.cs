@@ -121,6 +121,19 @@ internal sealed class BlockFolder(string path, long bytesMax)
     public WetwareException Full() =>
         new(FailureReason.Exhausted, $"the node has no room for the blob within blob-bytes-max = {bytesMax}; remove others, or raise it");
 
+    /// <summary>Returns the content of a file; null if it is too long for a block, or shorter than it says.</summary>
+    private static byte[]? ReadFile(string file)
+    {
+        using var stream = new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0);
+        if (stream.Length > Protocol.Blobs.Limits.BlockBytesMax)
+        {
+            return null;
+        }
+
+        var block = BlockArrays.Rent((int)stream.Length);
+        return stream.ReadAtLeast(block, block.Length, throwOnEndOfStream: false) == block.Length ? block : null;
+    }
+
     private static long Charge(long bytes) => Math.Max(bytes, Limits.BlockBytesMin);
 
     /// <summary>
@@ -216,7 +229,7 @@ internal sealed class BlockFolder(string path, long bytesMax)
 
     private byte[]? Load(Cid cid)
     {
-        if (_blocks.ContainsKey(cid) && File.Exists(FileOf(cid)) && File.ReadAllBytes(FileOf(cid)) is var block && cid.Identifies(block))
+        if (_blocks.ContainsKey(cid) && File.Exists(FileOf(cid)) && ReadFile(FileOf(cid)) is { } block && cid.Identifies(block))
         {
             Count(cid, 0);
             return block;
