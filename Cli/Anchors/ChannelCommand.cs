@@ -12,6 +12,9 @@ namespace Wetware.Cli.Anchors;
 /// </summary>
 internal static class ChannelCommand
 {
+    /// <summary>A call offers further values up to this size. Those that the channel's buffer does not take are sent again.</summary>
+    private const int OfferedBytesMax = 64 << 10;
+
     public static Command Create()
     {
         var command = new Command(
@@ -97,27 +100,43 @@ internal static class ChannelCommand
         {
             using var channel = await OpenAsync(client, parsed.GetValue(path)!, timeout, cancellationToken).ConfigureAwait(false);
             var sent = 0L;
-            await foreach (var data in InputLines.ValuesAsync(parsed.GetValue(value), parsed.GetValue(lines), cancellationToken))
+            await foreach (var values in InputLines.BatchesAsync(parsed.GetValue(value), parsed.GetValue(lines), cancellationToken))
             {
-                await SendAsync(channel, data, parsed.GetValue(wait), cancellationToken).ConfigureAwait(false);
-                sent++;
+                await SendAsync(channel, [.. values], parsed.GetValue(wait), cancellationToken).ConfigureAwait(false);
+                sent += values.Count;
             }
 
             line.Print(parsed, new { path = parsed.GetValue(path), sent });
         });
     }
 
-    private static Task<bool> SendAsync(RemoteChannel channel, byte[] data, double? seconds, CancellationToken cancellationToken) =>
-        WaitAsync(
-            seconds,
-            "there was no receiver and no room",
-            async stop =>
-            {
-                await channel.SendAsync(data, stop).ConfigureAwait(false);
-                return true;
-            },
-            cancellationToken
-        );
+    /// <summary>Each call offers twice as many values as the last one has sent. With one call at a time, a failure leaves no gap.</summary>
+    private static async Task SendAsync(RemoteChannel channel, byte[][] values, double? seconds, CancellationToken cancellationToken)
+    {
+        var count = 1;
+        for (var rest = values.AsMemory(); !rest.IsEmpty; rest = rest[count..])
+        {
+            var offered = rest[..CountOffered(rest.Span, 2 * count)];
+            count = await WaitAsync(
+                    seconds,
+                    "there was no receiver and no room",
+                    stop => channel.SendLeadingAsync(offered, stop),
+                    cancellationToken
+                )
+                .ConfigureAwait(false);
+        }
+    }
+
+    private static int CountOffered(ReadOnlySpan<byte[]> values, int most)
+    {
+        var count = 1;
+        for (var room = OfferedBytesMax; count < Math.Min(most, values.Length) && values[count].Length < room; count++)
+        {
+            room -= values[count].Length + sizeof(ulong);
+        }
+
+        return count;
+    }
 
     private static Command Receive()
     {
@@ -143,13 +162,27 @@ internal static class ChannelCommand
         {
             using var channel = await OpenAsync(client, parsed.GetValue(path)!, timeout, cancellationToken).ConfigureAwait(false);
             var wanted = parsed.GetValue(count);
-            for (var seen = 0ul; wanted == 0 || seen < wanted; seen++)
+            for (var seen = 0ul; wanted == 0 || seen < wanted; )
             {
                 try
                 {
-                    using var item = await WaitAsync(parsed.GetValue(wait), "nothing was sent", channel.ReceiveAsync, cancellationToken)
+                    var most = (uint)Math.Min(wanted == 0 ? ulong.MaxValue : wanted - seen, uint.MaxValue);
+                    var items = await WaitAsync(
+                            parsed.GetValue(wait),
+                            "nothing was sent",
+                            stop => channel.ReceiveSomeAsync(most, stop),
+                            cancellationToken
+                        )
                         .ConfigureAwait(false);
-                    Print(item, parsed.GetValue(hex), parsed.GetValue(json));
+                    foreach (var item in items)
+                    {
+                        using (item)
+                        {
+                            Print(item, parsed.GetValue(hex), parsed.GetValue(json));
+                        }
+                    }
+
+                    seen += (ulong)items.Count;
                 }
                 catch (RemoteChannelClosedException) when (wanted == 0)
                 {

@@ -40,17 +40,25 @@ internal static class InputLines
     /// Returns the values that a command sends: each line of standard input with <c>--lines</c>, and otherwise one value, which is the
     /// argument or all of standard input.
     /// </summary>
-    public static async IAsyncEnumerable<byte[]> ValuesAsync(string? value, bool lines, [EnumeratorCancellation] CancellationToken stop)
+    public static IAsyncEnumerable<byte[]> ValuesAsync(string? value, bool lines, CancellationToken stop) =>
+        BatchesAsync(value, lines, stop).SelectMany(static arrived => arrived);
+
+    /// <summary>Returns the <see cref="ValuesAsync"/> in the batches in which they arrive.</summary>
+    public static async IAsyncEnumerable<List<byte[]>> BatchesAsync(
+        string? value,
+        bool lines,
+        [EnumeratorCancellation] CancellationToken stop
+    )
     {
         if (!lines)
         {
-            yield return await StandardInput.ReadUnlessGivenAsync(value, stop).ConfigureAwait(false);
+            yield return [await StandardInput.ReadUnlessGivenAsync(value, stop).ConfigureAwait(false)];
             yield break;
         }
 
-        await foreach (var line in ReadAsync(stop).SelectMany(static arrived => arrived).ConfigureAwait(false))
+        await foreach (var arrived in ReadAsync(stop).ConfigureAwait(false))
         {
-            yield return line;
+            yield return arrived;
         }
     }
 

@@ -208,7 +208,8 @@ public static class Sender
 
         /// <summary>
         /// Returns when a receiver has the value, or when it is in the buffer. If the call is cancelled before that, nothing is sent. Fails with
-        /// the reason "the channel is closed" if it is.
+        /// the reason "the channel is closed" if it is. If the buffer takes the value at once, it also takes as many of `more` as fit, in their
+        /// order. The result has their number.
         /// </summary>
         public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.Sender.SendParams.Builder<TReader, TBuilder>, global::Wetware.Protocol.Wire.Sender.SendResults.Reader<TReader, TBuilder>, global::Wetware.Rpc.NoPipeline> SendRequest() => new(Capability.NewRequest(TypeId, 0));
 
@@ -230,7 +231,8 @@ public static class Sender
     {
         /// <summary>
         /// Returns when a receiver has the value, or when it is in the buffer. If the call is cancelled before that, nothing is sent. Fails with
-        /// the reason "the channel is closed" if it is.
+        /// the reason "the channel is closed" if it is. If the buffer takes the value at once, it also takes as many of `more` as fit, in their
+        /// order. The result has their number.
         /// </summary>
         global::System.Threading.Tasks.ValueTask SendAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.Sender.SendParams.Reader<TReader, TBuilder>, global::Wetware.Protocol.Wire.Sender.SendResults.Builder<TReader, TBuilder>> call) => call.UnimplementedAsync();
 
@@ -273,12 +275,19 @@ public static class Sender
             /// <summary>The field value.</summary>
             public TReader Value => _raw.GetPointer(0).Get<TReader>();
 
+            /// <summary>Whether more is set.</summary>
+            public bool HasMore => _raw.HasPointer(1);
+
+            /// <summary>The field more.</summary>
+            public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.DataReader> More => _raw.GetPointer(1).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.DataReader>>();
+
             /// <summary>The content, for logs and debuggers.</summary>
             public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
 
             void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
             {
                 if (HasValue) print("value", this.Value);
+                if (HasMore) print("more", this.More);
             }
 
             static Reader<TReader, TBuilder> global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
@@ -319,17 +328,35 @@ public static class Sender
             /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
             public global::Wetware.Capnp.Orphan DisownValue() => _raw.GetPointer(0).Disown();
 
+            /// <summary>Whether more is set.</summary>
+            public bool HasMore => _raw.HasPointer(1);
+
+            /// <summary>The field more.</summary>
+            public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.DataBuilder> More => _raw.GetPointer(1).Get<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.DataBuilder>>();
+
+            /// <summary>Copies a list in.</summary>
+            public void SetMore(global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.DataReader> value) => _raw.GetPointer(1).Set(value);
+
+            /// <summary>Creates a new list of zeros.</summary>
+            public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.DataBuilder> InitMore(int count) => _raw.GetPointer(1).Init<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.DataBuilder>>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptMore(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownMore() => _raw.GetPointer(1).Disown();
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Sender.SendParams.Reader<TReader, TBuilder> AsReader() => new(_raw.AsReader());
 
             /// <summary>The content, for logs and debuggers.</summary>
             public override string ToString() => AsReader().ToString();
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Size => new(0, 1);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Size => new(0, 2);
 
             static Builder<TReader, TBuilder> global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder<TReader, TBuilder> global::Wetware.Capnp.IPointerBuilder<Builder<TReader, TBuilder>>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 1)));
+            static Builder<TReader, TBuilder> global::Wetware.Capnp.IPointerBuilder<Builder<TReader, TBuilder>>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 2)));
         }
 
         /// <summary>The capabilities in a SendParams that has not arrived yet.</summary>
@@ -373,11 +400,15 @@ public static class Sender
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
 
+            /// <summary>The field more.</summary>
+            public uint More => _raw.GetUInt32(0);
+
             /// <summary>The content, for logs and debuggers.</summary>
             public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
 
             void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
             {
+                print("more", this.More);
             }
 
             static Reader<TReader, TBuilder> global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
@@ -398,17 +429,24 @@ public static class Sender
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructBuilder Raw => _raw;
 
+            /// <summary>The field more.</summary>
+            public uint More
+            {
+                get => _raw.GetUInt32(0);
+                set => _raw.SetUInt32(0, value);
+            }
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Sender.SendResults.Reader<TReader, TBuilder> AsReader() => new(_raw.AsReader());
 
             /// <summary>The content, for logs and debuggers.</summary>
             public override string ToString() => AsReader().ToString();
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Size => new(0, 0);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Size => new(1, 0);
 
             static Builder<TReader, TBuilder> global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder<TReader, TBuilder> global::Wetware.Capnp.IPointerBuilder<Builder<TReader, TBuilder>>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 0)));
+            static Builder<TReader, TBuilder> global::Wetware.Capnp.IPointerBuilder<Builder<TReader, TBuilder>>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 0)));
         }
     }
 }
@@ -441,15 +479,20 @@ public static class Recver
 
         /// <summary>
         /// Waits for the oldest value. If the call is cancelled before it has one, no value is lost. Fails with the reason "the channel is closed"
-        /// if it is closed and empty.
+        /// if it is closed and empty. It also takes up to `more` values that follow in the buffer, as far as they are data and have 64 KiB in all.
         /// </summary>
         public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.Recver.RecvParams.Builder<TReader, TBuilder>, global::Wetware.Protocol.Wire.Recver.RecvResults.Reader<TReader, TBuilder>, global::Wetware.Protocol.Wire.Recver.RecvResults.Pipeline<TReader, TBuilder>> RecvRequest() => new(Capability.NewRequest(TypeId, 0));
 
         /// <summary>
         /// Waits for the oldest value. If the call is cancelled before it has one, no value is lost. Fails with the reason "the channel is closed"
-        /// if it is closed and empty.
+        /// if it is closed and empty. It also takes up to `more` values that follow in the buffer, as far as they are data and have 64 KiB in all.
         /// </summary>
-        public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.Recver.RecvResults.Reader<TReader, TBuilder>, global::Wetware.Protocol.Wire.Recver.RecvResults.Pipeline<TReader, TBuilder>> Recv(global::System.Threading.CancellationToken cancellationToken = default) => RecvRequest().Send(cancellationToken);
+        public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.Recver.RecvResults.Reader<TReader, TBuilder>, global::Wetware.Protocol.Wire.Recver.RecvResults.Pipeline<TReader, TBuilder>> Recv(uint more, global::System.Threading.CancellationToken cancellationToken = default)
+        {
+            var request = RecvRequest();
+            request.Params.More = more;
+            return request.Send(cancellationToken);
+        }
 
         /// <summary>Creates another reference to the same object, which must be disposed separately.</summary>
         public Client<TReader, TBuilder> AddRef() => new(Capability.AddRef());
@@ -469,7 +512,7 @@ public static class Recver
     {
         /// <summary>
         /// Waits for the oldest value. If the call is cancelled before it has one, no value is lost. Fails with the reason "the channel is closed"
-        /// if it is closed and empty.
+        /// if it is closed and empty. It also takes up to `more` values that follow in the buffer, as far as they are data and have 64 KiB in all.
         /// </summary>
         global::System.Threading.Tasks.ValueTask RecvAsync(global::Wetware.Rpc.CallContext<global::Wetware.Protocol.Wire.Recver.RecvParams.Reader<TReader, TBuilder>, global::Wetware.Protocol.Wire.Recver.RecvResults.Builder<TReader, TBuilder>> call) => call.UnimplementedAsync();
 
@@ -506,11 +549,15 @@ public static class Recver
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructReader Raw => _raw;
 
+            /// <summary>The field more.</summary>
+            public uint More => _raw.GetUInt32(0);
+
             /// <summary>The content, for logs and debuggers.</summary>
             public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
 
             void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
             {
+                print("more", this.More);
             }
 
             static Reader<TReader, TBuilder> global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
@@ -531,17 +578,24 @@ public static class Recver
             /// <summary>The struct without its type.</summary>
             public global::Wetware.Capnp.StructBuilder Raw => _raw;
 
+            /// <summary>The field more.</summary>
+            public uint More
+            {
+                get => _raw.GetUInt32(0);
+                set => _raw.SetUInt32(0, value);
+            }
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Recver.RecvParams.Reader<TReader, TBuilder> AsReader() => new(_raw.AsReader());
 
             /// <summary>The content, for logs and debuggers.</summary>
             public override string ToString() => AsReader().ToString();
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Size => new(0, 0);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Size => new(1, 0);
 
             static Builder<TReader, TBuilder> global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder<TReader, TBuilder> global::Wetware.Capnp.IPointerBuilder<Builder<TReader, TBuilder>>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 0)));
+            static Builder<TReader, TBuilder> global::Wetware.Capnp.IPointerBuilder<Builder<TReader, TBuilder>>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(1, 0)));
         }
     }
 
@@ -570,12 +624,19 @@ public static class Recver
             /// <summary>The field value.</summary>
             public TReader Value => _raw.GetPointer(0).Get<TReader>();
 
+            /// <summary>Whether more is set.</summary>
+            public bool HasMore => _raw.HasPointer(1);
+
+            /// <summary>The field more.</summary>
+            public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.DataReader> More => _raw.GetPointer(1).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.DataReader>>();
+
             /// <summary>The content, for logs and debuggers.</summary>
             public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
 
             void global::Wetware.Capnp.IPrintable.PrintFields(global::System.Action<string, object?> print)
             {
                 if (HasValue) print("value", this.Value);
+                if (HasMore) print("more", this.More);
             }
 
             static Reader<TReader, TBuilder> global::Wetware.Capnp.IStructReader<Reader<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
@@ -616,17 +677,35 @@ public static class Recver
             /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
             public global::Wetware.Capnp.Orphan DisownValue() => _raw.GetPointer(0).Disown();
 
+            /// <summary>Whether more is set.</summary>
+            public bool HasMore => _raw.HasPointer(1);
+
+            /// <summary>The field more.</summary>
+            public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.DataBuilder> More => _raw.GetPointer(1).Get<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.DataBuilder>>();
+
+            /// <summary>Copies a list in.</summary>
+            public void SetMore(global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.DataReader> value) => _raw.GetPointer(1).Set(value);
+
+            /// <summary>Creates a new list of zeros.</summary>
+            public global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.DataBuilder> InitMore(int count) => _raw.GetPointer(1).Init<global::Wetware.Capnp.PointerListBuilder<global::Wetware.Capnp.DataBuilder>>(count);
+
+            /// <summary>Attaches an orphan of this message, without a copy.</summary>
+            public void AdoptMore(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(1).Adopt(value);
+
+            /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+            public global::Wetware.Capnp.Orphan DisownMore() => _raw.GetPointer(1).Disown();
+
             /// <summary>A reader of the current content.</summary>
             public global::Wetware.Protocol.Wire.Recver.RecvResults.Reader<TReader, TBuilder> AsReader() => new(_raw.AsReader());
 
             /// <summary>The content, for logs and debuggers.</summary>
             public override string ToString() => AsReader().ToString();
 
-            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Size => new(0, 1);
+            static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Size => new(0, 2);
 
             static Builder<TReader, TBuilder> global::Wetware.Capnp.IStructBuilder<Builder<TReader, TBuilder>>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-            static Builder<TReader, TBuilder> global::Wetware.Capnp.IPointerBuilder<Builder<TReader, TBuilder>>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 1)));
+            static Builder<TReader, TBuilder> global::Wetware.Capnp.IPointerBuilder<Builder<TReader, TBuilder>>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(0, 2)));
         }
 
         /// <summary>The capabilities in a RecvResults that has not arrived yet.</summary>
@@ -686,7 +765,8 @@ public static class SendCloser
 
         /// <summary>
         /// Returns when a receiver has the value, or when it is in the buffer. If the call is cancelled before that, nothing is sent. Fails with
-        /// the reason "the channel is closed" if it is.
+        /// the reason "the channel is closed" if it is. If the buffer takes the value at once, it also takes as many of `more` as fit, in their
+        /// order. The result has their number.
         /// </summary>
         public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.Sender.SendParams.Builder<TReader, TBuilder>, global::Wetware.Protocol.Wire.Sender.SendResults.Reader<TReader, TBuilder>, global::Wetware.Rpc.NoPipeline> SendRequest() => new(Capability.NewRequest(global::Wetware.Protocol.Wire.Sender.TypeId, 0));
 
@@ -1094,7 +1174,8 @@ public static class Chan
 
         /// <summary>
         /// Returns when a receiver has the value, or when it is in the buffer. If the call is cancelled before that, nothing is sent. Fails with
-        /// the reason "the channel is closed" if it is.
+        /// the reason "the channel is closed" if it is. If the buffer takes the value at once, it also takes as many of `more` as fit, in their
+        /// order. The result has their number.
         /// </summary>
         public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.Sender.SendParams.Builder<TReader, TBuilder>, global::Wetware.Protocol.Wire.Sender.SendResults.Reader<TReader, TBuilder>, global::Wetware.Rpc.NoPipeline> SendRequest() => new(Capability.NewRequest(global::Wetware.Protocol.Wire.Sender.TypeId, 0));
 
@@ -1118,15 +1199,20 @@ public static class Chan
 
         /// <summary>
         /// Waits for the oldest value. If the call is cancelled before it has one, no value is lost. Fails with the reason "the channel is closed"
-        /// if it is closed and empty.
+        /// if it is closed and empty. It also takes up to `more` values that follow in the buffer, as far as they are data and have 64 KiB in all.
         /// </summary>
         public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.Recver.RecvParams.Builder<TReader, TBuilder>, global::Wetware.Protocol.Wire.Recver.RecvResults.Reader<TReader, TBuilder>, global::Wetware.Protocol.Wire.Recver.RecvResults.Pipeline<TReader, TBuilder>> RecvRequest() => new(Capability.NewRequest(global::Wetware.Protocol.Wire.Recver.TypeId, 0));
 
         /// <summary>
         /// Waits for the oldest value. If the call is cancelled before it has one, no value is lost. Fails with the reason "the channel is closed"
-        /// if it is closed and empty.
+        /// if it is closed and empty. It also takes up to `more` values that follow in the buffer, as far as they are data and have 64 KiB in all.
         /// </summary>
-        public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.Recver.RecvResults.Reader<TReader, TBuilder>, global::Wetware.Protocol.Wire.Recver.RecvResults.Pipeline<TReader, TBuilder>> Recv(global::System.Threading.CancellationToken cancellationToken = default) => RecvRequest().Send(cancellationToken);
+        public global::Wetware.Rpc.Answer<global::Wetware.Protocol.Wire.Recver.RecvResults.Reader<TReader, TBuilder>, global::Wetware.Protocol.Wire.Recver.RecvResults.Pipeline<TReader, TBuilder>> Recv(uint more, global::System.Threading.CancellationToken cancellationToken = default)
+        {
+            var request = RecvRequest();
+            request.Params.More = more;
+            return request.Send(cancellationToken);
+        }
 
         /// <summary>Starts a request of newSendCloser. Fill it in and send it.</summary>
         public global::Wetware.Rpc.Request<global::Wetware.Protocol.Wire.Chan.NewSendCloserParams.Builder<TReader, TBuilder>, global::Wetware.Protocol.Wire.Chan.NewSendCloserResults.Reader<TReader, TBuilder>, global::Wetware.Protocol.Wire.Chan.NewSendCloserResults.Pipeline<TReader, TBuilder>> NewSendCloserRequest() => new(Capability.NewRequest(TypeId, 0));

@@ -1,6 +1,6 @@
 @0x872a451f9aa74ebf;
 # Channels pass values from senders to receivers, in order. Each value goes to exactly one receiver. Ids and methods are those of Wetware's
-# schema. The limits, and the permission to create channels, are specific to this project.
+# schema. The limits, the fields `more`, and the permission to create channels, are specific to this project.
 
 interface Closer {
   close @0 ();
@@ -8,15 +8,16 @@ interface Closer {
 }
 
 interface Sender(T) {
-  send @0 (value :T) -> ();
+  send @0 (value :T, more :List(Data)) -> (more :UInt32);
   # Returns when a receiver has the value, or when it is in the buffer. If the call is cancelled before that, nothing is sent. Fails with
-  # the reason "the channel is closed" if it is.
+  # the reason "the channel is closed" if it is. If the buffer takes the value at once, it also takes as many of `more` as fit, in their
+  # order. The result has their number.
 }
 
 interface Recver(T) {
-  recv @0 () -> (value :T);
+  recv @0 (more :UInt32) -> (value :T, more :List(Data));
   # Waits for the oldest value. If the call is cancelled before it has one, no value is lost. Fails with the reason "the channel is closed"
-  # if it is closed and empty.
+  # if it is closed and empty. It also takes up to `more` values that follow in the buffer, as far as they are data and have 64 KiB in all.
 }
 
 interface SendCloser(T) extends(Sender(T), Closer) {

@@ -52,7 +52,7 @@ public sealed class RemoteChannel : IDisposable
         CallAsync(
             async () =>
             {
-                using var answer = _channel.Recv(cancellationToken);
+                using var answer = _channel.Recv(more: 0, cancellationToken);
                 return Read((await answer.ConfigureAwait(false)).Value);
             },
             cancellationToken
@@ -103,6 +103,43 @@ public sealed class RemoteChannel : IDisposable
 
     /// <summary>Releases the reference.</summary>
     public void Dispose() => _channel.Dispose();
+
+    /// <summary>Sends the first value, and as many of the following ones as the buffer takes at once. Returns the number of all those.</summary>
+    internal Task<int> SendLeadingAsync(ReadOnlyMemory<byte[]> values, CancellationToken cancellationToken) =>
+        CallAsync(
+            async () =>
+            {
+                var request = _channel.AsSender().SendRequest();
+                request.Params.InitValue().SetData(values.Span[0]);
+                var more = request.Params.InitMore(values.Length - 1);
+                for (var i = 1; i < values.Length; i++)
+                {
+                    more.SetData(i - 1, values.Span[i]);
+                }
+
+                using var answer = request.Send(cancellationToken);
+                return 1 + (int)Math.Min((await answer.ConfigureAwait(false)).More, values.Length - 1);
+            },
+            cancellationToken
+        );
+
+    /// <summary>Waits for the oldest value, and also receives some that follow it in the buffer, up to a number in all.</summary>
+    internal Task<List<ChannelItem>> ReceiveSomeAsync(uint most, CancellationToken cancellationToken) =>
+        CallAsync(
+            async () =>
+            {
+                using var answer = _channel.Recv(most - 1, cancellationToken);
+                var results = await answer.ConfigureAwait(false);
+                List<ChannelItem> items = [Read(results.Value)];
+                foreach (var data in results.More)
+                {
+                    items.Add(new(data.ToArray(), null));
+                }
+
+                return items;
+            },
+            cancellationToken
+        );
 
     private static ChannelItem Read(PointerReader value)
     {

@@ -45,7 +45,7 @@ public sealed class PassedOnTests : IAsyncDisposable
         await new View.Client(view).Reverse(Limit);
         await new BytecodeCache.Client(bytecode).Has(default, Limit);
         await new Executor.Client(executor).List(Limit);
-        var waiting = Task.Run(async () => await new Recver.Client<PointerReader, PointerBuilder>(values).Recv(Limit), Limit);
+        var waiting = Task.Run(async () => await new Recver.Client<PointerReader, PointerBuilder>(values).Recv(more: 0, Limit), Limit);
 
         await node.Session.Members.SetPolicyAsync("[role.guest]\nregistry = true", Limit);
         await DeniedAsync(async stop => await new View.Client(view).Reverse(stop));

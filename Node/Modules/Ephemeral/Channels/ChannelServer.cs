@@ -1,4 +1,5 @@
 using Wetware.Capnp;
+using Wetware.Core;
 using Wetware.Protocol.Wire;
 using Wetware.Rpc;
 
@@ -14,14 +15,33 @@ internal abstract class ChannelServer(LiveChannel channel) : IDisposable
     )
     {
         var value = HeldValue.From(call.Params.Value);
+        if (call.Params.More is { Count: > 0 } more && _channel.TryBuffer(value))
+        {
+            call.Results.More = BufferLeading(more);
+            return ValueTask.CompletedTask;
+        }
+
         // Release the call's memory now: from here on, the copy of the value counts against the channel's limits.
         call.Untyped.ReleaseParams();
         return _channel.SendAsync(value, call.Cancellation);
     }
 
-    public ValueTask RecvAsync(
+    public async ValueTask RecvAsync(
         CallContext<Recver.RecvParams.Reader<PointerReader, PointerBuilder>, Recver.RecvResults.Builder<PointerReader, PointerBuilder>> call
-    ) => _channel.ReceiveAsync(value => value.Write(call.Results.InitValue()), call.Cancellation);
+    )
+    {
+        var most = call.Params.More;
+        await _channel.ReceiveAsync(value => value.Write(call.Results.InitValue()), call.Cancellation).ConfigureAwait(false);
+        if (most > 0 && !call.Cancellation.IsCancellationRequested)
+        {
+            var taken = _channel.TakeData(most);
+            var more = call.Results.InitMore(taken.Count);
+            for (var i = 0; i < taken.Count; i++)
+            {
+                more.SetData(i, taken[i]);
+            }
+        }
+    }
 
     public ValueTask CloseAsync(CallContext<Closer.CloseParams.Reader, Closer.CloseResults.Builder> _)
     {
@@ -78,6 +98,30 @@ internal abstract class ChannelServer(LiveChannel channel) : IDisposable
     }
 
     public void Dispose() => _channel.Release();
+
+    /// <summary>Puts values into the buffer until one does not fit, and returns their number.</summary>
+    private uint BufferLeading(PointerListReader<DataReader> values)
+    {
+        var count = 0;
+        try
+        {
+            for (; count < values.Count; count++)
+            {
+                var value = HeldValue.From(values[count]);
+                if (!_channel.TryBuffer(value))
+                {
+                    value.Dispose();
+                    break;
+                }
+            }
+        }
+        catch (Exception failure) when (failure is WetwareException or DecodeException)
+        {
+            // The earlier values are sent. The caller meets this failure when it sends the next one first.
+        }
+
+        return (uint)count;
+    }
 
     private sealed class SenderServer(LiveChannel channel) : ChannelServer(channel), Sender.IServer<PointerReader, PointerBuilder>;
 

@@ -58,6 +58,36 @@ internal sealed class ChannelState<T>(int itemsMax, long bytesMax, int waitersMa
         }
     }
 
+    /// <summary>Sends a value if the buffer takes it at once. Otherwise, nothing changes.</summary>
+    public bool TryBuffer(ChannelSend<T> send)
+    {
+        Invariant.Check(send.Outcome == ChannelOutcome.Pending && send.Place is null);
+        if (IsClosed || _waiting.Count > 0 || !Fits(send))
+        {
+            return false;
+        }
+
+        send.Order = ++_order;
+        Accept(send);
+        Advance();
+        return true;
+    }
+
+    /// <summary>Takes the oldest value if it is in the buffer and passes a test; otherwise returns null.</summary>
+    public ChannelSend<T>? TryTake(Predicate<ChannelSend<T>> isWanted)
+    {
+        if (Next() is not { IsAccepted: true } send || !isWanted(send))
+        {
+            return null;
+        }
+
+        Remove(send);
+        Count--;
+        Bytes -= send.Bytes;
+        Advance();
+        return send;
+    }
+
     /// <summary>Asks for a value.</summary>
     public void Receive(ChannelReceive<T> receive)
     {
@@ -185,15 +215,10 @@ internal sealed class ChannelState<T>(int itemsMax, long bytesMax, int waitersMa
             Serve(receiver.Value, ChannelOutcome.Handed);
         }
 
-        while (_waiting.First is { } first && Count < itemsMax && Bytes + first.Value.Bytes <= bytesMax)
+        while (_waiting.First?.Value is { } send && Fits(send))
         {
-            var send = first.Value;
             Remove(send);
-            Insert(_buffer, send);
-            send.IsAccepted = true;
-            Count++;
-            Bytes += send.Bytes;
-            Settle(send, ChannelOutcome.Done);
+            Accept(send);
         }
 
         // On a closed channel, fail the waiting receives only once no value is handed out, because such a value may still be returned.
@@ -203,6 +228,17 @@ internal sealed class ChannelState<T>(int itemsMax, long bytesMax, int waitersMa
         }
 
         Check();
+    }
+
+    private bool Fits(ChannelSend<T> send) => Count < itemsMax && Bytes + send.Bytes <= bytesMax;
+
+    private void Accept(ChannelSend<T> send)
+    {
+        Insert(_buffer, send);
+        send.IsAccepted = true;
+        Count++;
+        Bytes += send.Bytes;
+        Settle(send, ChannelOutcome.Done);
     }
 
     /// <summary>The oldest value that no receiver has been given.</summary>

@@ -22,6 +22,14 @@ internal sealed class HeldValue : IDisposable
     /// <summary>The content. Valid until this object is disposed.</summary>
     public PointerReader Content => _message.AsReader();
 
+    /// <summary>Whether the content is a list of bytes.</summary>
+    public bool IsData => Content.Kind == PointerKind.List && Content.GetList().ElementSize == ElementSize.Byte;
+
+    /// <summary>Copies a channel's value from its bytes.</summary>
+    /// <exception cref="WetwareException">The value is too large.</exception>
+    public static HeldValue From(DataReader data) =>
+        From(message => message.Root.SetData(data.Span), ExceededLimit.Of(Limits.ChannelValueBytesMax), "a value of a channel");
+
     /// <summary>Copies a channel's value from a message.</summary>
     /// <exception cref="WetwareException">The value is too large.</exception>
     public static HeldValue From(PointerReader wire) =>

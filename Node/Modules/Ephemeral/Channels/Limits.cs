@@ -24,6 +24,9 @@ internal static class Limits
     /// </summary>
     public const long ChannelValueBytesMax = 1L << 20;
 
+    /// <summary>The most bytes of further values that one receive takes, with their overhead. They are lost if its connection breaks.</summary>
+    public const int ChannelMoreBytesMax = 64 << 10;
+
     /// <summary>The approximate memory of a value in bytes, without its content.</summary>
     public const int ChannelValueOverheadBytes = 256;
 

@@ -87,6 +87,42 @@ internal sealed class LiveChannel(ChannelHub hub, PeerId account, int itemsMax, 
         Check(send.Outcome, "sends");
     }
 
+    /// <summary>Sends a value if the buffer takes it at once. It takes ownership of the value, unless it returns false.</summary>
+    /// <exception cref="WetwareException">The node or the account has no room for it.</exception>
+    public bool TryBuffer(HeldValue value)
+    {
+        var send = new PendingSend(value);
+        var isBuffered = false;
+        Accept(value);
+        Step((state, send) => isBuffered = state.TryBuffer(send), send);
+        if (!isBuffered)
+        {
+            hub.Remove(account, send.Bytes);
+        }
+
+        return isBuffered;
+    }
+
+    /// <summary>Takes up to a number of the oldest values, as far as they are data in the buffer, and returns their bytes.</summary>
+    public List<byte[]> TakeData(uint most)
+    {
+        List<ChannelSend<HeldValue>> taken = [];
+        Step(Take, taken);
+        var data = taken.ConvertAll(static send => send.Value.Content.GetData().ToArray());
+        taken.ForEach(Drop);
+        return data;
+
+        void Take(ChannelState<HeldValue> state, List<ChannelSend<HeldValue>> sends)
+        {
+            long room = Limits.ChannelMoreBytesMax;
+            while (sends.Count < most && state.TryTake(send => send.Bytes <= room && send.Value.IsData) is { } next)
+            {
+                room -= next.Bytes;
+                sends.Add(next);
+            }
+        }
+    }
+
     /// <summary>Delivers the oldest value. If the delivery fails, the value stays in the channel as the oldest.</summary>
     /// <param name="take">Copies the value to its destination.</param>
     /// <param name="cancellationToken">Cancels the receive.</param>
