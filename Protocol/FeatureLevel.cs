@@ -222,4 +222,10 @@ internal static class FeatureLevel
 
     /// <summary>A lease tells whether further messages wait for its end.</summary>
     public const int AwaitedLeases = ClusterLevel.Eleventh;
+
+    /// <summary>A consumer can lease a run of consecutive messages of one message group.</summary>
+    public const int GroupRuns = ClusterLevel.Eleventh;
+
+    /// <summary>Consumers prefetch from a queue with limits while those are far away.</summary>
+    public const int DistantLimits = ClusterLevel.Eleventh;
 }

@@ -151,6 +151,12 @@ internal static class Limits
     internal const int BacklogStepItemsMax = 64;
 
     /// <summary>
+    /// A queue's limit is near if fewer leases than this fit into its first half. So consumers never prefetch under a small limit, where
+    /// that would gain little.
+    /// </summary>
+    internal const int SpareLeasesMin = 32;
+
+    /// <summary>
     /// How many items a key, a lane or a dead letter counts as in a command's budget of due work, because it changes a tree or can read
     /// from the disk.
     /// </summary>

@@ -270,6 +270,15 @@ internal sealed class LiveQueue(
     /// <summary>The number of leases that the pause and the limits allow at a time.</summary>
     public ulong Allowance(ulong clock) => Math.Min(FreePlaces, Rate?.Allowance(clock) ?? ulong.MaxValue);
 
+    /// <summary>The number of leases that leave half of each limit unused; 0 if a limit is near. Consumers prefetch only within this.</summary>
+    public ulong SpareAllowance(ulong clock)
+    {
+        var half = (ulong)Options.ConcurrencyMax / 2;
+        var places = Options.ConcurrencyMax == 0 ? FreePlaces : Math.Min(FreePlaces, half - Math.Min(Leased, half));
+        var spare = Math.Min(places, Rate?.SpareAllowance(clock) ?? ulong.MaxValue);
+        return spare < Limits.SpareLeasesMin ? 0 : spare;
+    }
+
     /// <summary>The number of messages that a consumer can get at a time.</summary>
     public ulong Leasable(ulong clock) => Math.Min(Offered, Allowance(clock));
 

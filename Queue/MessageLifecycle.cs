@@ -195,6 +195,11 @@ internal sealed class MessageLifecycle(QueueState owner)
 
     public void Extend(LiveQueue queue, int slot, ulong visibility)
     {
+        if (GroupRuns.IsLent(_messages, slot))
+        {
+            slot = queue.Groups.LeaderOf(_messages.GroupOf(slot));
+        }
+
         Invariant.Check(_messages.Read(slot).State == MessageState.Leased);
         _messages.Unseal(slot);
         _messages[slot].Deadline = owner.Clock + visibility;
@@ -206,6 +211,7 @@ internal sealed class MessageLifecycle(QueueState owner)
     /// <summary>Removes a leased message, whose work is done.</summary>
     public void Ack(LiveQueue queue, int slot)
     {
+        AckEarlier(queue, slot);
         Invariant.Check(_messages.Read(slot).State == MessageState.Leased);
         _timers.Remove(queue, slot);
         queue.Acked++;
@@ -217,6 +223,8 @@ internal sealed class MessageLifecycle(QueueState owner)
     /// </summary>
     public NackFate Nack(LiveQueue queue, int slot, ulong delay, bool givesBack, AttemptFailure failure)
     {
+        AckEarlier(queue, slot);
+        EndRun(queue, slot, RunEnd.Nacked);
         var tries = _messages.TriesOf(slot);
         Invariant.Check(_messages.Read(slot).State == MessageState.Leased && tries.Attempts > 0);
         _timers.Remove(queue, slot);
@@ -247,6 +255,14 @@ internal sealed class MessageLifecycle(QueueState owner)
     /// <param name="isUnseen">Whether the lease's number is taken back too, so that the lease counts as no delivery.</param>
     public void Return(LiveQueue queue, int slot, bool keepsPlace, bool isUnseen)
     {
+        var end = isUnseen ? RunEnd.Unseen : RunEnd.Nacked;
+        if (GroupRuns.IsLent(_messages, slot))
+        {
+            GroupRuns.TakeBack(_messages, queue.Groups, slot, end);
+            return;
+        }
+
+        EndRun(queue, slot, end);
         var tries = _messages.TriesOf(slot);
         Invariant.Check(_messages.Read(slot).State == MessageState.Leased && tries.Attempts > 0 && queue.Lanes is null);
         _timers.Remove(queue, slot);
@@ -444,9 +460,28 @@ internal sealed class MessageLifecycle(QueueState owner)
 
         Invariant.Check(state == MessageState.Leased);
         queue.Expired++;
+        EndRun(queue, slot, RunEnd.Expired);
         var tries = _messages.TriesOf(slot);
         _messages.SetTries(slot, AfterExpiry(tries));
         EndLease(queue, slot, delay: 0, givesBack: tries.IsShared, new("the lease expired"u8));
+    }
+
+    /// <summary>Acks the messages of a run that precede a lent one, which thus becomes leased.</summary>
+    private void AckEarlier(LiveQueue queue, int slot)
+    {
+        while (GroupRuns.IsLent(_messages, slot))
+        {
+            Ack(queue, queue.Groups.LeaderOf(_messages.GroupOf(slot)));
+        }
+    }
+
+    /// <summary>Takes back the messages that were lent with a leased one.</summary>
+    private void EndRun(LiveQueue queue, int leader, RunEnd end)
+    {
+        if (queue.Lanes is null)
+        {
+            GroupRuns.TakeBack(_messages, queue.Groups, queue.Groups.FirstWaiting(_messages.GroupOf(leader)), end);
+        }
     }
 
     private DeliveryCount AfterNack(DeliveryCount tries, bool wasHandled)
@@ -591,7 +626,9 @@ internal sealed class MessageLifecycle(QueueState owner)
         }
     }
 
-    /// <summary>Makes the next waiting message of a group ready, because the group's current message was removed or has died.</summary>
+    /// <summary>
+    /// Makes the next waiting message of a group ready, or leased if it is lent, because the group's current message was removed or has died.
+    /// </summary>
     private void Pass(LiveQueue queue, int slot)
     {
         var next = queue.Lanes is null && _messages.GroupOf(slot) is not 0 and var group ? queue.Groups.Pass(group, slot) : 0;
@@ -606,7 +643,16 @@ internal sealed class MessageLifecycle(QueueState owner)
             _timers.Remove(queue, next);
         }
 
-        Schedule(queue, next, delay: 0);
+        if (_messages.Read(slot).State != MessageState.Leased || !GroupRuns.IsLent(_messages, next))
+        {
+            Schedule(queue, next, delay: 0);
+            return;
+        }
+
+        var tries = _messages.TriesOf(next);
+        _messages.SetTries(next, tries with { Attempts = Math.Min(tries.Attempts + 1, DeliveryCount.AttemptsMax) });
+        Become(queue, next, MessageState.Leased, _messages.Read(slot).Deadline);
+        _timers.Add(queue, next);
     }
 
     /// <summary>

@@ -12,14 +12,24 @@ namespace Wetware.Queue;
 /// The limit is 100 a second. The window alone would start 100 at once, every second. A bucket alone must choose. Without slack, it loses
 /// the latency of each lease: one start every 10 ms becomes one every 15. With slack, an idle time is followed by 110 starts in a second.
 /// So the bucket has a slack of 100 ms, and the window stops the 101st start.
+/// <para>
+/// The limit is 1,000 a second. A consumer prefetches 50 messages at 0 ms, and starts them at 200 ms, behind a slow handler. If they counted
+/// only until 1,000 ms, there could be 1,050 starts from 200 to 1,200 ms. So they count for longer, by the time that they may wait.
+/// </para>
 /// </remarks>
 internal sealed class RateLimiter(uint most, uint period)
 {
     /// <summary>Starts within the same such part of a period count as long as the last of them. That costs at most 0.4 % of the rate.</summary>
     private const int SlicesPerPeriod = 256;
 
-    /// <summary>A period touches two further slices, and a change of the period leaves one.</summary>
-    private const int SlicesMax = SlicesPerPeriod + 3;
+    /// <summary>A prefetched message can wait for one part in this many of the period.</summary>
+    private const int WaitParts = 4;
+
+    /// <summary>A period and a wait touch three further slices, and a change of the period leaves one.</summary>
+    private const int SlicesMax = SlicesPerPeriod + (SlicesPerPeriod / WaitParts) + 4;
+
+    /// <summary>In a snapshot, this bit of a slice's count says that its messages may wait.</summary>
+    private const ulong MayWaitBit = 1UL << 63;
 
     /// <summary>Starts can be ahead of an even pace by one part in this many of the period.</summary>
     private const int SlackParts = 10;
@@ -46,6 +56,9 @@ internal sealed class RateLimiter(uint most, uint period)
 
     public ulong Hash => StateHash.Mix(_hashSum, _level);
 
+    /// <summary>For how many milliseconds after its lease a prefetched message can start.</summary>
+    public ushort StartWithin => (ushort)Math.Min(_period / WaitParts, ushort.MaxValue);
+
     private ulong Slack => (ulong)_most * _period / SlackParts;
 
     private ulong LastStart => _slices.Count == 0 ? 0 : _slices[^1].Last;
@@ -58,19 +71,27 @@ internal sealed class RateLimiter(uint most, uint period)
             return 0;
         }
 
-        var counted = _count;
-        for (var i = 0; i < _slices.Count && EndOf(_slices[i]) <= clock; i++)
-        {
-            counted -= _slices[i].Count;
-        }
-
+        var counted = CountAt(clock);
         var level = LevelAt(clock);
         Invariant.Check(counted < _most && level <= Slack);
         return Math.Min(_most - counted, 1 + ((Slack - level) / _period));
     }
 
-    /// <summary>Records starts, which must be within the <see cref="Allowance"/>.</summary>
-    public void Start(ulong clock, uint count)
+    /// <summary>The number of starts that leave half of the window and half of the bucket empty.</summary>
+    public ulong SpareAllowance(ulong clock)
+    {
+        var counted = CountAt(clock);
+        var level = LevelAt(clock);
+        if (StartWithin == 0 || counted >= _most / 2 || level >= Slack / 2)
+        {
+            return 0;
+        }
+
+        return Math.Min((_most / 2) - counted, ((Slack / 2) - level) / _period);
+    }
+
+    /// <summary>Records starts, which must be within the <see cref="Allowance"/>. If they <c>mayWait</c>, they can be late by <see cref="StartWithin"/>.</summary>
+    public void Start(ulong clock, uint count, bool mayWait)
     {
         Invariant.Check(count > 0 && count <= Allowance(clock));
         _level = LevelAt(clock) + ((ulong)count * _period);
@@ -80,10 +101,11 @@ internal sealed class RateLimiter(uint most, uint period)
         }
 
         var length = ((ulong)_period + SlicesPerPeriod - 1) / SlicesPerPeriod;
-        var slice = new Slice(clock, count);
+        var slice = new Slice(clock, count, mayWait);
         if (_slices.Count > 0 && LastStart / length == clock / length)
         {
-            slice = slice with { Count = count + RemoveAt(_slices.Count - 1).Count };
+            var last = RemoveAt(_slices.Count - 1);
+            slice = new(clock, count + last.Count, mayWait || last.MayWait);
         }
 
         Add(slice);
@@ -101,7 +123,7 @@ internal sealed class RateLimiter(uint most, uint period)
 
         if (options.RatePeriodMilliseconds != _period && _slices.Count > 1)
         {
-            var all = new Slice(LastStart, _count);
+            var all = new Slice(LastStart, _count, _slices.Exists(static slice => slice.MayWait));
             _slices.Clear();
             (_count, _hashSum) = (0, 0);
             Add(all);
@@ -127,7 +149,7 @@ internal sealed class RateLimiter(uint most, uint period)
         foreach (var slice in _slices)
         {
             writer.UInt64(slice.Last);
-            writer.UInt64(slice.Count);
+            writer.UInt64(slice.Count | (slice.MayWait ? MayWaitBit : 0));
         }
     }
 
@@ -136,7 +158,9 @@ internal sealed class RateLimiter(uint most, uint period)
         var loaded = new RateLimiter(options.RateMax, options.RatePeriodMilliseconds) { _level = reader.UInt64() };
         for (var left = reader.Count(SlicesMax, SliceBytes); left > 0; left--)
         {
-            var slice = new Slice(reader.UInt64(), reader.UInt64());
+            var last = reader.UInt64();
+            var count = reader.UInt64();
+            var slice = new Slice(last, count & ~MayWaitBit, count >= MayWaitBit);
             SnapshotReader.Require(
                 slice is { Last: <= QueueLimits.TimeMillisecondsMax, Count: > 0 and <= uint.MaxValue } && slice.Last >= loaded.LastStart,
                 "the snapshot's starts are out of order"
@@ -150,7 +174,33 @@ internal sealed class RateLimiter(uint most, uint period)
     }
 
     /// <summary>The first time at which a slice does not count. The clock drops fractions, so a whole period takes one more millisecond.</summary>
-    private ulong EndOf(Slice slice) => slice.Last + _period + 1;
+    private ulong EndOf(Slice slice) => slice.Last + _period + 1 + (slice.MayWait ? StartWithin : 0u);
+
+    /// <summary>The number of starts that count at a time.</summary>
+    private ulong CountAt(ulong clock)
+    {
+        var counted = _count;
+        for (var i = 0; i < _slices.Count && _slices[i].Last + _period < clock; i++)
+        {
+            if (EndOf(_slices[i]) <= clock)
+            {
+                counted -= _slices[i].Count;
+            }
+        }
+
+        return counted;
+    }
+
+    /// <summary>The index of the first slice of one kind from an index on; the number of slices if there is none.</summary>
+    private int Find(int index, bool mayWait)
+    {
+        while (index < _slices.Count && _slices[index].MayWait != mayWait)
+        {
+            index++;
+        }
+
+        return index;
+    }
 
     private ulong LevelAt(ulong clock) => _level - (ulong)UInt128.Min(_level, (UInt128)(clock - LastStart) * _most);
 
@@ -162,11 +212,17 @@ internal sealed class RateLimiter(uint most, uint period)
             OpensAt += (_level - Slack + _most - 1) / _most;
         }
 
-        var counted = _count;
-        for (var i = 0; counted >= _most; i++)
+        // The slices of each kind end in their order, so this merges two sorted sequences.
+        var prompt = 0;
+        var waiting = 0;
+        for (var counted = _count; counted >= _most; )
         {
-            counted -= _slices[i].Count;
-            OpensAt = Math.Max(OpensAt, EndOf(_slices[i]));
+            prompt = Find(prompt, mayWait: false);
+            waiting = Find(waiting, mayWait: true);
+            var isPromptFirst = waiting == _slices.Count || (prompt < _slices.Count && EndOf(_slices[prompt]) <= EndOf(_slices[waiting]));
+            var first = _slices[isPromptFirst ? prompt++ : waiting++];
+            counted -= first.Count;
+            OpensAt = Math.Max(OpensAt, EndOf(first));
         }
     }
 
@@ -186,9 +242,9 @@ internal sealed class RateLimiter(uint most, uint period)
         return slice;
     }
 
-    /// <summary>The starts within one part of a period: the time of the last, and their number.</summary>
-    private readonly record struct Slice(ulong Last, ulong Count)
+    /// <summary>The starts within one part of a period: the time of the last, their number, and whether some were prefetched.</summary>
+    private readonly record struct Slice(ulong Last, ulong Count, bool MayWait)
     {
-        public ulong Hash => StateHash.Mix(StateHash.Mix(Last, 1), Count);
+        public ulong Hash => StateHash.Mix(StateHash.Mix(Last, MayWait ? 2UL : 1), Count);
     }
 }

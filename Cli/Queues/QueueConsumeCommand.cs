@@ -2,6 +2,7 @@ using System.CommandLine;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Cli.Parsing;
 using Wetware.Client;
+using Wetware.Core;
 using Wetware.Core.Text;
 
 namespace Wetware.Cli.Queues;
@@ -9,9 +10,6 @@ namespace Wetware.Cli.Queues;
 /// <summary><c>ww queue sub</c>: prints messages and acks them.</summary>
 internal static class QueueConsumeCommand
 {
-    /// <summary>The maximum number of messages that are leased at a time, and also of acks in flight.</summary>
-    private const int Batch = 64;
-
     /// <summary>The longest wait in seconds, about 46 days, which a .NET timer still supports.</summary>
     private const double WaitSecondsMax = 4e6;
 
@@ -64,48 +62,43 @@ internal static class QueueConsumeCommand
     /// <returns>The number of messages that were printed.</returns>
     private static async Task<ulong> ConsumeAsync(Func<ConsumeOptions, IAsyncEnumerable<Lease>> leases, ulong countMax, MessageText? text)
     {
-        var (acks, count) = (new Queue<Task>(), 0UL);
-        // Lease no more messages than will be printed, because a message that is released loses its place in the queue.
+        var count = 0UL;
+        WetwareException? unacked = null;
         var options = new ConsumeOptions
         {
-            Prefetch = Batch,
             Wanted = () => countMax - count,
             OnDamaged = static failure => Console.Error.WriteLine($"ww: skipped: {Printable.Of(failure.Message)}"),
+            OnError = Report,
         };
         try
         {
             await foreach (var lease in leases(options).ConfigureAwait(false))
             {
                 await PrintAsync(lease, text).ConfigureAwait(false);
-                // The ack ignores cancellation, so that an interruption does not leave a printed message in the queue.
-                acks.Enqueue(AckAsync(lease));
-                while (acks.TryPeek(out var oldest) && (oldest.IsCompleted || acks.Count > Batch))
-                {
-                    await acks.Dequeue().ConfigureAwait(false);
-                }
-
+                lease.Complete();
                 if (++count == countMax)
                 {
                     break;
                 }
             }
-
-            return count;
         }
-        finally
+        catch (OperationCanceledException) when (unacked is not null)
         {
-            await Task.WhenAll(acks).ConfigureAwait(false);
+            // An interruption must not hide that a printed message may still be in the queue.
         }
-    }
 
-    private static async Task AckAsync(Lease lease)
-    {
-        if (!await lease.TryAckAsync(CancellationToken.None).ConfigureAwait(false))
+        return unacked is null ? count : throw unacked;
+
+        // An ack can also fail while the loop ends, which then throws nothing.
+        void Report(WetwareException failure)
         {
-            var name = Printable.Of(lease.Queue.Name);
-            await Console
-                .Error.WriteLineAsync($"ww: the lease of message {lease.Offset} of queue '{name}' is lost; it may be delivered again")
-                .ConfigureAwait(false);
+            if (failure.Reason != FailureReason.Conflict)
+            {
+                unacked ??= failure;
+                throw failure;
+            }
+
+            Console.Error.WriteLine($"ww: {Printable.Of(failure.Message)}");
         }
     }
 

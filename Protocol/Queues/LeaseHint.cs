@@ -17,4 +17,7 @@ internal enum LeaseHint
 
     /// <summary>No message is ready.</summary>
     Drained = 4,
+
+    /// <summary>The consumer has asked for messages that may wait, and gets none, because a limit of the queue is near.</summary>
+    NearLimit = 5,
 }

@@ -31,14 +31,21 @@ public readonly record struct LeasedMessage(
     internal bool IsAlone { get; init; }
 
     /// <summary>
-    /// Whether nothing waits for the ack: the message has no message group and is no suspect, and its queue has no lanes and is less than
-    /// half full and has no limit on its concurrency. Set only for a lease with <see cref="QueueCommand.ReportsBacklog"/>, from cluster level 10 on.
+    /// Whether nothing waits for the ack: the message is no suspect, it has no message group or the next message follows it, and its queue
+    /// has no lanes and is less than half full and has no limit on its concurrency. Set only for a lease with
+    /// <see cref="QueueCommand.ReportsBacklog"/>, from cluster level 10 on.
     /// </summary>
     internal bool AckCanWait { get; init; }
 
-    /// <summary>Whether its queue limits the concurrency or the rate, so that a consumer should lease only what it can start at once.</summary>
+    /// <summary>Whether its queue limits the concurrency or the rate, so that it must start at once, or by <see cref="StartWithin"/>.</summary>
     internal bool IsLimited { get; init; }
 
     /// <summary>Whether nothing more can be leased, while other messages or publishers wait for leases like this one to end.</summary>
     internal bool IsAwaited { get; init; }
+
+    /// <summary>Whether it is the next of the previous message's group, and may start only when that one has succeeded.</summary>
+    internal bool Follows { get; init; }
+
+    /// <summary>While the limits of its queue are far away: for how many milliseconds a prefetched message can wait. Otherwise 0.</summary>
+    internal ushort StartWithin { get; init; }
 }

@@ -437,6 +437,8 @@ public static class QueueCodec
         wire.IdleOnly = command.IsIdleOnly;
         wire.Sharing = (byte)command.Sharing;
         wire.ReportsBacklog = command.ReportsBacklog;
+        wire.MayWait = command.MayWait;
+        wire.RunLength = command.RunLength;
         wire.Application = command.Tag;
         wire.Bytes = (uint)command.BytesMax;
     }
@@ -559,6 +561,8 @@ public static class QueueCodec
             AckCanWait = wire.AckCanWait,
             IsLimited = wire.IsLimited,
             IsAwaited = wire.IsAwaited,
+            Follows = wire.Follows,
+            StartWithin = wire.StartWithin,
         };
 
     private static ScannedMessage[] Decode(StructListReader<Generated.Answer.Entry.Reader> list)

@@ -51,6 +51,12 @@ public sealed record QueueCommand
     /// <summary>Whether the reply to a Lease has a <see cref="LeaseHint"/>.</summary>
     internal bool ReportsBacklog { get; init; }
 
+    /// <summary>Whether the consumer prefetches, so that the messages of a Lease may not start at once.</summary>
+    internal bool MayWait { get; init; }
+
+    /// <summary>For a Lease that <see cref="MayWait"/>: the most messages of its group that can follow each ready message.</summary>
+    internal ushort RunLength { get; init; }
+
     /// <summary>Whether a Lease is that of a consumer, and so may wait to share a batch with acks or a publish. This flag is not sent.</summary>
     internal bool IsOfConsumer { get; init; }
 

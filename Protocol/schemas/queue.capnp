@@ -64,6 +64,14 @@ struct Command {
 
       application @40 :UInt32;
       # The CRC-32C of the name of the consumer's application, but at least 2; 0 for none. From cluster level 11 on, the queue records it.
+
+      mayWait @43 :Bool;
+      # The consumer prefetches. From cluster level 11 on, a queue with limits then gives only as many messages as leave it far from them.
+      # If that is none, `failed` of the reply is 5.
+
+      runLength @44 :UInt16;
+      # With `mayWait`, from cluster level 11 on: if fewer than `count` messages are ready, up to this many later messages of its group can
+      # follow each of them. They count towards `count`.
     }
 
     purge :group {
@@ -690,6 +698,14 @@ struct Reply {
 
     isAwaited @11 :Bool;
     # With `reportsBacklog`, from cluster level 11 on: nothing more can be leased, and other messages or publishers wait for leases to end.
+
+    follows @12 :Bool;
+    # It is the next of the previous message's group, and may start only when that one has succeeded. Its ack or nack acks the earlier
+    # messages of the run. Its lease ends if one of those is nacked, returned or expires.
+
+    startWithin @13 :UInt16;
+    # With `reportsBacklog`, from cluster level 11 on: the queue's limits are far away, so the consumer can prefetch. With `mayWait`, the
+    # message can wait for this many milliseconds from its lease. 0 if a limit is near, or there is none.
   }
 }
 

@@ -66,6 +66,10 @@ internal readonly ref struct CommandReader
 
     public bool LeaseReportsBacklog => _raw.Lease.ReportsBacklog;
 
+    public bool LeaseMayWait => _raw.Lease.MayWait;
+
+    public int LeaseRunLength => LeaseMayWait ? _raw.Lease.RunLength : 0;
+
     public QueueId PurgeQueue => new(_raw.Purge.Queue);
 
     public ulong PurgeBelow => _raw.Purge.Below;

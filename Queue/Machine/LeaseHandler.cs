@@ -17,6 +17,9 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
 {
     private readonly int[] _leased = new int[QueueLimits.LeaseCountMax];
 
+    /// <summary>The ready messages of the last lease, while runs are inserted behind them.</summary>
+    private readonly List<int> _leaders = [];
+
     /// <summary>The number of messages in the last reply if it lacks their payloads; otherwise 0.</summary>
     private int _pending;
 
@@ -30,6 +33,12 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
 
     /// <inheritdoc cref="LeasedMessage.IsAwaited"/>
     private bool _isAwaited;
+
+    /// <inheritdoc cref="LeasedMessage.StartWithin"/>
+    private ushort _startWithin;
+
+    /// <summary>When the leases of the last command expire.</summary>
+    private ulong _deadline;
 
     /// <summary>
     /// Leases ready messages, up to the command's limits on their number and bytes, and within the queue's limits and the fixed ones
@@ -57,16 +66,27 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
 
         TimerProcessor.CatchUp(state, queue, (int)command.LeaseCount);
         var sharing = state.Level >= FeatureLevel.PoisonIsolation && queue.Lanes is null ? command.LeaseSharing : LeaseSharing.Unknown;
-        var count = Take(command, queue, sharing, out var isCohort);
+        var canBeFar = state.Level >= FeatureLevel.DistantLimits && queue.Options.HasLeaseLimits && command.LeaseReportsBacklog;
+        var spare = canBeFar ? queue.SpareAllowance(state.Clock) : 0;
+        var isPrefetch = canBeFar && command.LeaseMayWait;
+        var most = (int)Math.Min(command.LeaseCount, isPrefetch ? spare : queue.Allowance(state.Clock));
+        _deadline = state.Clock + command.LeaseVisibility;
+        var count = Take(command, queue, sharing, most, out var isCohort);
         if (count == 0 && isCohort)
         {
             reply.NeedsIdleConsumer(state.Clock);
             return;
         }
 
+        // Runs get only the room that no ready message needs, so a busy group keeps no other waiting.
+        if (state.Level >= FeatureLevel.GroupRuns && command.LeaseRunLength > 0 && queue is { Ready: 0, Waiting: > 0, Lanes: null })
+        {
+            count = AddRuns(command, queue, count, most);
+        }
+
         if (count > 0)
         {
-            queue.Rate?.Start(state.Clock, (uint)count);
+            queue.Rate?.Start(state.Clock, (uint)count, mayWait: isPrefetch);
         }
 
         if (count > 1 && isCohort)
@@ -77,6 +97,12 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
         var hasWindows = state.Level >= FeatureLevel.PrefetchWindows;
         var left = queue.Ready > 0 && queue.Allowance(state.Clock) > 0 ? LeaseHint.Backlog : LeaseHint.Drained;
         _hint = hasWindows && command.LeaseReportsBacklog ? left : LeaseHint.None;
+        if (isPrefetch && spare == 0)
+        {
+            _hint = LeaseHint.NearLimit;
+        }
+
+        _startWithin = (ulong)count <= spare ? queue.Rate?.StartWithin ?? ushort.MaxValue : default;
         _acksCanWait =
             state.Level >= FeatureLevel.DeferredAcks
             && command.LeaseReportsBacklog
@@ -133,7 +159,7 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
             var isInline = length <= Math.Min(room, QueueLimits.InlineBytesMax) && TryRead(slot, out content);
             room -= isInline ? length : 0;
             reply.Message(i, message.Token.Offset, delivery, content, message.Priority, isLarge: !isInline);
-            reply.Advise(i, message.AckCanWait, message.IsLimited, message.IsAwaited);
+            reply.Advise(i, message.AckCanWait, message.IsLimited, message.IsAwaited, message.Follows, message.StartWithin);
         }
 
         reply.Finish();
@@ -141,9 +167,9 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
 
     /// <summary>Leases the first ready messages into <see cref="_leased"/>: ordinary ones, or one <see cref="Cohort"/> of suspects.</summary>
     /// <returns>Their number. It is 0 if suspects are next, and the consumer is busy.</returns>
-    private int Take(scoped in CommandReader command, LiveQueue queue, LeaseSharing sharing, out bool isCohort)
+    private int Take(scoped in CommandReader command, LiveQueue queue, LeaseSharing sharing, int most, out bool isCohort)
     {
-        var (most, bytesMax) = ((int)Math.Min(command.LeaseCount, queue.Allowance(state.Clock)), command.LeaseBytesMax);
+        var bytesMax = command.LeaseBytesMax;
         var (count, bytes, adjacent) = (0, 0, 0);
         var (visible, skipped) = (Retention.FirstVisible(state, queue), 0);
         var mark = sharing == LeaseSharing.Unknown ? LeaseMark.None : LeaseMark.Shared;
@@ -203,6 +229,52 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
         return count;
     }
 
+    /// <summary>Lends the next messages of their groups with the leased ones, in equal shares, and puts each run behind its leader.</summary>
+    /// <returns>The new number of messages.</returns>
+    private int AddRuns(scoped in CommandReader command, LiveQueue queue, int count, int most)
+    {
+        var messages = state.Messages;
+        var room = most - count;
+        var bytesLeft = command.LeaseBytesMax;
+        var runsLeft = 0;
+        _leaders.Clear();
+        foreach (var slot in _leased.AsSpan(0, count))
+        {
+            _leaders.Add(slot);
+            bytesLeft -= messages.Read(slot).Payload.Length;
+            runsLeft += FirstOfRun(queue, slot) == 0 ? 0 : 1;
+        }
+
+        var visible = Retention.FirstVisible(state, queue);
+        count = 0;
+        foreach (var leader in _leaders)
+        {
+            _leased[count++] = leader;
+            var first = FirstOfRun(queue, leader);
+            var share = first == 0 ? 0 : Math.Min(command.LeaseRunLength, room / runsLeft--);
+            for (var slot = first; slot != 0 && share > 0; slot = queue.Groups.After(slot, first))
+            {
+                var bytes = messages.Read(slot).Payload.Length;
+                var isCurrent = messages.OffsetOf(slot) >= visible && !ClockChanges.IsOverdue(state, queue, slot);
+                if (bytes > bytesLeft || !isCurrent || !GroupRuns.CanLend(messages, slot, _deadline))
+                {
+                    break;
+                }
+
+                GroupRuns.Lend(messages, slot, queue.LeaseFloor);
+                _leased[count++] = slot;
+                bytesLeft -= bytes;
+                share--;
+                room--;
+            }
+        }
+
+        return count;
+    }
+
+    private int FirstOfRun(LiveQueue queue, int leader) =>
+        GroupRuns.CanLead(state.Messages, leader) ? queue.Groups.FirstWaiting(state.Messages.GroupOf(leader)) : 0;
+
     private void Write(int count, bool isBare)
     {
         reply.BeginMessages(count, state.Clock, _hint);
@@ -219,14 +291,21 @@ internal sealed class LeaseHandler(QueueState state, ReplyWriter reply)
 
             var priority = state.Messages.Read(slot).Priority;
             var delivery = state.Messages.DeliveryOf(slot);
+            var follows = GroupRuns.IsLent(state.Messages, slot);
+            if (follows)
+            {
+                delivery = delivery with { At = _deadline, Tries = delivery.Tries with { Attempts = delivery.Tries.Attempts + 1 } };
+            }
+
             if (state.Dates.Offset > 0 && state.Queues.Find(new QueueId((uint)state.Messages.QueueOf(slot)))!.IsOfClients)
             {
                 delivery = delivery with { At = state.Dates.DateOf(delivery.At) };
             }
 
-            var ackCanWait = _acksCanWait && delivery is { Group: 0, Tries.Mark: not LeaseMark.Suspect };
+            var holdsUpNone = delivery.Group == 0 || (i + 1 < count && GroupRuns.IsLent(state.Messages, _leased[i + 1]));
+            var ackCanWait = _acksCanWait && holdsUpNone && delivery.Tries.Mark != LeaseMark.Suspect;
             reply.Message(i, state.Messages.OffsetOf(slot), delivery, content, priority, isLarge: !isInline);
-            reply.Advise(i, ackCanWait, _isLimited, _isAwaited);
+            reply.Advise(i, ackCanWait, _isLimited, _isAwaited, follows, _startWithin);
         }
 
         reply.Finish();

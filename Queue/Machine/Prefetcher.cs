@@ -39,17 +39,22 @@ internal static class Prefetcher
         var count = Math.Min(command.LeaseCount, QueueLimits.LeaseCountMax);
         var room = command.LeaseBytesMax;
 
+        var share = queue.Waiting > 0 && queue.Ready > 0 && queue.Ready < count ? (int)((count - queue.Ready) / queue.Ready) : 0;
+        var runLength = Math.Min(command.LeaseRunLength, share);
+
         // The loop also prefetches the page of the first message that is not leased, because the lease updates that message's list link.
         for (var slot = queue.First; slot != 0 && state.Messages.Prefetch(slot) && count > 0 && room > 0; count--)
         {
-            var message = state.Messages.Read(slot);
-            if (needsPayloads && message.Payload.Length is > 0 and <= QueueLimits.InlineBytesMax)
+            room -= RequestPayload(state, slot, needsPayloads);
+            var first = runLength > 0 ? queue.Groups.FirstWaiting(state.Messages.GroupOf(slot)) : 0;
+            var lent = first;
+            for (var left = runLength; left > 0 && lent != 0 && room > 0 && state.Messages.Prefetch(lent); left--)
             {
-                state.Payloads.Prefetch(message.Payload);
+                room -= RequestPayload(state, lent, needsPayloads);
+                lent = queue.Groups.After(lent, first);
             }
 
-            room -= message.Payload.Length;
-            slot = message.Next;
+            slot = state.Messages.Read(slot).Next;
         }
     }
 
@@ -70,6 +75,18 @@ internal static class Prefetcher
         var step = TimerProcessor.StepOf(state, isTick: command.Kind == CommandKind.Tick);
         state.Keys.PrefetchDue(Math.Max(time, state.Clock), step / Limits.TreeItemCost);
         state.Keys.Leaves.PrefetchFlushes(keys);
+    }
+
+    /// <returns>The length of the payload.</returns>
+    private static int RequestPayload(QueueState state, int slot, bool isNeeded)
+    {
+        var payload = state.Messages.Read(slot).Payload;
+        if (isNeeded && payload.Length is > 0 and <= QueueLimits.InlineBytesMax)
+        {
+            state.Payloads.Prefetch(payload);
+        }
+
+        return payload.Length;
     }
 
     /// <returns>The number of idempotency records that the batch can write.</returns>

@@ -447,10 +447,28 @@ internal sealed class Transaction(QueueState state)
             return QueueStatus.LeaseLost;
         }
 
+        if (state.Messages.Read(slot).State == MessageState.Waiting)
+        {
+            return CheckLent(queue, slot, token, leaves);
+        }
+
         ref readonly var message = ref state.Messages.Read(slot);
         var isHeld =
             message.State == MessageState.Leased && state.Messages.TriesOf(slot).Lease == token.Lease && message.Deadline > state.Clock;
         return isHeld ? Claim(queue, slot, leaves) : QueueStatus.LeaseLost;
+    }
+
+    /// <summary>An operation on a lent message can change its whole run. So it claims the run's leader, and no second one can.</summary>
+    private QueueStatus CheckLent(LiveQueue queue, int slot, LeaseToken token, bool leaves)
+    {
+        var leader = state.Messages.TriesOf(slot).Lease == token.Lease ? GroupRuns.LeaderOf(state.Messages, queue.Groups, slot) : 0;
+        if (leader == 0 || state.Messages.Read(leader).Deadline <= state.Clock || TimerProcessor.HasExpired(state, slot))
+        {
+            return QueueStatus.LeaseLost;
+        }
+
+        var status = Claim(queue, leader, leaves: false);
+        return status == QueueStatus.Ok ? Claim(queue, slot, leaves) : status;
     }
 
     private QueueStatus Claim(LiveQueue queue, int slot, bool leaves)

@@ -21,6 +21,9 @@ internal enum LeaseMark
     /// <summary>On a ready message, which cannot be shared: a consumer has returned it unhandled, so it goes to the front of its list.</summary>
     Returned = Shared,
 
+    /// <summary>On a message that waits for earlier ones of its group: their consumer has it too. See <see cref="GroupRuns"/>.</summary>
+    Lent = Shared,
+
     /// <summary>The message's consumer holds no other. An expiry counts as an attempt.</summary>
     Only = 2,
 

@@ -15,6 +15,14 @@ internal sealed class MessageGroups(MessageStore messages)
     /// <summary>The slot of the message of a group that is ready, delayed or leased; 0 if there is none.</summary>
     public int LeaderOf(ulong group) => group == 0 ? 0 : _table.Find(group, isWaiting: false);
 
+    /// <summary>The slot of the first message of a group that waits; 0 if there is none.</summary>
+    public int FirstWaiting(ulong group) => group == 0 ? 0 : _table.Find(group, isWaiting: true);
+
+    /// <summary>The slot of the message that waits behind another; 0 if that is the last.</summary>
+    /// <param name="slot">A message that waits.</param>
+    /// <param name="first">The first one of its group that waits.</param>
+    public int After(int slot, int first) => messages.Read(slot).Next is var next && next != first ? next : 0;
+
     /// <summary>Adds a message to its group. The caller must set the message's state before it calls this object again.</summary>
     /// <returns>Whether it leads the group. Otherwise, it waits.</returns>
     public bool Enter(ulong group, int slot)

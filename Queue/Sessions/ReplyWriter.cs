@@ -137,12 +137,14 @@ internal sealed class ReplyWriter : IDisposable
     }
 
     /// <summary>Tells the consumer of a leased message how to schedule its acks and leases.</summary>
-    public void Advise(int index, bool ackCanWait, bool isLimited, bool isAwaited)
+    public void Advise(int index, bool ackCanWait, bool isLimited, bool isAwaited, bool follows, ushort startWithin)
     {
         var entry = _messages[index];
         entry.AckCanWait = ackCanWait;
         entry.IsLimited = isLimited;
         entry.IsAwaited = isAwaited;
+        entry.Follows = follows;
+        entry.StartWithin = startWithin;
     }
 
     /// <summary>Encodes the reply.</summary>

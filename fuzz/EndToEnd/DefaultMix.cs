@@ -195,6 +195,7 @@ internal static class DefaultMix
         OverloadDrills.StarvedMemberAsync,
         OverloadDrills.FailedStreamCallAsync,
         ConsumerDrills.ServiceCostAsync,
+        GroupRunDrills.GroupRunsAsync,
         ConsumerDrills.CrashingConsumerAsync,
         ConsumerDrills.BatchUpgradeAsync,
         WebhookDrills.WebhooksAsync,

@@ -41,6 +41,55 @@ public class LeaseLimitTests
             cases: 40
         );
 
+    /// <summary>The worst case: each prefetched message starts at the last moment, and another consumer then takes all that it can.</summary>
+    [Fact]
+    public void Prefetched_messages_that_start_late_exceed_no_limit() =>
+        Property.Check(
+            from period in Gen.Elements(40, 1_000, 60_000)
+            from seed in Gen.Choose(0, 1_000_000)
+            select (period, seed),
+            drawn =>
+            {
+                const int Most = 700;
+                var options = new QueueOptions { RateMax = Most, RatePeriodMilliseconds = (uint)drawn.period };
+                var (replica, queue) = Backlog(options, 4_000, FeatureLevel.DistantLimits);
+                var random = new Random(drawn.seed);
+                List<ulong> starts = [];
+                for (var step = 0; step < 150; step++)
+                {
+                    var mayWait = step < 8 || random.Next(4) == 0;
+                    var reply = replica.Do(Prefetch(queue, Most) with { MayWait = mayWait });
+                    starts.AddRange(reply.Messages.Select(message => replica.Now + (mayWait ? message.StartWithin : 0u)));
+                    Assert.True(step > 0 || reply.Messages is [{ StartWithin: > 0 }, ..]);
+                    replica.Now += (ulong)random.Next(2 + (drawn.period / 25));
+                    if (step == 20)
+                    {
+                        replica.Reincarnate();
+                    }
+                }
+
+                starts.Sort();
+                Assert.True(starts.Count > 2 * Most);
+                Assert.All(starts.Zip(starts.Skip(Most)), pair => Assert.True(pair.Second - pair.First > (ulong)drawn.period));
+            },
+            cases: 12
+        );
+
+    [Theory]
+    [InlineData(20, 0, 0)]
+    [InlineData(0, 100, 0)]
+    [InlineData(100, 0, 50)]
+    [InlineData(0, 2_000, 100)]
+    public void A_consumer_prefetches_only_within_half_of_a_large_limit(uint concurrency, uint rate, int count)
+    {
+        var (replica, queue) = Backlog(new() { ConcurrencyMax = concurrency, RateMax = rate }, 500, FeatureLevel.DistantLimits);
+        Assert.Equal(count, replica.Do(Prefetch(queue, 500)).Messages.Count);
+
+        var refused = replica.Do(Prefetch(queue, 500));
+        Assert.Equal((0, LeaseHint.NearLimit), (refused.Messages.Count, (LeaseHint)refused.Failed));
+        Assert.Equal(0, Assert.Single(replica.Do(Prefetch(queue, 1) with { MayWait = false }).Messages).StartWithin);
+    }
+
     /// <summary>The consumer leases only after a tick has woken it, and both are late.</summary>
     [Theory]
     [InlineData(1, 99)]
@@ -116,10 +165,17 @@ public class LeaseLimitTests
         Assert.Equal(s_limited with { AttemptsMax = 5 }, replica.Ask(QueueQuery.Find("limited")).Queue!.Options);
     }
 
-    private static (Replica Replica, QueueId Queue) Backlog(QueueOptions options, int messages)
+    private static QueueCommand Prefetch(QueueId queue, int count) =>
+        QueueCommand.Lease(queue, count, 1_000_000) with
+        {
+            ReportsBacklog = true,
+            MayWait = true,
+        };
+
+    private static (Replica Replica, QueueId Queue) Backlog(QueueOptions options, int messages, int level = FeatureLevel.LeaseLimits)
     {
         var replica = new Replica(new QueueMachine());
-        replica.Do(QueueCommand.RaiseLevel(FeatureLevel.LeaseLimits));
+        replica.Do(QueueCommand.RaiseLevel(level));
         var queue = replica.Queue("limited", options);
         replica.Do(QueueCommand.Transact([.. Enumerable.Repeat(QueueOperation.Enqueue(queue, new byte[1]), messages)]));
         return (replica, queue);

@@ -44,7 +44,17 @@ internal class Model
 
     /// <summary>Whether a token belongs to the current lease of the message.</summary>
     protected virtual bool IsHeld(ModelMessage? message, LeaseToken token) =>
-        message?.State == MessageState.Leased && message.Lease == token.Lease;
+        message is { State: MessageState.Leased } or { IsLent: true } && message.Lease == token.Lease;
+
+    /// <summary>Acks the messages of a run before a lent one.</summary>
+    protected virtual void AckEarlier(ModelQueue queue, ModelMessage message)
+    {
+        while (message.IsLent)
+        {
+            queue.Acked++;
+            Remove(queue, queue.LeaderOf(message.Group));
+        }
+    }
 
     /// <summary>Whether an expired lease does not count as an attempt, because its consumer also held other messages.</summary>
     protected virtual bool IsExcused(ModelMessage message) =>
@@ -230,6 +240,13 @@ internal class Model
             .ThenBy(m => m.IsReturned || m.CohortMax > 1 ? -(long)m.Order : (long)m.Order)
             .ToList();
         var taken = ready.Take(command.Count).TakeWhile((_, i) => queue.Allows(i + 1, Clock)).ToList();
+        var isLimited = queue.Options.ConcurrencyMax > 0 || queue.Options.RateMax > 0;
+        if (_level >= 11 && isLimited && command is { MayWait: true, ReportsBacklog: true })
+        {
+            // The limits of the programs are so small that they are always near.
+            taken = [];
+        }
+
         var sharing = _level > 1 ? command.Sharing : LeaseSharing.Unknown;
         if (sharing != LeaseSharing.Unknown && taken is [var first, ..])
         {
@@ -255,6 +272,8 @@ internal class Model
             }
         }
 
+        var hasRuns = _level >= 11 && command.MayWait && sharing != LeaseSharing.Unknown && taken.Count == ready.Count;
+        var all = hasRuns ? WithRuns(queue, taken, command) : taken;
         if (sharing == LeaseSharing.Window)
         {
             var isDrained = queue.Messages.Count(m => m.State == MessageState.Ready) == taken.Count;
@@ -263,7 +282,7 @@ internal class Model
 
         foreach (var message in taken)
         {
-            message.Sharing = sharing == LeaseSharing.Batch && taken.Count > 1 ? LeaseSharing.Busy : sharing;
+            message.Sharing = sharing == LeaseSharing.Batch && all.Count > 1 ? LeaseSharing.Busy : sharing;
             message.State = MessageState.Leased;
             message.At = Clock + command.VisibilityMilliseconds;
             message.IsReturned = false;
@@ -274,7 +293,6 @@ internal class Model
 
         var hasRoom = (ulong)queue.Messages.Count * 2 < queue.MessagesMax && queue.Bytes * 2 < queue.BytesMax;
         var acksCanWait = _level >= 10 && command.ReportsBacklog && hasRoom && queue.Options.ConcurrencyMax == 0;
-        var isLimited = queue.Options.ConcurrencyMax > 0 || queue.Options.RateMax > 0;
         var isFull = !queue.Options.DropsOldest && (ulong)queue.Messages.Count >= queue.MessagesMax;
         var isAwaited =
             _level >= 11
@@ -283,19 +301,59 @@ internal class Model
                 (queue.Options.ConcurrencyMax > 0 && queue.Count(MessageState.Leased) >= queue.Options.ConcurrencyMax)
                 || (queue.Count(MessageState.Ready) == 0 && (queue.Count(MessageState.Waiting) > 0 || isFull))
             );
-        return new QueueReply
-        {
-            Clock = Clock,
-            Messages = [.. taken.Select(m => Leased(m, acksCanWait) with { IsLimited = isLimited, IsAwaited = isAwaited })],
-        };
+        return new QueueReply { Clock = Clock, Messages = [.. all.Select(Leased)] };
+
+        LeasedMessage Leased(ModelMessage message, int place) =>
+            new(
+                new LeaseToken(message.Offset, message.Lease),
+                message.Attempts + (message.IsLent ? 1u : 0),
+                Clock + command.VisibilityMilliseconds,
+                message.Payload,
+                message.Headers,
+                message.Priority
+            )
+            {
+                IsAlone = message.IsSuspect,
+                AckCanWait = acksCanWait && !message.IsSuspect && (message.Group == 0 || all.ElementAtOrDefault(place + 1)?.IsLent == true),
+                IsLimited = isLimited,
+                IsAwaited = isAwaited,
+                Follows = message.IsLent,
+            };
     }
 
-    private static LeasedMessage Leased(ModelMessage message, bool acksCanWait) =>
-        new(new LeaseToken(message.Offset, message.Lease), message.Attempts, message.At, message.Payload, message.Headers, message.Priority)
+    /// <summary>Lends a run with each message that has never failed. The runs share the room that is left.</summary>
+    private List<ModelMessage> WithRuns(ModelQueue queue, List<ModelMessage> taken, QueueCommand command)
+    {
+        var leaders = taken.FindAll(m => m is { Attempts: 0, IsSuspect: false, HasExpired: false } && queue.WaitingIn(m.Group).Count > 0);
+        var room = command.Count - taken.Count;
+        List<ModelMessage> all = [];
+        foreach (var message in taken)
         {
-            IsAlone = message.IsSuspect,
-            AckCanWait = acksCanWait && message is { Group: 0, IsSuspect: false },
-        };
+            var share = leaders.Contains(message) ? Math.Min(command.RunLength, room / leaders.Count) : 0;
+            leaders.Remove(message);
+            var run = queue
+                .WaitingIn(message.Group)
+                .TakeWhile(m => !m.HasExpired && (m.Expires == 0 || m.Expires > Clock + command.VisibilityMilliseconds))
+                .Take(share)
+                .ToList();
+            run.ForEach(m => (m.IsLent, m.Lease) = (true, m.Lease + 1));
+            room -= run.Count;
+            all.AddRange([message, .. run]);
+        }
+
+        return all;
+    }
+
+    /// <summary>Takes back the lent messages from one on, or all behind a leased one.</summary>
+    private static void EndRun(ModelQueue queue, ModelMessage from, bool isUnseen = false, bool hasExpired = false)
+    {
+        foreach (var lent in queue.WaitingIn(from.Group).SkipWhile(m => from.IsLent && m != from).Where(m => m.IsLent).ToList())
+        {
+            lent.IsLent = false;
+            lent.Lease -= isUnseen ? 1u : 0;
+            lent.HasExpired = hasExpired;
+        }
+    }
 
     private QueueStatus Update(QueueCommand command)
     {
@@ -583,7 +641,8 @@ internal class Model
             return QueueStatus.LeaseLost;
         }
 
-        return claimed.Add((operation.Queue, operation.Token.Offset)) ? QueueStatus.Ok : QueueStatus.Conflict;
+        var offset = message!.IsLent ? queue.LeaderOf(message.Group).Offset : message.Offset;
+        return claimed.Add((operation.Queue, offset)) ? QueueStatus.Ok : QueueStatus.Conflict;
     }
 
     private OperationResult Perform(QueueOperation operation, ulong revision)
@@ -611,6 +670,24 @@ internal class Model
         }
 
         var message = queue.Messages.Find(m => m.Offset == operation.Token.Offset)!;
+        var isReturn =
+            operation is { Kind: OperationKind.Nack, GivesBack: true, Milliseconds: 0 } and ({ IsUnseen: true } or { KeepsPlace: true });
+        if (isReturn && message.IsLent)
+        {
+            EndRun(queue, message, operation.IsUnseen);
+            return default;
+        }
+
+        if (operation.Kind is OperationKind.Ack or OperationKind.Nack)
+        {
+            AckEarlier(queue, message);
+        }
+
+        if (operation.Kind == OperationKind.Nack)
+        {
+            EndRun(queue, message, isReturn && operation.IsUnseen);
+        }
+
         switch (operation.Kind)
         {
             case OperationKind.Ack:
@@ -647,7 +724,7 @@ internal class Model
                 End(queue, message, operation.Milliseconds, operation.GivesBack, operation.Error ?? "");
                 break;
             case OperationKind.Extend:
-                message.At = Clock + operation.Milliseconds;
+                (message.IsLent ? queue.LeaderOf(message.Group) : message).At = Clock + operation.Milliseconds;
                 break;
             case OperationKind.Revive when _level >= 10 && operation.RetryAction == RetryAction.GiveUp:
                 message.IsReturned = false;
@@ -719,6 +796,7 @@ internal class Model
         {
             case MessageState.Leased:
                 queue.Expired++;
+                EndRun(queue, message, hasExpired: true);
                 var isExcused = IsExcused(message);
                 if (message.IsSuspect)
                 {
@@ -837,7 +915,13 @@ internal class Model
     private void Remove(ModelQueue queue, ModelMessage message)
     {
         queue.Messages.Remove(message);
-        if (message.Leads)
+        if (message.Leads && queue.WaitingIn(message.Group) is [{ IsLent: true } next, ..])
+        {
+            (next.State, next.At, next.Order, next.IsLent) = (MessageState.Leased, message.At, 0, false);
+            next.Sharing = LeaseSharing.Busy;
+            next.Attempts++;
+        }
+        else if (message.Leads)
         {
             Pass(queue, message.Group);
         }

@@ -56,6 +56,9 @@ internal sealed class ModelMessage
     /// <summary>Whether it is at the front of its priority, where the last one to come back is the first.</summary>
     public bool IsReturned { get; set; }
 
+    /// <summary>Whether it waits, and the consumer of its group's leased message has it too.</summary>
+    public bool IsLent { get; set; }
+
     /// <summary>The error of its pending retry; null for none.</summary>
     public string? LastError { get; set; }
 

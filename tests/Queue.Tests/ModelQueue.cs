@@ -178,5 +178,11 @@ internal sealed class ModelQueue
             Nacked = Nacked,
         };
 
+    /// <summary>The messages that wait in a group, in their order.</summary>
+    public List<ModelMessage> WaitingIn(ulong group) =>
+        [.. Messages.Where(m => m.Group == group && m.State == MessageState.Waiting).OrderBy(m => m.Order)];
+
+    public ModelMessage LeaderOf(ulong group) => Messages.Single(m => m.Group == group && m.Leads);
+
     public ulong Count(MessageState state) => (ulong)Messages.Count(m => m.State == state);
 }

@@ -39,6 +39,16 @@ public class ModelTests
     public void The_machine_limits_leases_as_the_model_does(int level) =>
         Property.Check(new CrashPrograms(() => new Model(), level, hasLimits: true), cases: 150, steps: 200);
 
+    [Theory]
+    [InlineData(Protocol.FeatureLevel.GroupRuns - 1)]
+    [InlineData(Protocol.ClusterLevel.Implemented)]
+    public void The_machine_lends_runs_as_the_model_does(int level) =>
+        Property.Check(new RunPrograms(() => new Model(), level), cases: 300, steps: 200);
+
+    [Fact]
+    public void A_model_in_which_an_ack_leaves_the_earlier_messages_of_its_run_is_detected() =>
+        Property.Finds(new RunPrograms(() => new ModelThatAcksOne(), Protocol.FeatureLevel.GroupRuns), stepsMax: 10);
+
     [Fact]
     public void A_model_that_blames_each_member_of_a_cohort_is_detected() =>
         Property.Finds(new CrashPrograms(() => new ModelThatBlamesCohorts(), level: 10), stepsMax: 20);
@@ -55,6 +65,11 @@ public class ModelTests
     private sealed class ModelWithOneSubscriber : Model
     {
         protected override List<ModelQueue> SubscribersOf(ModelQueue source) => [.. base.SubscribersOf(source).Take(1)];
+    }
+
+    private sealed class ModelThatAcksOne : Model
+    {
+        protected override void AckEarlier(ModelQueue queue, ModelMessage message) { }
     }
 
     private sealed class ModelThatBlamesCohorts : Model

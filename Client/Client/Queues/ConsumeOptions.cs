@@ -21,6 +21,7 @@ public sealed record ConsumeOptions
     /// <summary>
     /// The number of messages that are leased at the same time, 1 to 1,024. Messages that the consumer has not yet received wait in this
     /// process. Unless you set it, the consumer chooses the number from the speed of your loop, and this property reads as 8.
+    /// With a fixed number, the messages of a group are leased one at a time.
     /// </summary>
     public int Prefetch
     {
@@ -35,8 +36,8 @@ public sealed record ConsumeOptions
     public Action<WetwareException>? OnDamaged { get; init; }
 
     /// <summary>
-    /// Called for each message that the consumer skips. If the payload is not a valid value, the argument is a
-    /// <see cref="MessageException"/>. A damaged message is reported here too, unless <see cref="OnDamaged"/> is set. By default, each
+    /// Called for each message that the consumer skips, and on any thread for each failed ack of <see cref="Lease.Complete"/>. For such an
+    /// ack, or a payload that is not a valid value, the argument is a <see cref="MessageException"/>. A damaged message is reported here too, unless <see cref="OnDamaged"/> is set. By default, each
     /// error goes to the logger of the node or the .NET host, or to standard error if there is no logger. If the callback throws, the
     /// sequence ends with its exception.
     /// </summary>

@@ -20,6 +20,12 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     private QueueBinding? _binding;
     private LeaseRenewer? _renewer;
 
+    /// <summary>The slot in which its consumer got it, and which may hold another message by now; null without a consumer.</summary>
+    private LeaseSlot? _slot;
+
+    /// <summary>Whether the next message of its group was leased with it.</summary>
+    private bool _isFollowed;
+
     private readonly string? _queueName;
     private LeaseToken _token;
     private ReadOnlyMemory<byte> _encodedHeaders;
@@ -127,8 +133,42 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     /// <summary>Whether a command that ends the lease has been sent.</summary>
     internal bool IsSettled => State != LeaseState.Held;
 
+    /// <summary>Whether the cluster has confirmed its ack, or its consumer has taken the ack over.</summary>
+    internal bool IsDone
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
+    /// <inheritdoc cref="Scheduling.HeldMessage.IsCovered"/>
+    internal bool IsCovered
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
+    /// <inheritdoc cref="Scheduling.HeldMessage.Partition"/>
+    internal int Partition { get; private set; }
+
+    /// <inheritdoc cref="Scheduling.HeldMessage.AckCanWait"/>
+    internal bool AckCanWait { get; private set; }
+
     /// <summary>The source of the Lost token. It is created on demand, because most holders never ask for the token.</summary>
     private CancellationTokenSource LostSource => LazyInitializer.EnsureInitialized(ref _lost, static () => new());
+
+    /// <summary>
+    /// Marks the work as done, and returns at once. The ack goes with the consumer's next command, within 50 ms, and the end of the loop
+    /// waits for it. If it fails, the message may be delivered again, and <see cref="ConsumeOptions.OnError"/> is called.
+    /// </summary>
+    /// <remarks>After the loop has ended, nothing waits for the ack. Use <see cref="AckAsync"/> if the process is about to exit.</remarks>
+    /// <exception cref="InvalidOperationException">The lease was already acked, nacked or disposed.</exception>
+    public void Complete()
+    {
+        Invariant.Check(_slot is not null || _binding is null);
+        BeginSettling(LeaseState.Acked);
+        _slot?.Consumer.Complete(this);
+        IsDone = true;
+    }
 
     /// <summary>Ends the lease and removes the message from the queue, because the work is done.</summary>
     /// <exception cref="WetwareException">
@@ -248,8 +288,19 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
         State = LeaseState.Held;
         _isLost = false;
         _wasRefused = false;
+        IsDone = false;
+        IsCovered = false;
         _lost = _lost?.TryReset() == true ? _lost : null;
         renewer.Add(_token, this, _lost);
+    }
+
+    /// <summary>Records how the consumer holds the lease.</summary>
+    internal void BelongTo(LeaseSlot slot, bool isFollowed)
+    {
+        _slot = slot;
+        _isFollowed = isFollowed;
+        Partition = slot.Partition;
+        AckCanWait = slot.AckCanWait;
     }
 
     /// <summary>Nacks the message with a handler's exception, and returns whether it has become a dead letter.</summary>
@@ -274,6 +325,9 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     /// <summary>Acks the message. If it <c>rides</c>, the ack shares the log entry of a publish that is about to be sent.</summary>
     internal ValueTask AckForHandlerAsync(bool rides) => SettleAsync(Ack(), CancellationToken.None, rides);
 
+    /// <summary>Sends the ack that <see cref="Complete"/> has left to the consumer.</summary>
+    internal ValueTask SendCompletedAsync(bool rides, CancellationToken limit) => SettleAsync(Ack(), limit, rides, isCompleted: true);
+
     /// <summary>Counts the message in the metrics, because the application gets it.</summary>
     internal void CountConsumed()
     {
@@ -296,6 +350,17 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
         RequireHeld();
         State = ending;
         Abandon();
+        if (_isFollowed && ending != LeaseState.Acked)
+        {
+            _slot!.Consumer.OnGivingBack(_slot);
+        }
+    }
+
+    /// <summary>Stops renewing the lease of a message that no handler has seen, before it goes back.</summary>
+    internal void BeginReturn()
+    {
+        _isFollowed = false;
+        BeginSettling(LeaseState.Released);
     }
 
     /// <summary>Resumes renewing the lease, because the command that should end it had no effect.</summary>
@@ -358,10 +423,19 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     }
 
     [AsyncMethodBuilder(typeof(PooledTaskBuilder))]
-    private async ValueTask SettleAsync(QueueOperation operation, CancellationToken cancellationToken, bool rides = false)
+    private async ValueTask SettleAsync(
+        QueueOperation operation,
+        CancellationToken cancellationToken,
+        bool rides = false,
+        bool isCompleted = false
+    )
     {
         cancellationToken.ThrowIfCancellationRequested();
-        BeginSettling(EndingOf(operation));
+        if (!isCompleted)
+        {
+            BeginSettling(EndingOf(operation));
+        }
+
         if (_binding is null)
         {
             return;
@@ -377,8 +451,10 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
             _fate = operation.ReportsFate && command.Outcomes is [var outcome] ? (NackFate)outcome.Offset : NackFate.Unknown;
             command.Return();
             QueueFailures.ThrowUnlessOk(status, Queue.Name);
+            IsDone = State == LeaseState.Acked;
         }
-        catch (WetwareException failure) when (failure.Reason is not (FailureReason.OutcomeUnknown or FailureReason.Conflict))
+        catch (WetwareException failure)
+            when (!isCompleted && failure.Reason is not (FailureReason.OutcomeUnknown or FailureReason.Conflict))
         {
             // The command had no effect, so the caller still holds the lease and may try again.
             UndoSettling(failure);

@@ -12,6 +12,9 @@ public sealed class Lease<T> : IAsyncDisposable
     /// <summary>The lease of its message.</summary>
     public Lease Message { get; }
 
+    /// <inheritdoc cref="Lease.Complete"/>
+    public void Complete() => Message.Complete();
+
     /// <inheritdoc cref="Lease.AckAsync"/>
     public ValueTask AckAsync(CancellationToken cancellationToken = default) => Message.AckAsync(cancellationToken);
 

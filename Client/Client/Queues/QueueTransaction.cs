@@ -420,7 +420,11 @@ public sealed class QueueTransaction : IQueueTransaction
         _leases.ForEach(static one => one.Lease.RequireHeld());
         _leases.ForEach(static one => one.Lease.BeginSettling(one.Ending));
         var reply = await ExecuteAsync(cancellationToken).ConfigureAwait(false);
-        if (reply.Status != QueueStatus.Ok)
+        if (reply.Status == QueueStatus.Ok)
+        {
+            _leases.ForEach(static one => one.Lease.IsDone = one.Ending == LeaseState.Acked);
+        }
+        else
         {
             _leases.ForEach(static one => one.Lease.UndoSettling());
             if (Subscriptions.IsFull(reply))

@@ -334,6 +334,8 @@ internal static class Command
             _raw.SetUInt16(8, 5);
             _raw.SetBool(144, false);
             _raw.SetBool(296, false);
+            _raw.SetBool(297, false);
+            _raw.SetUInt16(19, 0);
             _raw.SetUInt32(11, 0);
             _raw.SetUInt32(5, 0);
             _raw.SetUInt32(6, 0);
@@ -912,6 +914,18 @@ internal static class Command
             /// <summary>The CRC-32C of the name of the consumer's application, but at least 2; 0 for none. From cluster level 11 on, the queue records it.</summary>
             public uint Application => _raw.GetUInt32(11);
 
+            /// <summary>
+            /// The consumer prefetches. From cluster level 11 on, a queue with limits then gives only as many messages as leave it far from them.
+            /// If that is none, `failed` of the reply is 5.
+            /// </summary>
+            public bool MayWait => _raw.GetBool(297);
+
+            /// <summary>
+            /// With `mayWait`, from cluster level 11 on: if fewer than `count` messages are ready, up to this many later messages of its group can
+            /// follow each of them. They count towards `count`.
+            /// </summary>
+            public ushort RunLength => _raw.GetUInt16(19);
+
             /// <summary>The content, for logs and debuggers.</summary>
             public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
 
@@ -925,6 +939,8 @@ internal static class Command
                 print("sharing", this.Sharing);
                 print("reportsBacklog", this.ReportsBacklog);
                 print("application", this.Application);
+                print("mayWait", this.MayWait);
+                print("runLength", this.RunLength);
             }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
@@ -1002,6 +1018,26 @@ internal static class Command
             {
                 get => _raw.GetUInt32(11);
                 set => _raw.SetUInt32(11, value);
+            }
+
+            /// <summary>
+            /// The consumer prefetches. From cluster level 11 on, a queue with limits then gives only as many messages as leave it far from them.
+            /// If that is none, `failed` of the reply is 5.
+            /// </summary>
+            public bool MayWait
+            {
+                get => _raw.GetBool(297);
+                set => _raw.SetBool(297, value);
+            }
+
+            /// <summary>
+            /// With `mayWait`, from cluster level 11 on: if fewer than `count` messages are ready, up to this many later messages of its group can
+            /// follow each of them. They count towards `count`.
+            /// </summary>
+            public ushort RunLength
+            {
+                get => _raw.GetUInt16(19);
+                set => _raw.SetUInt16(19, value);
             }
 
             /// <summary>A reader of the current content.</summary>
@@ -6102,6 +6138,18 @@ internal static class Reply
             /// <summary>With `reportsBacklog`, from cluster level 11 on: nothing more can be leased, and other messages or publishers wait for leases to end.</summary>
             public bool IsAwaited => _raw.GetBool(204);
 
+            /// <summary>
+            /// It is the next of the previous message's group, and may start only when that one has succeeded. Its ack or nack acks the earlier
+            /// messages of the run. Its lease ends if one of those is nacked, returned or expires.
+            /// </summary>
+            public bool Follows => _raw.GetBool(205);
+
+            /// <summary>
+            /// With `reportsBacklog`, from cluster level 11 on: the queue's limits are far away, so the consumer can prefetch. With `mayWait`, the
+            /// message can wait for this many milliseconds from its lease. 0 if a limit is near, or there is none.
+            /// </summary>
+            public ushort StartWithin => _raw.GetUInt16(13);
+
             /// <summary>The content, for logs and debuggers.</summary>
             public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
 
@@ -6119,6 +6167,8 @@ internal static class Reply
                 print("ackCanWait", this.AckCanWait);
                 print("isLimited", this.IsLimited);
                 print("isAwaited", this.IsAwaited);
+                print("follows", this.Follows);
+                print("startWithin", this.StartWithin);
             }
 
             static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
@@ -6247,6 +6297,26 @@ internal static class Reply
             {
                 get => _raw.GetBool(204);
                 set => _raw.SetBool(204, value);
+            }
+
+            /// <summary>
+            /// It is the next of the previous message's group, and may start only when that one has succeeded. Its ack or nack acks the earlier
+            /// messages of the run. Its lease ends if one of those is nacked, returned or expires.
+            /// </summary>
+            public bool Follows
+            {
+                get => _raw.GetBool(205);
+                set => _raw.SetBool(205, value);
+            }
+
+            /// <summary>
+            /// With `reportsBacklog`, from cluster level 11 on: the queue's limits are far away, so the consumer can prefetch. With `mayWait`, the
+            /// message can wait for this many milliseconds from its lease. 0 if a limit is near, or there is none.
+            /// </summary>
+            public ushort StartWithin
+            {
+                get => _raw.GetUInt16(13);
+                set => _raw.SetUInt16(13, value);
             }
 
             /// <summary>A reader of the current content.</summary>

@@ -9,7 +9,7 @@ internal static class ConsumerDrills
 {
     private static readonly HandlerOptions s_readme = new() { Concurrency = 16, OnError = static _ => { } };
 
-    /// <summary>The log entries of a service with a consumer on each of three nodes.</summary>
+    /// <summary>The log entries of a service with a consumer on each of three nodes, and the <see cref="ItemCosts"/>.</summary>
     public static async Task ServiceCostAsync(Drill drill)
     {
         await drill.StartAsync(3);
@@ -48,10 +48,11 @@ internal static class ConsumerDrills
                     })
                 )
             ));
-        await CountAsync("a message of one group", 100, 1.2, () => PublishAsync(queue, 100, new() { Group = "one" }));
+        await CountAsync("a message of one group", 100, 0.3, () => PublishAsync(queue, 100, new() { Group = "one" }));
         await CountAsync("a message of a backlog", 8_000, 0.02, () => PublishAsync(queue, 8_000));
         await stop.CancelAsync();
         await Task.WhenAll(consumers);
+        await ItemCosts.RequireAsync(drill);
 
         var before = Entries();
         await Task.WhenAll(Enumerable.Range(0, 100).Select(i => WriteAsync(drill.Session, queue, i)));

@@ -17,7 +17,7 @@ internal static class ConsumerSnippets
         {
             await using var lease = next;
             await ShipAsync(lease.Payload, stopping);
-            await lease.TryAckAsync(CancellationToken.None);
+            lease.Complete();
         }
     }
 

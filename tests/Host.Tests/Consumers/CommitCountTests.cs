@@ -19,6 +19,7 @@ public sealed class CommitCountTests
         Remote,
         Grouped,
         Loop,
+        CompletingLoop,
     }
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
@@ -30,6 +31,7 @@ public sealed class CommitCountTests
     [InlineData(Load.Remote, 2)]
     [InlineData(Load.Grouped, 2)]
     [InlineData(Load.Loop, 2)]
+    [InlineData(Load.CompletingLoop, 1)]
     public async Task A_message_costs_so_many_entries(Load load, int entries)
     {
         await using var cluster = await TestCluster.StartAsync(3, cancellationToken: Stop);
@@ -39,7 +41,7 @@ public sealed class CommitCountTests
         var published = load == Load.Remote ? await cluster.Session.Queues.OpenPartitionedAsync("work", 1, default, Stop) : consumed;
         using var done = CancellationTokenSource.CreateLinkedTokenSource(Stop);
         var handled = 0;
-        var consuming = load == Load.Loop ? LoopAsync() : consumed.ProcessAsync(HandleAsync, null, done.Token);
+        var consuming = load is Load.Loop or Load.CompletingLoop ? LoopAsync() : consumed.ProcessAsync(HandleAsync, null, done.Token);
         await PublishAsync();
         var before = await AppliedAsync(cluster);
         await PublishAsync();
@@ -81,7 +83,14 @@ public sealed class CommitCountTests
             await foreach (var lease in consumed.ConsumeAsync(null, done.Token))
             {
                 handled++;
-                await lease.AckAsync(Stop);
+                if (load == Load.CompletingLoop)
+                {
+                    lease.Complete();
+                }
+                else
+                {
+                    await lease.AckAsync(Stop);
+                }
             }
         }
     }

@@ -18,7 +18,7 @@ public sealed class ConsumerCoreTests
             (6, Gen.Constant(Verb.Wait)),
             (6, Gen.Constant(Verb.Settle)),
             (3, Gen.Constant(Verb.Rush)),
-            (2, Gen.Elements(Verb.Fail, Verb.Assign)),
+            (2, Gen.Elements(Verb.Fail, Verb.Assign, Verb.Approach)),
             (1, Gen.Constant(Verb.Stop))
         )
         from a in Gen.Choose(0, 59)
@@ -37,6 +37,9 @@ public sealed class ConsumerCoreTests
         /// <summary>Fast handlers and a fast network, which open the window.</summary>
         Rush,
         Assign,
+
+        /// <summary>The limits of the queues come near, or recede.</summary>
+        Approach,
         Stop,
     }
 
@@ -70,7 +73,7 @@ public sealed class ConsumerCoreTests
 
     [Theory]
     [MemberData(nameof(Consumers))]
-    public void A_consumer_of_a_limited_queue_leases_only_for_free_handlers(
+    public void A_consumer_of_a_limited_queue_starts_no_message_later_than_the_queue_allows(
         int concurrency,
         int? prefetch,
         int partitions,
@@ -157,6 +160,28 @@ public sealed class ConsumerCoreTests
         world.Complete();
     }
 
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(true, true)]
+    public void A_busy_group_and_a_distant_limit_cost_few_entries(bool isLoop, bool isLimited)
+    {
+        var settings = SettingsOf(concurrency: 1, prefetch: null, partitions: 1, isLoop, timeout: null);
+        var world = new ConsumerWorld(settings with { IsLimited = isLimited }) { IsFar = true };
+        world.Publish(0, 500, isLimited ? Kind.Plain : Kind.Backlog, isLocal: false);
+        for (var i = 0; i < 500; i++)
+        {
+            world.Settle();
+            world.Wait(TimeSpan.FromMicroseconds(50));
+            world.Finish(1, HandlerEnd.Ack);
+        }
+
+        world.Complete();
+        Assert.InRange(world.LateStarts, 450, 500);
+        Assert.InRange(world.Entries, 1, 40);
+    }
+
     private static void Check(int concurrency, int? prefetch, int partitions, bool isLoop, int? timeout, int cases)
     {
         var settings = SettingsOf(concurrency, prefetch, partitions, isLoop, timeout);
@@ -181,8 +206,8 @@ public sealed class ConsumerCoreTests
             Kind.Plain,
             Kind.Plain,
             Kind.Plain,
-            Kind.Plain,
-            Kind.Plain,
+            Kind.Backlog,
+            Kind.Backlog,
             Kind.Grouped,
             Kind.Grouped,
             Kind.Large,
@@ -213,6 +238,9 @@ public sealed class ConsumerCoreTests
                     break;
                 case Verb.Assign:
                     world.Assign(a);
+                    break;
+                case Verb.Approach:
+                    world.IsFar = a < 45;
                     break;
                 case Verb.Stop when a < 20:
                     world.Stop();

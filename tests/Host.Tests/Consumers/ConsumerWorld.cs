@@ -27,6 +27,12 @@ internal sealed class ConsumerWorld
     /// <summary>When each lease in flight was sent.</summary>
     private readonly List<TimeSpan> _leasesInFlight = [];
 
+    /// <summary>The messages of the one busy group of each partition that have not reached a handler, in their order.</summary>
+    private readonly List<Stored>[] _backlog;
+
+    /// <summary>The lease of each partition's busy group that the queue knows, followed by those that are lent with it.</summary>
+    private readonly List<Held>[] _run;
+
     private TimeSpan _now;
     private TimeSpan? _stoppedAt;
     private TimeSpan _suspectsUntil;
@@ -38,6 +44,9 @@ internal sealed class ConsumerWorld
     /// <summary>Whether the consumer can know that the queues have limits: from its options, or from a reply.</summary>
     private bool _knowsLimits;
 
+    /// <summary>Whether a reply has said that those limits are far away.</summary>
+    private bool _wasFar;
+
     public ConsumerWorld(ConsumerSettings settings)
     {
         _settings = settings;
@@ -45,6 +54,8 @@ internal sealed class ConsumerWorld
         _knowsLimits = settings.IsLimited;
         IsLimited = settings.IsLimited;
         _ready = [.. Enumerable.Range(0, settings.Partitions).Select(static _ => new List<Stored>())];
+        _backlog = Array.ConvertAll(_ready, static _ => new List<Stored>());
+        _run = Array.ConvertAll(_ready, static _ => new List<Held>());
         _isAssigned = new bool[settings.Partitions];
         _isPolled = new bool[settings.Partitions];
         _downUntil = new TimeSpan[settings.Partitions];
@@ -58,6 +69,9 @@ internal sealed class ConsumerWorld
         Grouped,
         Large,
         Suspect,
+
+        /// <summary>A message of its partition's busy group. Only one of those is ready or leased at a time.</summary>
+        Backlog,
     }
 
     /// <summary>The number of log entries, if acks and leases that leave in one step, or with a publish, share one.</summary>
@@ -65,6 +79,12 @@ internal sealed class ConsumerWorld
 
     /// <summary>Whether the queues say that they limit their concurrency or their rate.</summary>
     public bool IsLimited { get; init; }
+
+    /// <summary>Whether those limits are far away now.</summary>
+    public bool IsFar { get; set; }
+
+    /// <summary>The number of handlers that have started for a message that followed another, or that had waited under a limit.</summary>
+    public int LateStarts { get; private set; }
 
     /// <summary>The manual lets 64 handlers run on past their timeouts. Each further one keeps its place.</summary>
     public int TakenPlaces => _running.Count + Math.Max(0, _hung.Count - 64);
@@ -78,8 +98,10 @@ internal sealed class ConsumerWorld
         for (var i = 0; i < count; i++)
         {
             _all.Add(new(_all.Count, partition, kind));
-            _ready[partition].Add(_all[^1]);
+            (kind == Kind.Backlog ? _backlog : _ready)[partition].Add(_all[^1]);
         }
+
+        Release(partition);
 
         if (isLocal && _isPolled[partition])
         {
@@ -126,7 +148,8 @@ internal sealed class ConsumerWorld
         var hasWork = Enumerable.Range(0, _ready.Length).Any(i => _isAssigned[i] && _now >= _downUntil[i] && _ready[i].Count > 0);
         var isExcused = _stoppedAt is not null || (_held.Count > 0 && (_now < _suspectsUntil || _settings.IsSerial));
         Assert.False(hasWork && TakenPlaces < _settings.Concurrency && !isExcused, "a handler is free while a message is ready");
-        Assert.False(_knowsLimits && !_hasEnded && _held.Exists(static one => one.StartedAt is null), "a message of a limited queue waits");
+        var waits = _held.Exists(static one => one is { StartedAt: null } and not { StartWithin.Ticks: > 0 });
+        Assert.False(_knowsLimits && !_hasEnded && waits, "a message waits although a limit is near");
     }
 
     public void Finish(int choice, HandlerEnd end)
@@ -147,12 +170,7 @@ internal sealed class ConsumerWorld
         var message = _running[choice % _running.Count];
         if (_settings.IsLoop)
         {
-            _running.Remove(message);
-            Step(() =>
-            {
-                _core.Finish(message, HandlerEnd.Other);
-                End(message);
-            });
+            FinishLoop(message, completes: end == HandlerEnd.Ack);
             return;
         }
 
@@ -170,6 +188,7 @@ internal sealed class ConsumerWorld
         if (end == HandlerEnd.Ack)
         {
             message.SucceededAt = _now;
+            message.Stored.HasSucceeded = true;
         }
         else if (end == HandlerEnd.Other)
         {
@@ -226,7 +245,82 @@ internal sealed class ConsumerWorld
         Stop();
         Settle();
         Assert.True(_hasEnded);
-        Assert.All(_all, one => Assert.True(one.IsDone || one.IsGivenUp || _ready[one.Partition].Contains(one), $"{one.Number} is lost"));
+        Assert.All(_all, one => Assert.True(one.IsDone || one.IsGivenUp || IsQueued(one), $"{one.Number} is lost"));
+    }
+
+    private bool IsQueued(Stored message) => _ready[message.Partition].Contains(message) || _backlog[message.Partition].Contains(message);
+
+    /// <summary>Makes the next message of a partition's busy group ready, unless one is ready or leased.</summary>
+    private void Release(int partition)
+    {
+        if (_run[partition].Count == 0 && _backlog[partition] is [var next, ..] && !_ready[partition].Exists(IsOfBacklog))
+        {
+            _backlog[partition].RemoveAt(0);
+            _ready[partition].Add(next);
+        }
+
+        static bool IsOfBacklog(Stored message) => message.Kind == Kind.Backlog;
+    }
+
+    /// <summary>A loop completes its lease and leaves the ack to the core, or has rejected the message itself.</summary>
+    private void FinishLoop(Held message, bool completes)
+    {
+        if (!completes)
+        {
+            _running.Remove(message);
+            Step(() =>
+            {
+                _core.Finish(message, HandlerEnd.Other);
+                End(message);
+            });
+            return;
+        }
+
+        var ack = new Held(message.Stored)
+        {
+            StartedAt = message.StartedAt,
+            SucceededAt = _now,
+            AckCanWait = message.AckCanWait,
+            IsSuspect = false,
+        };
+        message.Stored.HasSucceeded = true;
+        _held.Add(ack);
+        Step(() => _core.Complete(ack));
+        _running.Remove(message);
+        Step(() =>
+        {
+            _core.Finish(message, HandlerEnd.Acked);
+            Free(message);
+        });
+    }
+
+    /// <summary>Removes a message from its run, with all before it. The rest goes on only behind one that has succeeded.</summary>
+    private void EndInRun(Stored message)
+    {
+        var run = _run[message.Partition];
+        if (run.FindIndex(one => one.Stored == message) is >= 0 and var place)
+        {
+            Assert.All(run[..place], static one => Assert.True(one.Stored.HasSucceeded, "an ack removes a message that is not done"));
+            run.RemoveRange(0, place + 1);
+            if (!message.HasSucceeded && run.Count > 0)
+            {
+                TakeBack(run[0]);
+            }
+
+            Release(message.Partition);
+        }
+    }
+
+    /// <summary>Ends a run before one of its messages, unless that has ended already.</summary>
+    private void TakeBack(Held first)
+    {
+        var run = _run[first.Partition];
+        if (run.IndexOf(first) is >= 0 and var place)
+        {
+            _backlog[first.Partition].InsertRange(0, run[place..].Select(static one => one.Stored));
+            run.RemoveRange(place, run.Count - place);
+            Release(first.Partition);
+        }
     }
 
     private void Step(Action input)
@@ -299,6 +393,7 @@ internal sealed class ConsumerWorld
             case OrderKind.TimeOut:
                 Assert.True(message.IsInterrupted && _running.Remove(message) && _held.Remove(message));
                 message.Stored.IsDone = true;
+                EndInRun(message.Stored);
                 _hung.Add(message);
                 break;
             case OrderKind.Abandon:
@@ -317,12 +412,17 @@ internal sealed class ConsumerWorld
         Assert.InRange(request.Count, 1, QueueLimits.LeaseCountMax);
         Assert.True(!rides || _running.Count < Math.Min(_settings.Concurrency, 32), "a busy consumer takes a publish");
         Assert.True(!_settings.IsLoop || _running.Count == 0, "a loop leases while it works");
-        Assert.True(request.Sharing != LeaseSharing.Batch || _held.TrueForAll(static one => one is { StartedAt: null, IsLeaving: true }));
+        Assert.True(request.Sharing != LeaseSharing.Batch || _held.TrueForAll(IsLeavingUnseenOrCompleted));
         var bytes = _held.Sum(static one => (long)one.Bytes);
-        var wanted = _held.Count(static one => one.StartedAt is null && !one.IsLeaving) + _running.Count + request.Count;
+        var waiting = _held.Count(static one =>
+            one is { StartedAt: null, IsLeaving: false, Follows: false, StartWithin: not { Ticks: 0 } }
+        );
+        var wanted = waiting + _running.Count + request.Count;
         var window = _settings.FixedPrefetch ?? (bytes >= 8 << 20 ? 0 : QueueLimits.LeaseCountMax);
         Assert.True(wanted <= _settings.Concurrency + window, "the lease exceeds the window");
-        Assert.True(!_knowsLimits || wanted <= _settings.Concurrency, "a consumer of a limited queue prefetches");
+        Assert.True(request.MayWait || _running.Count + request.Count <= _settings.Concurrency, "a consumer prefetches without saying so");
+        Assert.True(!_knowsLimits || _wasFar || !request.MayWait, "a consumer prefetches although a limit is near");
+        Assert.True(request.RunLength == 0 || _settings.FixedPrefetch is null);
         var sent = _now;
         _leasesInFlight.Add(sent);
         _network.Add(
@@ -338,18 +438,33 @@ internal sealed class ConsumerWorld
         );
     }
 
+    private bool IsLeavingUnseenOrCompleted(Held message) => message.IsLeaving && (message.StartedAt is null || _settings.IsLoop);
+
     private void Apply(LeaseRequest request, TimeSpan sent)
     {
+        var isRefused = IsLimited && !IsFar && request.MayWait;
         var ready = _ready[request.Partition];
-        var areSuspects = ready is [{ Kind: Kind.Suspect }, ..];
+        var areSuspects = !isRefused && ready is [{ Kind: Kind.Suspect }, ..];
         var isBlocked = areSuspects && request.Sharing == LeaseSharing.Busy;
         var taken = ready
             .TakeWhile((one, i) => !isBlocked && areSuspects == (one.Kind == Kind.Suspect) && (i == 0 || one.Kind != Kind.Large))
-            .Take(request.Count)
+            .Take(isRefused ? 0 : request.Count)
             .Select(static one => new Held(one))
             .ToList();
         ready.RemoveRange(0, taken.Count);
+        AddRun(taken, request, hasRoom: ready.Count == 0);
+        foreach (var message in taken)
+        {
+            message.LeasedAt = _now;
+            message.StartWithin = IsLimited ? TimeSpan.FromMilliseconds(IsFar && request.MayWait ? 50 : 0) : null;
+        }
+
         var hint = ready.Count > 0 ? LeaseHint.Backlog : LeaseHint.Drained;
+        if (isRefused)
+        {
+            hint = LeaseHint.NearLimit;
+        }
+
         var reply = new LeaseReply(
             taken.Count,
             isBlocked ? LeaseHint.NeedsIdleConsumer : hint,
@@ -359,6 +474,7 @@ internal sealed class ConsumerWorld
         )
         {
             IsLimited = IsLimited && taken.Count > 0,
+            IsFar = IsLimited && IsFar && taken.Count > 0,
         };
         _network.Add(
             new(() =>
@@ -377,13 +493,31 @@ internal sealed class ConsumerWorld
                         return;
                     }
 
-                    _knowsLimits |= reply.IsLimited;
+                    _knowsLimits |= reply.IsLimited || isRefused;
+                    _wasFar |= reply.IsFar;
+                    taken.ForEach(message => (message.Age, message.ArrivedAt) = (_now - sent, _now));
                     _held.AddRange(taken);
                     taken.ForEach(_core.Add);
                     _core.Leased(request, reply);
                 })
             )
         );
+    }
+
+    private void AddRun(List<Held> taken, LeaseRequest request, bool hasRoom)
+    {
+        if (taken.Find(static one => one.Stored.Kind == Kind.Backlog) is not { } leader)
+        {
+            return;
+        }
+
+        var backlog = _backlog[request.Partition];
+        var count = hasRoom ? Math.Min(Math.Min(request.RunLength, request.Count - taken.Count), backlog.Count) : 0;
+        var lent = backlog[..count].ConvertAll(static one => new Held(one) { Follows = true });
+        backlog.RemoveRange(0, count);
+        taken.InsertRange(taken.IndexOf(leader) + 1, lent);
+        _run[request.Partition] = [leader, .. lent];
+        _run[request.Partition][..^1].ForEach(static one => one.AckCanWait = true);
     }
 
     /// <summary>A suspect on its way back cannot run. If its partition is slow to take it, others wait only for a visibility timeout.</summary>
@@ -418,12 +552,26 @@ internal sealed class ConsumerWorld
     {
         Assert.True(_stoppedAt is null, "a handler starts after the stop");
         Assert.True(message is { StartedAt: null, IsLeaving: false } && _held.Contains(message), "a message starts twice under one lease");
-        if (_settings is { Concurrency: 1, FixedPrefetch: null })
+        var hasWaited = _now > message.ArrivedAt;
+        Assert.False(hasWaited && _now > message.LeasedAt + message.StartWithin, "a message starts later than its limit allows");
+        LateStarts += message.Follows || (hasWaited && message.StartWithin is not null) ? 1 : 0;
+        if (message.Stored.Kind == Kind.Backlog)
         {
-            Assert.True(message.Stored.Number > _lastStarted[message.Partition], "a single handler gets messages out of order");
+            var earlier = _all[..message.Stored.Number].Where(one => one.Kind == Kind.Backlog && one.Partition == message.Partition);
+            Assert.True(earlier.All(static one => one.HasSucceeded || one.IsDone), "a group's messages overlap, or are out of order");
+            Assert.Contains(message, _run[message.Partition]);
+            Assert.False(message.Follows && _now - message.LeasedAt > _settings.Visibility / 2, "a run goes on too long");
+        }
+        else
+        {
+            var isOrdered = _settings is { Concurrency: 1, FixedPrefetch: null };
+            Assert.True(
+                !isOrdered || message.Stored.Number > _lastStarted[message.Partition],
+                "a single handler gets messages out of order"
+            );
+            _lastStarted[message.Partition] = message.Stored.Number;
         }
 
-        _lastStarted[message.Partition] = message.Stored.Number;
         message.StartedAt = _now;
         _running.Add(message);
     }
@@ -436,7 +584,11 @@ internal sealed class ConsumerWorld
         _network.Add(
             new(() =>
             {
-                ready.InsertRange(keepsPlaces ? 0 : ready.Count, messages.Select(static one => one.Stored));
+                ready.InsertRange(
+                    keepsPlaces ? 0 : ready.Count,
+                    messages.Select(static one => one.Stored).Where(static one => one.Kind != Kind.Backlog)
+                );
+                Array.ForEach(Array.FindAll(messages, static one => !one.IsCovered), TakeBack);
                 Step(() => Array.ForEach(messages, Free));
             })
         );
@@ -446,6 +598,7 @@ internal sealed class ConsumerWorld
     {
         Assert.False(message.Stored.IsDone, "a message is handled twice");
         message.Stored.IsDone = true;
+        EndInRun(message.Stored);
         Free(message);
     }
 
@@ -485,6 +638,9 @@ internal sealed class ConsumerWorld
 
         public bool IsDone { get; set; }
 
+        /// <summary>Whether a handler has succeeded with it. Its ack may still be on its way.</summary>
+        public bool HasSucceeded { get; set; }
+
         /// <summary>Whether the consumer had to end while it held the message.</summary>
         public bool IsGivenUp { get; set; }
     }
@@ -501,6 +657,10 @@ internal sealed class ConsumerWorld
         }
 
         public Stored Stored { get; }
+
+        public TimeSpan LeasedAt { get; set; }
+
+        public TimeSpan ArrivedAt { get; set; }
 
         public TimeSpan? StartedAt { get; set; }
 

@@ -55,6 +55,35 @@ public sealed class SharedLimitTests : IAsyncDisposable
         }
     }
 
+    /// <summary>Now and then, all handlers stand still while their consumer has prefetched messages, and then run as fast as they can.</summary>
+    [Theory]
+    [InlineData(null, 90)]
+    [InlineData(1_000, 90)]
+    [InlineData(1_000, 1_300)]
+    public async Task Prefetched_messages_do_not_bunch_behind_slow_handlers(int? prefetch, int milliseconds)
+    {
+        const int Most = 1_000;
+        await _copies.StartReadyAsync();
+        var queue = await _copies.Queues.OpenAsync("parcels", new() { RateMax = Most }, Stop);
+        await queue.PublishBatchAsync(new ReadOnlyMemory<byte>[4 * Most], cancellationToken: Stop);
+        using var done = CancellationTokenSource.CreateLinkedTokenSource(Stop);
+        var starts = new List<DateTimeOffset>();
+        var options = new HandlerOptions { Concurrency = 4 };
+        var processing = queue.ProcessAsync(HandleAsync, prefetch is { } count ? options with { Prefetch = count } : options, done.Token);
+        await Eventually.TrueAsync(async () => await queue.StatsAsync(Stop) is { Acked: 4 * Most, Nacked: 0, Expired: 0 });
+        await done.CancelAsync();
+        await processing;
+
+        // A handler starts a moment after its lease.
+        Assert.All(starts.Zip(starts.Skip(Most)), static pair => Assert.True(pair.Second - pair.First > TimeSpan.FromMilliseconds(980)));
+
+        ValueTask HandleAsync(QueueMessage message, CancellationToken lost)
+        {
+            starts.Add(DateTimeOffset.UtcNow);
+            return starts.Count % 1_500 is >= 20 and < 24 ? new(Task.Delay(milliseconds, lost)) : default;
+        }
+    }
+
     [Fact]
     public async Task A_later_build_changes_and_removes_the_limits()
     {

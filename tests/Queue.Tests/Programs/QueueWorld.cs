@@ -75,5 +75,6 @@ internal sealed record QueueWorld(Model Model)
                 + $"({message.Payload.Length} bytes {Crc32C.Of(message.Payload.Span):x8}) "
                 + $"priority {message.Priority} with {message.Headers.Length} bytes of headers{(message.IsAlone ? " alone" : "")}"
                 + $"{(message.AckCanWait ? ", whose ack can wait" : "")}{(message.IsLimited ? ", limited" : "")}"
+                + $"{(message.Follows ? ", in a run" : "")}"
         );
 }

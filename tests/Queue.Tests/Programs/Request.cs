@@ -32,6 +32,9 @@ internal sealed record Plain(QueueCommand Asked) : Request
 
 internal sealed record Lease(uint Queue, int Count, int Milliseconds, LeaseSharing Sharing = default, bool ReportsBacklog = false) : Request
 {
+    /// <summary>The most messages of its group behind each ready one; 0 for a consumer that does not prefetch.</summary>
+    public int RunLength { get; init; }
+
     public override IEnumerable<Request> Simpler =>
         [
             .. Shrinking.Number(Count - 1).Select(less => this with { Count = less + 1 }),
@@ -43,10 +46,14 @@ internal sealed record Lease(uint Queue, int Count, int Milliseconds, LeaseShari
         {
             Sharing = Sharing,
             ReportsBacklog = ReportsBacklog,
+            MayWait = RunLength > 0,
+            RunLength = (ushort)RunLength,
         };
 
     public override string ToString() =>
-        $"lease {Count} of queue {Queue} for {Milliseconds} ms ({Sharing})" + (ReportsBacklog ? " with hints" : "");
+        $"lease {Count} of queue {Queue} for {Milliseconds} ms ({Sharing})"
+        + (ReportsBacklog ? " with hints" : "")
+        + (RunLength > 0 ? $" and runs of {RunLength}" : "");
 }
 
 /// <summary>Gives a queue some of the options of another one.</summary>

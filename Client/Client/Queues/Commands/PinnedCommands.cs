@@ -340,8 +340,17 @@ internal sealed class PinnedCommands : IQueueCommands
         }
 
         var (messages, damaged) = (new List<LeasedMessage>(), new List<WetwareException>());
+        var previous = default(LeaseToken);
         foreach (var message in reply.Messages)
         {
+            // A run ends at a message that is skipped, because the ack of a later one would remove that message too.
+            var hasGap = message.Follows && (messages.Count == 0 || messages[^1].Token != previous);
+            previous = message.Token;
+            if (hasGap)
+            {
+                continue;
+            }
+
             if (!message.IsLeftOut)
             {
                 messages.Add(message);

@@ -21,9 +21,13 @@ internal abstract class Consumer : IDisposable
     private readonly CancellationTokenSource _stop;
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ContextCallback _carryOut;
+    private readonly Stack<CompletedSlot> _completed = new();
     private TaskCompletionSource _stallChanged = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ExceptionDispatchInfo? _failure;
     private Task _sharing = Task.CompletedTask;
+
+    /// <summary>The acks of the leases that were completed after the core had ended.</summary>
+    private Task _lateAcks = Task.CompletedTask;
 
     /// <summary>When the timer fires; <see cref="TimeSpan.MaxValue"/> if it is not set.</summary>
     private TimeSpan _timerDue = TimeSpan.MaxValue;
@@ -87,6 +91,9 @@ internal abstract class Consumer : IDisposable
         }
     }
 
+    /// <summary>The application's callback for errors after which the consumer goes on; null for the logger.</summary>
+    protected abstract Action<WetwareException>? OnError { get; }
+
     /// <summary>Releases the consumer's resources. Leases that the application holds stay valid, and continue to be renewed.</summary>
     public void Dispose()
     {
@@ -102,7 +109,60 @@ internal abstract class Consumer : IDisposable
     }
 
     /// <summary>Reports an error after which the consumer goes on. If the application's callback throws, the consumer ends.</summary>
-    public abstract void Report(WetwareException failure);
+    public void Report(WetwareException failure) => Report(OnError, failure);
+
+    /// <summary>Reports a leased message that is damaged on all members.</summary>
+    public virtual void ReportDamaged(WetwareException failure) => Report(failure);
+
+    /// <summary>Reports the failure of an ack that nobody awaits, and tries again while the cluster refuses it. Does not throw.</summary>
+    /// <param name="lease">The lease.</param>
+    /// <param name="failure">Why its ack has failed.</param>
+    /// <param name="isCovered">Whether a later message of its run can have acked it. If the run is lost, that one reports it.</param>
+    public async ValueTask RecoverAckAsync(Lease lease, Exception failure, bool isCovered)
+    {
+        if (isCovered && failure is WetwareException { Reason: FailureReason.Conflict })
+        {
+            return;
+        }
+
+        Report(ConsumerErrors.Unsettled(lease, failure));
+        if (ClusterRefusals.CauseOf(failure) is not null)
+        {
+            await ClusterRefusals.SettleAsync(lease, lease.Ack(), Stopping).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Takes over the ack of a lease that the application has completed.</summary>
+    public void Complete(Lease lease)
+    {
+        CompletedSlot slot;
+        using (Enter())
+        {
+            slot = _completed.TryPop(out var free) ? free : new(this);
+            slot.Lease = lease;
+            slot.Partition = lease.Partition;
+            slot.Bytes = lease.Bytes;
+            slot.AckCanWait = lease.AckCanWait;
+            if (!_core.HasEnded)
+            {
+                _core.Complete(slot);
+                return;
+            }
+        }
+
+        var ack = AckLateAsync(slot);
+        lock (_gate)
+        {
+            _lateAcks = _lateAcks.IsCompleted ? ack : Task.WhenAll(_lateAcks, ack);
+        }
+    }
+
+    /// <inheritdoc cref="ConsumerCore.GivingBack"/>
+    public void OnGivingBack(LeaseSlot slot)
+    {
+        using var step = Enter();
+        step.Core.GivingBack(slot);
+    }
 
     /// <summary>Returns whether the consumer tries again after a command has failed. Otherwise, it ends with the failure.</summary>
     /// <param name="failure">The failure.</param>
@@ -153,6 +213,10 @@ internal abstract class Consumer : IDisposable
             slot.Bytes = slot.Lease!.Bytes;
             slot.IsSuspect = message.IsAlone;
             slot.AckCanWait = message.AckCanWait && acksCanWait;
+            slot.Follows = message.Follows;
+            slot.Age = reply.Latency;
+            slot.StartWithin = message.IsLimited ? TimeSpan.FromMilliseconds(request.MayWait ? message.StartWithin : 0) : null;
+            slot.Lease.BelongTo(slot, isFollowed: i + 1 < reply.Messages.Count && reply.Messages[i + 1].Follows);
             _core.Add(slot);
         }
 
@@ -231,6 +295,15 @@ internal abstract class Consumer : IDisposable
     /// <summary>Completes when the consumer has stopped. Does not throw.</summary>
     protected Task EndedAsync() => Task.WhenAll(_ended.Task, _sharing);
 
+    /// <summary>Completes when the acks that the core came too late for have ended. Does not throw.</summary>
+    protected Task LateAcksAsync()
+    {
+        lock (_gate)
+        {
+            return _lateAcks;
+        }
+    }
+
     protected void Report(Action<WetwareException>? callback, WetwareException failure)
     {
         try
@@ -279,7 +352,14 @@ internal abstract class Consumer : IDisposable
         {
             _core.Settled(slot);
             slot.Lease = null;
-            Recycle(slot);
+            if (slot is CompletedSlot completed)
+            {
+                _completed.Push(completed);
+            }
+            else
+            {
+                Recycle(slot);
+            }
         }
     }
 
@@ -291,6 +371,12 @@ internal abstract class Consumer : IDisposable
 
     /// <summary>Carries out an order for one message. An interruption runs under the lock, so that it cannot hit the slot's next message.</summary>
     protected abstract void CarryOut(OrderKind kind, LeaseSlot slot, bool rides);
+
+    private static async Task AckLateAsync(CompletedSlot slot)
+    {
+        using var limit = new CancellationTokenSource(Lease.GiveBackMax);
+        await slot.AckAsync(rides: false, limit.Token).ConfigureAwait(false);
+    }
 
     private T Read<T>(Func<ConsumerCore, T> read)
     {
@@ -414,6 +500,12 @@ internal abstract class Consumer : IDisposable
             case OrderKind.End:
                 _ended.SetResult();
                 break;
+            case OrderKind.Ack when order.Message is CompletedSlot completed:
+                completed.AckAsync(order.Rides).Forget();
+                break;
+            case OrderKind.Abandon when order.Message is CompletedSlot { Lease: { } lease }:
+                Report(new MessageException(lease, FailureReason.OutcomeUnknown, "the consumer has stopped before its ack was answered"));
+                break;
             case not OrderKind.Interrupt:
                 CarryOut(order.Kind, (LeaseSlot)order.Message!, order.Rides);
                 break;
@@ -423,8 +515,7 @@ internal abstract class Consumer : IDisposable
     private async ValueTask ReturnAsync(LeaseSlot[] slots)
     {
         var patience = Stopping.IsCancellationRequested ? Lease.GiveBackMax : Settings.Visibility;
-        var leases = Array.ConvertAll(slots, static slot => slot.Lease!);
-        await LeaseReturn.SendAsync(leases, Read(static core => core.KeepsPlaces), patience).ConfigureAwait(false);
+        await LeaseReturn.SendAsync(slots, Read(static core => core.KeepsPlaces), patience).ConfigureAwait(false);
         using var step = Enter();
         Array.ForEach(slots, Free);
     }

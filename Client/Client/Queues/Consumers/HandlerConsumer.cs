@@ -33,6 +33,8 @@ internal sealed class HandlerConsumer : Consumer
 
     public ClusterRefusals Refusals { get; } = new();
 
+    protected override Action<WetwareException>? OnError => Options.OnError;
+
     /// <summary>Processes the messages of a queue, or of this consumer's share of the partitions of <c>shared</c>.</summary>
     public static Task RunAsync(
         IReadOnlyList<MessageQueue> queues,
@@ -74,8 +76,6 @@ internal sealed class HandlerConsumer : Consumer
             }
         }
     }
-
-    public override void Report(WetwareException failure) => Report(Options.OnError, failure);
 
     public override bool WaitsOut(Exception failure, bool areAllDown)
     {

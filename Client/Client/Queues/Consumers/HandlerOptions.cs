@@ -21,7 +21,7 @@ public sealed record HandlerOptions
     /// </summary>
     /// <remarks>
     /// With a fixed number, the prefetched messages go back to the queue only if all handlers are busy and none returns for
-    /// <see cref="Visibility"/>.
+    /// <see cref="Visibility"/>, and the messages of a group are leased one at a time.
     /// </remarks>
     public int Prefetch
     {
@@ -73,7 +73,8 @@ public sealed record HandlerOptions
     /// <summary>The most messages that one handler takes at a time.</summary>
     internal int BatchSize { get; init; } = 1;
 
-    internal ConsumerSettings Settings => new(Concurrency * BatchSize, FixedPrefetch, Visibility, DrainTimeout) { Timeout = Timeout };
+    internal ConsumerSettings Settings =>
+        new(Concurrency * BatchSize, FixedPrefetch, Visibility, DrainTimeout) { Timeout = Timeout, HasBatches = BatchSize > 1 };
 
     /// <summary>When cancelled, stops the wait for running handlers before the drain timeout.</summary>
     internal CancellationToken DrainLimit { get; init; }

@@ -20,6 +20,7 @@ internal sealed class HandlerSlot : LeaseSlot
     private volatile int _version;
 
     public HandlerSlot(HandlerConsumer consumer)
+        : base(consumer)
     {
         _consumer = consumer;
         RunAsync().Forget();
@@ -85,12 +86,7 @@ internal sealed class HandlerSlot : LeaseSlot
         }
         catch (Exception unsettled)
         {
-            _consumer.Report(ConsumerErrors.Unsettled(lease, unsettled));
-            if (ClusterRefusals.CauseOf(unsettled) is not null)
-            {
-                await ClusterRefusals.SettleAsync(lease, lease.Ack(), _consumer.Stopping).ConfigureAwait(false);
-            }
-
+            await _consumer.RecoverAckAsync(lease, unsettled, IsCovered).ConfigureAwait(false);
             lease.Abandon();
         }
 
@@ -154,8 +150,9 @@ internal sealed class HandlerSlot : LeaseSlot
                     AckAsync(rides: false).Forget();
                 }
             }
-            else if (_consumer.Finish(this, HandlerEnd.Other) != MessageStage.Hung)
+            else if (_consumer.Finish(this, lease.IsDone ? HandlerEnd.Acked : HandlerEnd.Other) != MessageStage.Hung)
             {
+                lease.IsCovered = IsCovered;
                 lease.Abandon();
                 _consumer.OnSettled(this);
             }

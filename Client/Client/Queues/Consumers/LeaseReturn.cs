@@ -7,16 +7,17 @@ namespace Wetware.Client;
 internal static class LeaseReturn
 {
     /// <summary>Ends the leases of one queue. Does not throw: a lease that could not be ended is no longer renewed, and expires.</summary>
-    /// <param name="leases">The leases, the oldest first.</param>
+    /// <param name="slots">The messages, the oldest first. One operation ends a whole run.</param>
     /// <param name="keepsPlace">Whether the cluster puts each at the front of the queue. Otherwise, each goes to the end.</param>
     /// <param name="patience">How long to try.</param>
-    public static async Task SendAsync(IReadOnlyList<Lease> leases, bool keepsPlace, TimeSpan patience)
+    public static async Task SendAsync(IReadOnlyList<LeaseSlot> slots, bool keepsPlace, TimeSpan patience)
     {
-        foreach (var lease in leases)
+        foreach (var slot in slots)
         {
-            lease.BeginSettling(LeaseState.Released);
+            slot.Lease!.BeginReturn();
         }
 
+        var leases = slots.Where(static slot => !slot.IsCovered).Select(static slot => slot.Lease!);
         var held = (keepsPlace ? leases.Reverse() : leases).Where(static lease => !lease.IsLost).ToArray();
         if (held.Length == 0)
         {

@@ -2,9 +2,11 @@ using Wetware.Client.Scheduling;
 
 namespace Wetware.Client;
 
-/// <summary>A message that a <see cref="Consumer"/> holds, with its lease.</summary>
-internal class LeaseSlot : HeldMessage
+/// <summary>A message that a <see cref="Client.Consumer"/> holds, with its lease.</summary>
+internal class LeaseSlot(Consumer consumer) : HeldMessage
 {
+    public Consumer Consumer => consumer;
+
     /// <summary>Null while the slot is free, and once a loop has taken the lease.</summary>
     public Lease? Lease { get; set; }
 

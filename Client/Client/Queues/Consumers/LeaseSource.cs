@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Wetware.Client.Scheduling;
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Protocol.Queues;
@@ -11,7 +12,7 @@ internal sealed class LeaseSource(MessageQueue queue, TimeSpan visibility) : IDi
     private readonly LeasedBatch _batch = new();
 
     // Commands are immutable, so each is created once and cached. They are for the queue whose id is in _commandsFor.
-    private readonly Dictionary<(int Count, LeaseSharing Sharing), QueueCommand> _commands = [];
+    private readonly Dictionary<LeaseRequest, QueueCommand> _commands = [];
     private QueueId _commandsFor;
 
     /// <summary>
@@ -30,15 +31,20 @@ internal sealed class LeaseSource(MessageQueue queue, TimeSpan visibility) : IDi
     public Lease Keep(in LeasedMessage message) =>
         new(Binding, Renewer, message with { Payload = message.Payload.ToArray(), Headers = message.Headers.ToArray() });
 
+    /// <summary>Leases messages that start at once.</summary>
+    /// <inheritdoc cref="LeaseAsync(LeaseRequest, bool, CancellationToken)" path="/returns"/>
+    public ValueTask<LeasedBatch> LeaseAsync(int count, LeaseSharing sharing, bool rides, CancellationToken cancellationToken) =>
+        LeaseAsync(new(Partition: 0, Channel: 0, count, sharing), rides, cancellationToken);
+
     /// <summary>Leases the messages that are ready now. The caller must give each to a <see cref="Lease"/>, which renews it.</summary>
     /// <returns>Valid until the next call, like the bytes of its messages.</returns>
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
-    public async ValueTask<LeasedBatch> LeaseAsync(int count, LeaseSharing sharing, bool rides, CancellationToken cancellationToken)
+    public async ValueTask<LeasedBatch> LeaseAsync(LeaseRequest request, bool rides, CancellationToken cancellationToken)
     {
         // Only the renewer knows whether a loop still holds leases from earlier replies.
-        if (sharing == LeaseSharing.Window && Renewer?.HasLeases == true)
+        if (request.Sharing == LeaseSharing.Window && Renewer?.HasLeases == true)
         {
-            sharing = LeaseSharing.Idle;
+            request = request with { Sharing = LeaseSharing.Idle };
         }
 
         while (true)
@@ -48,7 +54,7 @@ internal sealed class LeaseSource(MessageQueue queue, TimeSpan visibility) : IDi
             {
                 _batch.Clear();
                 var started = TimeProvider.System.GetTimestamp();
-                var lease = CommandFor(count, sharing);
+                var lease = CommandFor(request);
                 var command = PooledCommand.Of(lease);
                 command.Rides = rides;
                 var status = await Binding.Commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
@@ -70,7 +76,7 @@ internal sealed class LeaseSource(MessageQueue queue, TimeSpan visibility) : IDi
         }
     }
 
-    private QueueCommand CommandFor(int count, LeaseSharing sharing)
+    private QueueCommand CommandFor(in LeaseRequest request)
     {
         if (Binding.Id is var id && id != _commandsFor)
         {
@@ -78,12 +84,14 @@ internal sealed class LeaseSource(MessageQueue queue, TimeSpan visibility) : IDi
             _commandsFor = id;
         }
 
-        if (!_commands.TryGetValue((count, sharing), out var command))
+        if (!_commands.TryGetValue(request, out var command))
         {
             var milliseconds = QueueFailures.Milliseconds(visibility, "a lease's visibility");
-            _commands[(count, sharing)] = command = QueueCommand.Lease(id, count, milliseconds) with
+            _commands[request] = command = QueueCommand.Lease(id, request.Count, milliseconds) with
             {
-                Sharing = sharing,
+                Sharing = request.Sharing,
+                MayWait = request.MayWait,
+                RunLength = (ushort)request.RunLength,
                 ReportsBacklog = true,
                 IsOfConsumer = true,
                 Application = queue.Commands.Application,

@@ -29,6 +29,7 @@ internal sealed class LeasedBatch
         new(Messages.Count, Hint, Messages is [{ IsAlone: true }, ..], Fitting, Latency)
         {
             IsLimited = Messages is [{ IsLimited: true }, ..],
+            IsFar = Messages is [{ StartWithin: > 0 }, ..],
         };
 
     /// <summary>About how many messages like these fit into one reply, rounded up to a power of two.</summary>
@@ -56,7 +57,7 @@ internal sealed class LeasedBatch
         using var message = new ScratchReader(command.Reply);
         var wire = message.GetRoot<Wire.Reply.Reader>();
         var hint = (LeaseHint)wire.Failed;
-        Hint = hint is LeaseHint.NeedsIdleConsumer or LeaseHint.Backlog or LeaseHint.Drained ? hint : LeaseHint.None;
+        Hint = hint is LeaseHint.NeedsIdleConsumer or LeaseHint.Backlog or LeaseHint.Drained or LeaseHint.NearLimit ? hint : LeaseHint.None;
         for (var i = 0; i < Math.Min(command.Messages, QueueLimits.LeaseCountMax); i++)
         {
             Messages.Add(QueueCodec.Borrow(wire.Messages[i]));

@@ -13,6 +13,9 @@ internal sealed class LoopConsumer : Consumer
     private readonly Stack<LeaseSlot> _free = new();
     private readonly AsyncAutoResetEvent _changed = new();
 
+    /// <summary>The lease that the loop is working on.</summary>
+    private readonly WeakReference<Lease?> _yielded = new(null);
+
     /// <summary>The message that the core has started, until the loop takes it.</summary>
     private LeaseSlot? _started;
 
@@ -21,6 +24,8 @@ internal sealed class LoopConsumer : Consumer
 
     private LoopConsumer(IReadOnlyList<MessageQueue> queues, ConsumeOptions options, CancellationToken stop)
         : base(queues, options.Settings, CancellationTokenSource.CreateLinkedTokenSource(stop)) => _options = options;
+
+    protected override Action<WetwareException>? OnError => _options.OnError;
 
     /// <summary>Leases the messages of a queue, or of this consumer's share of the partitions of <c>shared</c>.</summary>
     public static async IAsyncEnumerable<Lease> RunAsync(
@@ -58,14 +63,14 @@ internal sealed class LoopConsumer : Consumer
         }
     }
 
-    public override void Report(WetwareException failure) => Report(_options.OnDamaged ?? _options.OnError, failure);
+    public override void ReportDamaged(WetwareException failure) => Report(_options.OnDamaged ?? _options.OnError, failure);
 
     public override bool WaitsOut(Exception failure, bool areAllDown) =>
         !areAllDown && failure is WetwareException { Reason: not FailureReason.Exhausted } outage && Outages.IsOutage(outage);
 
     protected override LeaseSlot Hold(LeaseSource source, in LeasedMessage message)
     {
-        var slot = _free.TryPop(out var free) ? free : new();
+        var slot = _free.TryPop(out var free) ? free : new(this);
         slot.Lease = source.Keep(message);
         return slot;
     }
@@ -95,6 +100,7 @@ internal sealed class LoopConsumer : Consumer
             var lease = slot.Lease!;
             slot.Lease = null;
             _taken = slot;
+            _yielded.SetTarget(lease);
             if (!lease.IsLost)
             {
                 lease.CountConsumed();
@@ -110,14 +116,16 @@ internal sealed class LoopConsumer : Consumer
     private void Finish()
     {
         var wanted = Wanted();
+        var isDone = _yielded.TryGetTarget(out var lease) && lease is { IsDone: true, IsLost: false };
         using var step = Enter();
         step.Core.Want(wanted);
-        step.Core.Finish(_taken!, HandlerEnd.Other);
+        step.Core.Finish(_taken!, isDone ? HandlerEnd.Acked : HandlerEnd.Other);
+        lease?.IsCovered = _taken!.IsCovered;
         Free(_taken!);
         _taken = null;
     }
 
-    /// <summary>Returns the prefetched messages, and leaves those that were yielded to the application.</summary>
+    /// <summary>Returns the prefetched messages, sends the acks of the completed ones, and leaves the others to the application.</summary>
     private async Task EndAsync()
     {
         Stop();
@@ -140,6 +148,7 @@ internal sealed class LoopConsumer : Consumer
             await _changed.WaitAsync().ConfigureAwait(false);
         }
 
+        await LateAcksAsync().ConfigureAwait(false);
         if (LeaveLeases())
         {
             // Make the caller resume in a new stack frame. A stale local variable in its old frame could keep a forgotten lease from being

@@ -38,7 +38,7 @@ internal sealed class QueueLink(Consumer consumer, int partition, MessageQueue q
         LeasedBatch reply;
         try
         {
-            reply = await source.LeaseAsync(request.Count, request.Sharing, rides, _late.Token).ConfigureAwait(false);
+            reply = await source.LeaseAsync(request, rides, _late.Token).ConfigureAwait(false);
         }
         catch (Exception failure)
         {
@@ -50,7 +50,7 @@ internal sealed class QueueLink(Consumer consumer, int partition, MessageQueue q
         consumer.CheckLevel(source.Binding);
         for (var i = 0; i < reply.Damaged.Count; i++)
         {
-            consumer.Report(reply.Damaged[i]);
+            consumer.ReportDamaged(reply.Damaged[i]);
         }
 
         consumer.OnLeased(request, source, reply);

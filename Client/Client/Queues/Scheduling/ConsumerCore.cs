@@ -9,7 +9,7 @@ namespace Wetware.Client.Scheduling;
 /// <remarks>
 /// An ordinary message costs one log entry. The publish of message 1 takes a lease along, so its reply starts the handler. The ack of 1 is
 /// deferred, and shares the entry of the next publish or lease. In a message group, the ack of 1 makes 2 ready. So that ack goes at once,
-/// and takes the lease of 2 along.
+/// and takes the lease of 2 along. If the group has a backlog, 2 comes with a run of the following ones, and only the last ack goes at once.
 /// </remarks>
 internal sealed class ConsumerCore
 {
@@ -144,6 +144,15 @@ internal sealed class ConsumerCore
         }
 
         Invariant.Check(stage is MessageStage.Running or MessageStage.Overdue or MessageStage.Pausing);
+        if (end is HandlerEnd.Ack or HandlerEnd.Acked && !message.IsLost)
+        {
+            _pool.Succeed(message);
+        }
+        else
+        {
+            _pool.Fail(message);
+        }
+
         if (end == HandlerEnd.Pause)
         {
             message.Stage = MessageStage.Pausing;
@@ -160,14 +169,32 @@ internal sealed class ConsumerCore
         return stage;
     }
 
+    /// <summary>Takes a lease that the application has completed, and orders its ack like that of a handler. The core must not have ended.</summary>
+    public void Complete(HeldMessage message)
+    {
+        Invariant.Check(!HasEnded);
+        _pool.Hold(message);
+        Defer(message);
+    }
+
+    /// <summary>
+    /// Takes the news that a handler is about to give its message back. The rest of its run goes first, and so counts as undelivered.
+    /// </summary>
+    public void GivingBack(HeldMessage message)
+    {
+        if (message.Stage is MessageStage.Running or MessageStage.Overdue)
+        {
+            _pool.CutRun(message);
+        }
+    }
+
     /// <summary>Takes back a message that has started, but that no handler will see, because the consumer has stopped.</summary>
     public void Skip(HeldMessage message)
     {
         Invariant.Check(_phase != Phase.Running);
         if (!HasEnded)
         {
-            _pool.PassPlace(message);
-            Return([message]);
+            _pool.Skip(message);
         }
     }
 
@@ -194,7 +221,7 @@ internal sealed class ConsumerCore
     {
         if (_phase == Phase.Running)
         {
-            _pool.IsClosed = true;
+            _pool.Close();
             Enter(Phase.Draining, _settings.DrainTimeout);
         }
     }
@@ -230,7 +257,13 @@ internal sealed class ConsumerCore
             _leases.CheckDeadlines();
         }
 
-        if (_pool.HasSurplus)
+        if (_pool.Cut.Count > 0)
+        {
+            Return(_pool.Cut);
+            _pool.Cut.Clear();
+        }
+
+        if (_pool.HasSurplus || _pool.HasLate)
         {
             ReturnSurplus();
         }
@@ -304,23 +337,38 @@ internal sealed class ConsumerCore
     }
 
     /// <summary>Returns the waiting messages of each partition that has no lease in flight.</summary>
-    /// <remarks>Messages 5 and 6 wait, and a lease of 7 is in flight. If 5 and 6 went back now, the handler would get 7 before them.</remarks>
+    /// <remarks>
+    /// Messages 5 and 6 wait, and a lease of 7 is in flight. If 5 and 6 went back now, the handler would get 7 before them.
+    /// A late message also waits for earlier returns, one of which can have the rest of its run.
+    /// </remarks>
     private void ReturnSurplus()
     {
-        var surplus = _pool.TakeWaiting(message => _leases[message.Partition].Channels == 0);
-        foreach (var group in surplus.GroupBy(static message => message.Partition))
+        if (_pool.HasSurplus)
         {
-            Return([.. group]);
+            Return(_pool.TakeWaiting(message => _leases[message.Partition].Channels == 0));
         }
+
+        Return(_pool.TakeLate(message => _leases[message.Partition] is { Channels: 0, Returning: 0 }));
     }
 
-    private void Return(HeldMessage[] messages)
+    /// <summary>Returns messages, each with the rest of its run.</summary>
+    private void Return(List<HeldMessage> firsts)
     {
-        Array.ForEach(messages, static message => message.Stage = MessageStage.Returning);
-        var partition = _leases[messages[0].Partition];
-        partition.Returning += messages.Length;
-        partition.IsDrained = false;
-        Orders.Add(new(OrderKind.Return) { Returned = messages });
+        foreach (var group in firsts.GroupBy(static message => message.Partition))
+        {
+            List<HeldMessage> messages = [];
+            foreach (var first in group)
+            {
+                messages.Add(first);
+                _pool.TakeFollowers(first, messages);
+            }
+
+            messages.ForEach(static message => message.Stage = MessageStage.Returning);
+            var partition = _leases[group.Key];
+            partition.Returning += messages.Count;
+            partition.IsDrained = false;
+            Orders.Add(new(OrderKind.Return) { Returned = [.. messages] });
+        }
     }
 
     private void Drain()

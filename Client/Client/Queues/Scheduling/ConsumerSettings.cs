@@ -19,6 +19,9 @@ internal sealed record ConsumerSettings(int Concurrency, int? FixedPrefetch, Tim
     /// <summary>Whether the queue had a limit on its concurrency or its rate when it was opened. Replies tell if that changes.</summary>
     public bool IsLimited { get; init; }
 
+    /// <summary>Whether the driver gathers the started messages into batches, which have at most one message of each group.</summary>
+    public bool HasBatches { get; init; }
+
     /// <summary>How long a handler can take; null for no limit.</summary>
     public TimeSpan? Timeout { get; init; }
 

@@ -15,6 +15,15 @@ internal class HeldMessage
     /// <summary>Whether nothing in the cluster waits for its ack.</summary>
     public bool AckCanWait { get; set; }
 
+    /// <summary>Whether it is the next of the previous message's group, so that the two are part of a run.</summary>
+    public bool Follows { get; set; }
+
+    /// <summary>How long after its lease it can start, if its queue has limits. Zero means at once.</summary>
+    public TimeSpan? StartWithin { get; set; }
+
+    /// <summary>The most time that can have passed between its lease and its arrival.</summary>
+    public TimeSpan Age { get; set; }
+
     /// <summary>Whether its lease is lost.</summary>
     public virtual bool IsLost => false;
 
@@ -26,6 +35,17 @@ internal class HeldMessage
 
     /// <summary>When its handler became overdue. The grace period counts from then, also if the whole process has stood still.</summary>
     public TimeSpan CancelledAt { get; set; }
+
+    /// <summary>From this time on, it goes back instead of starting; <see cref="TimeSpan.MaxValue"/> for never.</summary>
+    public TimeSpan StartBy { get; set; }
+
+    /// <summary>The message that is <see cref="MessageStage.Following"/> it; null if there is none.</summary>
+    public HeldMessage? Next { get; set; }
+
+    /// <summary>
+    /// Whether the command for another message of its run ends its lease too: the ack or nack of a later one, or the return of an earlier one.
+    /// </summary>
+    public bool IsCovered { get; set; }
 
     /// <summary>Its index in the list of held messages.</summary>
     public int Index { get; set; }

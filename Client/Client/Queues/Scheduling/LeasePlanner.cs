@@ -130,15 +130,16 @@ internal sealed class LeasePlanner
     {
         var partition = Release(request);
         var isBlocked = reply.Hint == LeaseHint.NeedsIdleConsumer;
-        if (reply.Count > 0 && (reply.IsLimited != partition.IsLimited || reply.IsLimited != _pool.IsLimited))
+        var isNear = reply.Hint == LeaseHint.NearLimit || reply is { IsLimited: true, IsFar: false };
+        if ((isNear || reply.Count > 0) && (isNear != partition.IsNearLimit || isNear != _pool.IsNearLimit))
         {
-            partition.IsLimited = reply.IsLimited;
-            _pool.IsLimited = Array.Exists(_partitions, static other => other.IsLimited);
+            partition.IsNearLimit = isNear;
+            _pool.IsNearLimit = Array.Exists(_partitions, static other => other.IsNearLimit);
         }
 
         partition.HasOutage = false;
         partition.HasSuspects = isBlocked || reply.HasSuspects;
-        partition.IsDrained = !isBlocked && HasDrained(request, reply);
+        partition.IsDrained = !isBlocked && reply.Hint != LeaseHint.NearLimit && HasDrained(request, reply);
         partition.Fitting = reply.Fitting;
         partition.RepliedAt = _agenda.Now;
         var reach = partition.IsDrained ? 2 * reply.Count : Math.Max(partition.Reach, 2 * reply.Count);
@@ -245,7 +246,13 @@ internal sealed class LeasePlanner
     private LeaseRequest Reserve(PartitionState partition, int room)
     {
         var channel = BitOperations.TrailingZeroCount(~partition.Channels);
-        var request = new LeaseRequest(partition.Number, channel, CountFor(partition, room), NextSharing());
+        var count = CountFor(partition, room);
+        var mayWait = _settings.IsLoop ? count > 1 : _pool.Prefetch > 0;
+        var request = new LeaseRequest(partition.Number, channel, count, NextSharing())
+        {
+            MayWait = mayWait,
+            RunLength = mayWait ? _pool.RunLength : 0,
+        };
         partition.Channels |= 1u << channel;
         partition.Reserved += request.Count;
         partition.AskedAt = _agenda.Now;

@@ -12,4 +12,7 @@ internal readonly record struct LeaseReply(int Count, LeaseHint Hint, bool HasSu
 {
     /// <summary>Whether the queue limits its concurrency or its rate. A reply without messages does not tell.</summary>
     public bool IsLimited { get; init; }
+
+    /// <summary>Whether those limits are far away.</summary>
+    public bool IsFar { get; init; }
 }

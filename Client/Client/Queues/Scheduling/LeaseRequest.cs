@@ -7,4 +7,11 @@ namespace Wetware.Client.Scheduling;
 /// <param name="Channel">Below <see cref="ConsumerLimits.LeasesInFlightMax"/>, and unique among the partition's commands in flight.</param>
 /// <param name="Count">The most messages to lease.</param>
 /// <param name="Sharing">What else the consumer holds.</param>
-internal readonly record struct LeaseRequest(int Partition, int Channel, int Count, LeaseSharing Sharing);
+internal readonly record struct LeaseRequest(int Partition, int Channel, int Count, LeaseSharing Sharing)
+{
+    /// <inheritdoc cref="QueueCommand.MayWait"/>
+    public bool MayWait { get; init; }
+
+    /// <inheritdoc cref="QueueCommand.RunLength"/>
+    public int RunLength { get; init; }
+}

@@ -9,6 +9,9 @@ internal enum MessageStage : byte
     /// <summary>It is prefetched, and waits for a handler.</summary>
     Waiting,
 
+    /// <summary>It is part of a run, and waits until the previous message of its group has succeeded.</summary>
+    Following,
+
     /// <summary>No handler has seen it, and it is on its way back to the queue.</summary>
     Returning,
 

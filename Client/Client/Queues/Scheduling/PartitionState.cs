@@ -19,8 +19,8 @@ internal sealed class PartitionState(int number)
     /// <summary>Whether the last reply had suspects, or has announced them.</summary>
     public bool HasSuspects { get; set; }
 
-    /// <summary>Whether the last reply with messages has said that it limits its concurrency or its rate.</summary>
-    public bool IsLimited { get; set; }
+    /// <summary>Whether the last reply that could tell has said that a limit on its concurrency or its rate is near.</summary>
+    public bool IsNearLimit { get; set; }
 
     /// <summary>Whether its last command has failed.</summary>
     public bool HasOutage { get; set; }

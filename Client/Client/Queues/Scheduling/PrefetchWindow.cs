@@ -83,6 +83,10 @@ internal sealed class PrefetchWindow(int concurrency, int latencies)
         return (int)Math.Min(size, CanReturn ? QueueLimits.LeaseCountMax : UnreturnableMax);
     }
 
+    /// <summary>How many messages one handler finishes in the time that a run should last. That is less than the patience.</summary>
+    public double RunLength =>
+        (_current.Handled + _previous.Handled) * SerialLatencies * _latency.Ticks / Math.Max(1, _current.Durations + _previous.Durations);
+
     /// <summary>Records that a handler has started.</summary>
     public void Start(TimeSpan now)
     {
