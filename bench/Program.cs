@@ -5,6 +5,7 @@ Area[] areas =
 [
     new(Wetware.Bench.Service.ServiceBench.Command(), "ww channel --smoke") { HasOwnNetwork = true },
     new(Wetware.Bench.Service.LimitBench.Command(), "--seconds 2"),
+    new(Wetware.Bench.Wide.WideBench.Command(), "--smoke"),
     new(Wetware.Bench.Capnp.AddressBookBench.Command(), "--smoke"),
     new(Wetware.Bench.Raft.RaftBench.Command(), "--smoke"),
     new(Wetware.Bench.StateMachines.MachineBench.Command(), "--smoke"),
