@@ -8,8 +8,10 @@ internal sealed class PrivateError(Exception cause)
     private const int IdDigits = 12;
 
     private Exception? _cause = cause;
+    private string? _id;
 
-    public string Id { get; } = RandomNumberGenerator.GetHexString(IdDigits, lowercase: true);
+    public string Id =>
+        LazyInitializer.EnsureInitialized(ref _id, static () => RandomNumberGenerator.GetHexString(IdDigits, lowercase: true));
 
     public bool IsLogged => Volatile.Read(ref _cause) is null;
 

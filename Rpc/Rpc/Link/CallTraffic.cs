@@ -207,7 +207,7 @@ internal sealed class CallTraffic(LinkCore core)
     private void Ask(RemoteHook hook, OutgoingCall call, IncomingCall? tailOf, List<Effect> effects)
     {
         var asTail = tailOf is { IsForgotten: false, IsReturned: false };
-        var id = core.Outbound.Call(hook, call, asTail, StreamBacklog.CostOf(call), effects);
+        var id = core.Outbound.Call(hook, call, asTail, StreamBacklog.CostOf(call), call.Source.IsStreaming(call), effects);
         call.BindTo(core, id);
         if (asTail)
         {

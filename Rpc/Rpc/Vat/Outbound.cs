@@ -24,9 +24,10 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
     /// <param name="call">The call. This method takes ownership of its parameters' message.</param>
     /// <param name="keepResults">Whether the peer must keep the results, because a Return of this side will refer to them.</param>
     /// <param name="bytes">What the call counts towards the bytes in flight.</param>
+    /// <param name="isStreaming">Whether they also count towards those of streams.</param>
     /// <param name="effects">Receives an action for each exported promise, which subscribes to its resolution.</param>
     /// <returns>The id of the question. The call must be bound to it before the connection's lock is released.</returns>
-    public uint Call(RemoteHook target, OutgoingCall call, bool keepResults, long bytes, List<Effect> effects)
+    public uint Call(RemoteHook target, OutgoingCall call, bool keepResults, long bytes, bool isStreaming, List<Effect> effects)
     {
         Invariant.Check(target.Resolution is null && call.Params is not null);
         var message = call.Params;
@@ -42,7 +43,7 @@ internal sealed class Outbound(Tables tables, Descriptors descriptors)
         question!.IsTail = keepResults;
         question.Bytes = bytes;
         tables.CallBytes += bytes;
-        if (call.Source.IsStreaming(call))
+        if (isStreaming)
         {
             question.StreamTarget = target;
             target.StreamBytes += bytes;
