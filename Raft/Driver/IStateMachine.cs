@@ -13,7 +13,7 @@ public interface IStateMachine
     /// Answer an invalid command in the reply: an exception would stop every member, and again at each start.
     /// </summary>
     /// <param name="command">The proposed bytes. They are valid only during the call.</param>
-    /// <param name="reply">Takes the result for the proposer.</param>
+    /// <param name="reply">Takes the result for the proposer. It, and its memory, are valid only during the call.</param>
     void Apply(ReadOnlySpan<byte> command, IBufferWriter<byte> reply);
 
     /// <summary>Writes the whole state. Commands and reads on this member wait meanwhile, but it goes on voting and storing entries. The members take turns.</summary>

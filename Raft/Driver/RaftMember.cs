@@ -322,7 +322,7 @@ public sealed class RaftMember : IAsyncDisposable
     {
         if (Volatile.Read(ref _stalledTicks) >= DriverLimits.ElectionTicks)
         {
-            return "this member hangs in its disk, in Apply or in a read";
+            return "this member is overloaded, or hangs in its disk, in Apply or in a read";
         }
 
         var obstacle = _loop.Obstacle ?? $"the leader {_loop.Leader} has not answered in time";

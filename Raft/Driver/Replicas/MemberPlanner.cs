@@ -93,7 +93,7 @@ internal sealed class MemberPlanner(RawNode node, Peers peers)
     {
         foreach (var id in node.ConfState.Learners)
         {
-            if (IsWanted(id) && peers.IsUp(id) && node.TryProgress(id, out var learner) && HasCaughtUp(learner))
+            if (IsWanted(id) && HasLoaded(id) && node.TryProgress(id, out var learner) && HasCaughtUp(learner))
             {
                 return Propose(ConfChangeType.AddNode, id);
             }
@@ -101,6 +101,9 @@ internal sealed class MemberPlanner(RawNode node, Peers peers)
 
         return false;
     }
+
+    /// <summary>A member whose <c>Load</c> throws stops. As the second voter of two, it would take the group with it.</summary>
+    private bool HasLoaded(NodeId id) => peers.StandingOf(id)?.Applied > LogIndex.Zero;
 
     private bool HasCaughtUp(in MemberProgress learner) => learner.Match > LogIndex.Zero && learner.Match >= _commits.Peek();
 

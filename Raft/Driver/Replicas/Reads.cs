@@ -66,13 +66,16 @@ internal sealed class Reads(RawNode node, ulong firstQuestion)
         }
     }
 
-    /// <summary>Runs the reads that the state is new enough for.</summary>
-    public void Run(LogIndex applied)
+    /// <summary>Runs the next read, if the state is new enough for it.</summary>
+    public bool TryRunNext(LogIndex applied)
     {
-        while (_confirmed.TryPeek(out var next) && next.Index <= applied)
+        if (!_confirmed.TryPeek(out var next) || next.Index > applied)
         {
-            _confirmed.Dequeue().Read.Succeed(default);
+            return false;
         }
+
+        _confirmed.Dequeue().Read.Succeed(default);
+        return true;
     }
 
     public void Tick()

@@ -46,6 +46,7 @@ internal sealed class Replica : IDisposable
     private Term _appliedTerm;
     private LogIndex _configuredAt;
     private bool _campaignsAtOnce;
+    private bool _hasMissedRemoval;
 
     // The tick of the host's timer at which the peers have last heard from this member.
     private long _signaledAt;
@@ -104,6 +105,7 @@ internal sealed class Replica : IDisposable
         {
             Load(snapshot);
             _snapshots.Finish();
+            _peers.Own = _peers.Own with { Applied = _applied };
             _campaignsAtOnce = _node.ConfState.Voters.Length == 1;
         }
 
@@ -117,7 +119,7 @@ internal sealed class Replica : IDisposable
     public ImmutableArray<string> Voters { get; private set; } = [];
 
     /// <summary>What the status of this member is read from.</summary>
-    public (RawNode Node, Roster Roster, LogIndex Applied) State => (_node, _peers.Roster, _applied);
+    public (RawNode Node, Roster Roster, LogIndex Applied) State => (_node, _peers.Roster, _peers.Own.Applied);
 
     public bool IsLeader => _defeat is null && _node.SoftState.Role == Role.Leader;
 
@@ -264,6 +266,7 @@ internal sealed class Replica : IDisposable
         _proposer.Tick();
         _reads.Tick();
         _changes.Answer();
+        ReportMissedRemoval();
         _planner.Tick();
         _snapshots.Tick();
         _uploads.Tick();
@@ -285,6 +288,8 @@ internal sealed class Replica : IDisposable
         _download.DropIfOutdated();
         if (!_snapshots.IsBusy)
         {
+            // A snapshot counts as applied only now that the machine has loaded it.
+            _peers.Own = _peers.Own with { Applied = _applied };
             TakeSnapshot();
         }
 
@@ -298,7 +303,7 @@ internal sealed class Replica : IDisposable
 
         if (!_snapshots.IsBusy)
         {
-            _reads.Run(_applied);
+            RunReads();
             SaveIfDue();
         }
 
@@ -353,6 +358,17 @@ internal sealed class Replica : IDisposable
         {
             _node.LeadAlone();
         }
+    }
+
+    private void ReportMissedRemoval()
+    {
+        var hasMissed = _peers.UnseatedAt > _applied && _node.SoftState.Leader == NodeId.None;
+        if (hasMissed && !_hasMissedRemoval)
+        {
+            _host.Warn(new(FailureReason.Unavailable, $"{Removed}; stop it, or call AddMemberAsync on another member"));
+        }
+
+        _hasMissedRemoval = hasMissed;
     }
 
     private string DescribeElection()
@@ -466,7 +482,7 @@ internal sealed class Replica : IDisposable
             }
 
             _ = _node.StepLocal(_ready.AfterApply);
-            _reads.Run(_applied);
+            RunReads();
         }
 
         RequireReadable();
@@ -478,8 +494,16 @@ internal sealed class Replica : IDisposable
         _ready.ReleaseEntries();
     }
 
+    private void RunReads()
+    {
+        while (_reads.TryRunNext(_applied))
+        {
+            SignalLifeIfLate();
+        }
+    }
+
     /// <summary>
-    /// Keeps the leadership in place during a long batch of commands, in which the core gets no ticks. The messages commit nothing and
+    /// Keeps the leadership in place during a long batch of commands or reads, in which the core gets no ticks. The messages commit nothing and
     /// confirm no read. One call of <c>Apply</c> that hangs still causes an election.
     /// </summary>
     private void SignalLifeIfLate()
@@ -585,7 +609,8 @@ internal sealed class Replica : IDisposable
         {
             try
             {
-                _reply.ResetWrittenCount();
+                // A machine that skips bytes of its reply must not find those of the last one there.
+                _reply.Clear();
                 _machine.Apply(command, _reply);
             }
             catch (Exception failure)
@@ -603,7 +628,6 @@ internal sealed class Replica : IDisposable
     {
         _peers.Roster = _snapshots.BeginLoad(snapshot);
         (_applied, _appliedTerm, _) = snapshot.Metadata;
-        _peers.Own = _peers.Own with { Applied = _applied };
         NoteVoters();
     }
 

@@ -1,6 +1,7 @@
 using System.Net;
 using Wetware.Linearizability;
 using Wetware.Raft.Driver.Links;
+using Wetware.Raft.Driver.Wire;
 
 namespace Wetware.Raft.Tests.Driver;
 
@@ -113,6 +114,48 @@ public class PressureTests
     }
 
     [Fact]
+    public void A_batch_of_slow_reads_causes_no_election()
+    {
+        _group.Settle();
+        var leader = _group.Leader!;
+        var term = leader.Replica!.State.Node.HardState.Term;
+        var done = 0;
+        for (var more = 0; more < 25; more++)
+        {
+            leader.Submit(new(RequestKind.Read, [], () => 0) { Read = ReadSlowly, Deadline = long.MaxValue });
+        }
+
+        _group.RunUntil(() => done == 25, "the end of the batch");
+        _group.Run(30);
+        Assert.Equal((leader, term), (_group.Leader, leader.Replica.State.Node.HardState.Term));
+
+        long ReadSlowly()
+        {
+            leader.IsBlocked = true;
+            _group.Run(2);
+            leader.IsBlocked = false;
+            return done++;
+        }
+    }
+
+    [Fact]
+    public void A_new_member_votes_only_once_its_machine_has_loaded_the_state()
+    {
+        var group = new SimGroup(new(Testing.Property.Seed(), Founders: 1));
+        group.Settle();
+        var (first, added) = (group.Hosts[0], group.Hosts[1]);
+        added.Disk.HoldsWork = true;
+        _ = group.Change(first, added, adds: true);
+        group.RunUntil(() => IsSaving(added), "the load");
+        group.Run(50);
+        Assert.Single(first.Replica!.Voters);
+        Assert.Equal(0UL, added.Replica!.State.Applied.Value);
+
+        added.Disk.HoldsWork = false;
+        group.RunUntil(() => first.Replica.Voters.Length == 2, "a second voter");
+    }
+
+    [Fact]
     public void A_member_that_was_removed_while_down_says_so_until_it_is_added_again()
     {
         _group.Settle();
@@ -124,6 +167,8 @@ public class PressureTests
         _group.Run(2);
         Assert.Equal("this member has been removed from its group", gone.Replica!.Obstacle);
         Assert.Equal(CallOutcome.Failed, _group.Propose(gone)!.Outcome);
+        _group.Run(30);
+        Assert.Single(gone.Warnings, warning => warning.Contains("has been removed", StringComparison.Ordinal));
 
         Assert.Equal(CallOutcome.Known, _group.Await(_group.Change(leader, gone, adds: true)));
         Assert.Equal(CallOutcome.Known, _group.Await(_group.Propose(gone)));
