@@ -79,12 +79,12 @@ internal static class MachineChanges
         Of(
             new(
                 "accept",
-                "Give all replicas of a machine one state: that of the majority, or else that of the node at --join. What only the others have is lost."
+                "Give all replicas of a machine one state: that of a replica that still answers, or else that of the node at --join. What only the others have is lost."
             ),
             static async (_, machines, name, stop) =>
             {
                 await machines.AcceptAsync(name, stop).ConfigureAwait(false);
-                return $"the replicas of machine '{name}' are compared from here on";
+                return $"all replicas of machine '{name}' take the state of one, and drop their own";
             }
         );
 

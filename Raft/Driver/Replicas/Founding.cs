@@ -50,8 +50,8 @@ internal sealed class Founding(NodeId self, ReplicaSettings settings, Peers peer
 
         if (settings.HasLostFolder)
         {
-            return $"its former folder was refused, so {Waits}. To found a new, empty group instead, delete the file "
-                + "'*.lost' beside the folder, and restart this member";
+            return "its former folder was refused, so it founds no group. To join its old one, start it with no Members. To found a new, "
+                + "empty group instead, delete the file that has the folder's path with the ending .lost, and restart this member";
         }
 
         foreach (var address in Others())

@@ -143,7 +143,9 @@ internal sealed class Peers(NodeId self, ReplicaSettings settings, IReplicaHost 
             Defeat ??= Judge(peer, isClaimed: !isAnswer && frame.To != NodeId.None);
             if (Defeat is null)
             {
-                Warn($"{peer.Address} belongs to another group; to add it to this one, start it with an empty folder and no Members");
+                Warn(
+                    $"{peer.Address} belongs to another group, with other data; to add it to this one, move its folder away, and start it with no Members"
+                );
             }
         }
 
@@ -204,7 +206,7 @@ internal sealed class Peers(NodeId self, ReplicaSettings settings, IReplicaHost 
     /// </summary>
     public bool MayJoin(ulong group)
     {
-        if (group == 0 || settings.Founders.IsEmpty || (settings.HasLostFolder && settings.Founders.Length == 1))
+        if (group == 0 || settings.Founders.IsEmpty)
         {
             return true;
         }
@@ -226,7 +228,7 @@ internal sealed class Peers(NodeId self, ReplicaSettings settings, IReplicaHost 
     {
         if (HistoryId.Replaces(peer.Group, Roster.Group))
         {
-            return $"the group of {peer.Address} was recovered from this member's group, and replaces it";
+            return $"the group of {peer.Address} was recovered from this member's group or from its origin, and replaces it";
         }
 
         return isClaimed && HistoryId.Yields(Roster.Group, peer.Group)

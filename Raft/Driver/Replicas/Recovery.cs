@@ -44,7 +44,7 @@ internal static class Recovery
 
             foreach (var command in new EntryCommands(EntryHeader.Read(entry.Data.Span).Kind, entry.Data.Span[EntryHeader.Bytes..]))
             {
-                reply.ResetWrittenCount();
+                reply.Clear();
                 machine.Apply(command, reply);
             }
         }

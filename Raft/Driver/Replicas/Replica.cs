@@ -383,6 +383,11 @@ internal sealed class Replica : IDisposable
             }
         }
 
+        if (2 * voters.Count(_peers.IsUp) > voters.Length && _node.Awaited is [])
+        {
+            parts.Add("if this lasts, a call on each of them says whether it withholds its vote");
+        }
+
         if (_node.Awaited is [_, ..] awaited)
         {
             parts.Add(

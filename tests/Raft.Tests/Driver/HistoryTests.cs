@@ -75,6 +75,22 @@ public class HistoryTests
     }
 
     [Fact]
+    public void A_group_that_was_recovered_twice_stops_the_first_one()
+    {
+        _group.Settle();
+        Array.ForEach(_group.Hosts, host => host.Kill(losesPower: false));
+        Behind.Recover();
+        Commit(Behind);
+        Behind.Recover();
+        Commit(Behind);
+
+        Holder.MayBeSuperseded = true;
+        Holder.Start();
+        _group.RunUntil(() => Holder.Refusal is not null, "the stop of the first group's member");
+        Commit(Behind);
+    }
+
+    [Fact]
     public void A_recovery_keeps_a_command_whose_commit_the_survivor_has_not_heard_of()
     {
         _group.Settle();

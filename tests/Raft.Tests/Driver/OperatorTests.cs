@@ -86,7 +86,24 @@ public class OperatorTests
             await RefusedAsync("its former folder was refused", () => alone.ReadAsync(static () => 0, Limit).AsTask());
         }
 
-        await group.StartAllAsync();
+        await Task.WhenAll(group.StartAsync(1), group.StartAsync(2));
+
+        // The note does not say which group the member was in, so the address alone must not let a group take it.
+        await using (
+            var unsure = await RaftMember.StartAsync(new Ledger([]), group.Options(0) with { Timeout = TimeSpan.FromSeconds(2) }, Limit)
+        )
+        {
+            await RefusedAsync("with no Members", () => unsure.ReadAsync(static () => 0, Limit).AsTask());
+        }
+
+        group.Members[0] = await RaftMember.StartAsync(
+            group.Machines[0] = new(group.Record),
+            group.Options(0) with
+            {
+                Members = [],
+            },
+            Limit
+        );
         Assert.Equal(7, await group.ReadAsync(0));
         await Eventually.TrueAsync(() => !File.Exists(folder + ".lost"), () => "the note stays");
     }
