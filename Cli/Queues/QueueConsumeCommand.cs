@@ -63,6 +63,7 @@ internal static class QueueConsumeCommand
     private static async Task<ulong> ConsumeAsync(Func<ConsumeOptions, IAsyncEnumerable<Lease>> leases, ulong countMax, MessageText? text)
     {
         var count = 0UL;
+        Lease? last = null;
         WetwareException? unacked = null;
         var options = new ConsumeOptions
         {
@@ -74,7 +75,8 @@ internal static class QueueConsumeCommand
         {
             await foreach (var lease in leases(options).ConfigureAwait(false))
             {
-                await PrintAsync(lease, text).ConfigureAwait(false);
+                last = lease;
+                Print(lease, text);
                 lease.Complete();
                 if (++count == countMax)
                 {
@@ -85,6 +87,14 @@ internal static class QueueConsumeCommand
         catch (OperationCanceledException) when (unacked is not null)
         {
             // An interruption must not hide that a printed message may still be in the queue.
+        }
+        finally
+        {
+            if (last is { State: LeaseState.Held })
+            {
+                // A message that was not printed goes back after the prefetched ones, and so ahead of them.
+                await last.PutBackAsync().ConfigureAwait(false);
+            }
         }
 
         return unacked is null ? count : throw unacked;
@@ -102,28 +112,13 @@ internal static class QueueConsumeCommand
         }
     }
 
-    /// <summary>Prints a message. If that fails, returns the message to its queue.</summary>
-    private static async Task PrintAsync(Lease lease, MessageText? text)
+    private static void Print(Lease lease, MessageText? text)
     {
-        try
+        if (!(text is { } form ? ProgramOutput.TryWriteLine(form.Line(lease)) : ProgramOutput.TryWriteRaw(Frames.Of(lease.Payload.Span))))
         {
-            if (
-                !(
-                    text is { } form
-                        ? ProgramOutput.TryWriteLine(form.Line(lease))
-                        : ProgramOutput.TryWriteRaw(Frames.Of(lease.Payload.Span))
-                )
-            )
-            {
-                throw new CommandException(
-                    "the output was closed. Messages that were still in the pipe are acked; --count takes an exact number"
-                );
-            }
-        }
-        catch
-        {
-            await lease.ReleaseAsync().ConfigureAwait(false);
-            throw;
+            throw new CommandException(
+                "the output was closed. Messages that were still in the pipe are acked; --count takes an exact number"
+            );
         }
     }
 }

@@ -325,6 +325,9 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     /// <summary>Acks the message. If it <c>rides</c>, the ack shares the log entry of a publish that is about to be sent.</summary>
     internal ValueTask AckForHandlerAsync(bool rides) => SettleAsync(Ack(), CancellationToken.None, rides);
 
+    /// <summary>Like <see cref="ReleaseAsync"/>, but the message goes to the front of its queue.</summary>
+    internal ValueTask PutBackAsync() => IsSettled ? default : GiveBackAsync(isTry: false, keepsPlace: true);
+
     /// <summary>Sends the ack that <see cref="Complete"/> has left to the consumer.</summary>
     internal ValueTask SendCompletedAsync(bool rides, CancellationToken limit) => SettleAsync(Ack(), limit, rides, isCompleted: true);
 
@@ -402,7 +405,8 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
 
     /// <summary>Gives the message back.</summary>
     /// <param name="isTry">Whether the attempt counts.</param>
-    private async ValueTask GiveBackAsync(bool isTry)
+    /// <param name="keepsPlace">Whether it goes to the front of its queue.</param>
+    private async ValueTask GiveBackAsync(bool isTry, bool keepsPlace = false)
     {
         BeginSettling(isTry ? LeaseState.Nacked : LeaseState.Released);
         if (_isLost || _binding is null)
@@ -410,7 +414,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
             return;
         }
 
-        var back = QueueOperation.Nack(Binding.Id, _token, delayMilliseconds: 0, givesBack: !isTry);
+        var back = QueueOperation.Nack(Binding.Id, _token, delayMilliseconds: 0, givesBack: !isTry) with { KeepsPlace = keepsPlace };
         using var limit = new CancellationTokenSource(GiveBackMax);
         try
         {

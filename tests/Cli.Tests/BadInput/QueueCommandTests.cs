@@ -136,7 +136,7 @@ public sealed class QueueCommandTests(LiveNode live) : IClassFixture<LiveNode>
 
     /// <summary>
     /// The four messages are in two partitions, so the first lease returns fewer than the three that are wanted. The next lease must not
-    /// take too many, because a message that is given back loses its place in the queue.
+    /// take too many, because another consumer could have them meanwhile.
     /// </summary>
     [Fact]
     public async Task A_count_leases_no_message_that_is_not_printed()

@@ -23,9 +23,9 @@ public sealed class PlainGetterTests
     [Fact]
     public void What_a_field_behind_such_a_getter_would_lose_is_still_refused()
     {
-        Assert.True(Copy(new Tags().With(new(StringComparer.OrdinalIgnoreCase) { "a" })).Has("A"));
+        Assert.True(Copy(new Tags().With([with(StringComparer.OrdinalIgnoreCase), "a"])).Has("A"));
         var comparer = EqualityComparer<string>.Create(static (_, _) => true, static _ => 0);
-        Assert.Equal(FailureReason.Invalid, Assert.Throws<WetwareException>(() => Copy(new Tags().With(new(comparer) { "a" }))).Reason);
+        Assert.Equal(FailureReason.Invalid, Assert.Throws<WetwareException>(() => Copy(new Tags().With([with(comparer), "a"]))).Reason);
         Assert.Equal(FailureReason.Invalid, Assert.Throws<WetwareException>(() => Copy(new Tags().With(new NamedSet()))).Reason);
     }
 
