@@ -16,7 +16,7 @@ public class PackingTests
     public void Concurrent_commands_share_an_entry_and_outlast_a_power_failure_in_their_order(bool isAtLeader)
     {
         _group.Settle();
-        var host = _group.Voters.First(one => (one == _group.Leader) == isAtLeader);
+        var host = isAtLeader ? _group.Leader! : _group.Voters.First(one => one != _group.Leader);
         var before = host.Replica!.State.Applied;
         var calls = Enumerable.Range(0, 64).Select(_ => _group.Propose(host)!).ToList();
         Assert.All(calls, call => Assert.Equal(CallOutcome.Known, _group.Await(call)));
