@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
@@ -9,8 +8,7 @@ namespace Wetware.Core;
 /// CRC-32C (Castagnoli, RFC 3720 appendix B.4). It uses the processor's instruction if there is one. The check value of the nine bytes
 /// "123456789" is 0xE3069283.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Crc32C
+internal static class Crc32C
 {
     /// <summary>The checksum of no bytes, which is the initial value for <see cref="Append"/>.</summary>
     public const uint Empty = 0;

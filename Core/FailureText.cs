@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Text.RegularExpressions;
 
@@ -8,8 +7,7 @@ namespace Wetware.Core;
 /// Encodes a failure with its reason and limit as text, to pass it to another process: <c>NotFound: there is no crawl 5</c> or
 /// <c>TooLarge(PayloadBytesMax=262144): a message's payload is ...</c>. It is also readable for people.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static partial class FailureText
+internal static partial class FailureText
 {
     /// <summary>Writes a failure.</summary>
     public static string Write(FailureReason reason, ExceededLimit? limit, string message) =>

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 
 namespace Wetware.Core;
 
@@ -7,8 +6,7 @@ namespace Wetware.Core;
 /// A writer that can store some ranges of its output (parts) as separate files. A later writer can refer to such a file instead of writing
 /// it again.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IPartWriter : IBufferWriter<byte>
+internal interface IPartWriter : IBufferWriter<byte>
 {
     /// <summary>Appends a reference to a part that is already stored, without copying its bytes.</summary>
     /// <returns>False if the part was stored somewhere that this writer cannot refer to. Then nothing was appended.</returns>

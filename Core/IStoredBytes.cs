@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Wetware.Core;
 
 /// <summary>Stored bytes that do not change, such as a file. Safe for concurrent use.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IStoredBytes : IDisposable
+internal interface IStoredBytes : IDisposable
 {
     /// <summary>The number of bytes.</summary>
     long Length { get; }

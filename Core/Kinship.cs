@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
 namespace Wetware.Core;
 
 /// <summary>
 /// The relation of this cluster's data to another cluster's (see <see cref="Lineage.To"/>). The values are in ascending order of severity.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum Kinship
+internal enum Kinship
 {
     /// <summary>Both are the same cluster, or one of them has no data yet.</summary>
     Same,

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using System.Globalization;
 
 namespace Wetware.Core;
@@ -9,8 +8,7 @@ namespace Wetware.Core;
 /// is recovered from the data of a surviving node. So when nodes of two clusters meet, their lineages alone decide which cluster continues.
 /// Immutable.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Lineage : IEquatable<Lineage>
+internal sealed class Lineage : IEquatable<Lineage>
 {
     /// <summary>
     /// The maximum number of cluster ids in a lineage. A cluster that was recovered more often no longer recognizes its oldest ancestors.

@@ -13,7 +13,7 @@ public readonly record struct NodeId(ulong Value) : IComparable<NodeId>
     public int CompareTo(NodeId other) => Value.CompareTo(other.Value);
 
     /// <summary>
-    /// The id as text. An id of more than 32 bits prints as the <see cref="NodeName"/> of its node. A smaller one prints in hexadecimal, as
+    /// The id as text. An id of more than 32 bits prints as the name of its node. A smaller one prints in hexadecimal, as
     /// in etcd.
     /// </summary>
     public override string ToString() =>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 
 namespace Wetware.Core;
@@ -8,8 +7,7 @@ namespace Wetware.Core;
 /// node's Raft id (its NodeId) starts with the same bytes. The name lasts as long as the node's key. It is for people, and proves no
 /// identity.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class NodeName
+internal static class NodeName
 {
     internal const int Bits = 40;
 

@@ -19,10 +19,10 @@ public readonly struct PeerId : IEquatable<PeerId>, IComparable<PeerId>, ISpanFo
     public const int BytesMax = 44;
 
     /// <summary>The longest encoded key that an id contains unhashed, in bytes.</summary>
-    public const int InlineKeyBytesMax = 42;
+    internal const int InlineKeyBytesMax = 42;
 
     /// <summary>The longest text in ASCII digits.</summary>
-    public const int TextMax = (BytesMax * 138 / 100) + 1;
+    internal const int TextMax = (BytesMax * 138 / 100) + 1;
 
     private readonly Block _block;
 
@@ -51,7 +51,7 @@ public readonly struct PeerId : IEquatable<PeerId>, IComparable<PeerId>, ISpanFo
     /// <summary>
     /// The last 64 bits of the id. For hashed keys they are uniformly distributed. Use them as a short name, not as proof of identity.
     /// </summary>
-    public ulong Tail
+    internal ulong Tail
     {
         get
         {

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Numerics;
 using System.Runtime.CompilerServices;
 
@@ -9,8 +8,7 @@ namespace Wetware.Core;
 /// number generators", 2021). A seed gives the same sequence on every platform and in every release. This is a mutable struct: keep it in a
 /// field and pass it by reference. Do not use it for secrets. Invariant: the state is not all zero, because it would then yield only zeros.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public struct Prng
+internal struct Prng
 {
     private ulong _s0;
     private ulong _s1;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Numerics;
 
 namespace Wetware.Core;
@@ -9,8 +8,7 @@ namespace Wetware.Core;
 /// moves to a later time, the id stays in its old slot, and is moved only when the wheel reaches that slot. Invariant: every id is in at
 /// most one slot, and its slot is not later than its deadline.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class TimingWheel
+internal sealed class TimingWheel
 {
     private const int SlotBits = 6;
     private const int Slots = 1 << SlotBits;

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Wetware.Core;
 
 /// <summary>
@@ -8,8 +6,7 @@ namespace Wetware.Core;
 /// never pauses gets the full rate if the capacity is at least the tokens that are added in one tick. The caller passes in the current
 /// time. If the time goes back, the bucket does not fill. Not safe for concurrent use. Invariant: the level is never above the capacity.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public struct TokenBucket
+internal struct TokenBucket
 {
     /// <summary>
     /// The largest capacity. The constructor rejects larger ones, because 64 bits could not count them exactly.

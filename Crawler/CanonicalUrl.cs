@@ -79,7 +79,7 @@ public sealed class CanonicalUrl : IEquatable<CanonicalUrl>
 
     /// <summary>
     /// The key by which a crawl recognizes a URL that it has seen. The key is never requested or checked against robots.txt. It has at most
-    /// <see cref="Limits.UrlCharactersMax"/> characters.
+    /// 4,096 characters.
     /// </summary>
     public string Key(UrlNormalization rules) =>
         rules != UrlNormalization.None && UrlKey.Of(Origin, PathAndQuery, rules) is { Length: <= Limits.UrlCharactersMax } key ? key : Text;

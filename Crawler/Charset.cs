@@ -11,7 +11,7 @@ namespace Wetware.Crawler;
 /// declaration, in this order. Without any of these, it is UTF-8 if the bytes look like UTF-8, or else a guess from the bytes, or else
 /// windows-1252.
 /// </summary>
-public static class Charset
+internal static class Charset
 {
     private static readonly SearchValues<string> s_charset = SearchValues.Create(["charset"], StringComparison.OrdinalIgnoreCase);
 

@@ -5,7 +5,7 @@ using Wetware.Crawler.Pages;
 namespace Wetware.Crawler;
 
 /// <summary>Reads a Content-Type header, and finds the type of a body that lacks one (WHATWG MIME Sniffing).</summary>
-public static class ContentType
+internal static class ContentType
 {
     private static readonly string[] HtmlStarts =
         "<!DOCTYPE HTML,<HTML,<HEAD,<SCRIPT,<IFRAME,<H1,<DIV,<FONT,<TABLE,<A,<STYLE,<TITLE,<B,<BODY,<BR,<P,<!--".Split(',');

@@ -7,7 +7,7 @@ using Wire = Wetware.Protocol.Crawls.Generated;
 namespace Wetware.Crawler;
 
 /// <summary>Encodes and decodes the messages of a crawl's URL queue: <c>crawl.capnp</c>.</summary>
-public static class CrawlCodec
+internal static class CrawlCodec
 {
     /// <summary>Encodes a URL task.</summary>
     public static byte[] Encode(UrlTask task)

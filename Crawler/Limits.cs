@@ -1,7 +1,7 @@
 namespace Wetware.Crawler;
 
 /// <summary>The fixed limits of the crawler. Limits that a user can set are among the options of a crawl.</summary>
-public static class Limits
+internal static class Limits
 {
     /// <summary>
     /// The longest URL, in characters. Longer links are ignored: most of them are crawler traps, and servers reject them.

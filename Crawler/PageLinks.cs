@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Crawler;
@@ -8,8 +7,7 @@ namespace Wetware.Crawler;
 /// <param name="Title">The text of the first title element, with white space collapsed; empty if there is no title.</param>
 /// <param name="NoIndex">Whether the page asks not to be indexed.</param>
 /// <param name="NoFollow">Whether the page asks crawlers not to follow its links.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PageLinks(IReadOnlyList<CanonicalUrl> Links, string Title, bool NoIndex, bool NoFollow)
+internal sealed record PageLinks(IReadOnlyList<CanonicalUrl> Links, string Title, bool NoIndex, bool NoFollow)
 {
     /// <summary>A page without links, title or robots directives.</summary>
     public static PageLinks None { get; } = new([], "", false, false);

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Wetware.Core;
 using Wetware.Crawler.Encodings;
 using Wetware.Crawler.Pages;
@@ -8,8 +7,7 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Crawler;
 
 /// <summary>Finds the links of a response, and what it asks of crawlers: in its headers, and in HTML, sitemaps, feeds and CSS.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class PageReader
+internal static class PageReader
 {
     /// <summary>
     /// Reads the links and robots directives in the last response of a visit. The cost is linear in the size of the body.

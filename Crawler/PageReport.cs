@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Security.Cryptography;
 using Wetware.Core;
@@ -7,8 +6,7 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Crawler;
 
 /// <summary>Builds the result that a crawl stores for a URL.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class PageReport
+internal static class PageReport
 {
     /// <summary>The error in place of the items of a page that asks not to be indexed.</summary>
     internal const string NoIndex = "the page says noindex";

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Wetware.Core;
 
 namespace Wetware.Crawler;
@@ -12,8 +11,7 @@ namespace Wetware.Crawler;
 /// <param name="PauseMillisecondsMax">
 /// The longest pause between two attempts, even if the server's Retry-After asks for a longer one.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RetryPolicy(uint AttemptsMax = 4, uint PauseMilliseconds = 500, uint PauseMillisecondsMax = 60_000)
+internal sealed record RetryPolicy(uint AttemptsMax = 4, uint PauseMilliseconds = 500, uint PauseMillisecondsMax = 60_000)
 {
     /// <summary>Four attempts; the second follows up to half a second after the first.</summary>
     public static RetryPolicy Default { get; } = new();

@@ -10,7 +10,7 @@ namespace Wetware.Crawler;
 /// Parses a robots.txt (RFC 9309). A group begins with one or more User-agent lines. All groups that name the crawler apply together; the
 /// groups of <c>*</c> apply only if no group names the crawler. The parser skips lines that it does not understand.
 /// </summary>
-public static class RobotsParser
+internal static class RobotsParser
 {
     private const string White = " \t\v\f";
 

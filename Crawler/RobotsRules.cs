@@ -3,7 +3,7 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Crawler;
 
 /// <summary>The rules of one robots.txt for one crawler.</summary>
-public sealed class RobotsRules
+internal sealed class RobotsRules
 {
     private readonly RobotsRule[] _rules;
     private readonly RobotsDialect _dialect;

@@ -4,7 +4,7 @@ namespace Wetware.Crawler;
 /// <param name="Url">The URL.</param>
 /// <param name="Depth">The number of links between a start URL and this URL.</param>
 /// <param name="Referrer">The page that contains the link; empty for a start URL.</param>
-public sealed record UrlTask(CanonicalUrl Url, uint Depth, string Referrer)
+internal sealed record UrlTask(CanonicalUrl Url, uint Depth, string Referrer)
 {
     /// <summary>The cache validators (ETag and Last-Modified) from an earlier crawl's result for the page; empty for none.</summary>
     public string Validators { get; init; } = "";

@@ -73,7 +73,7 @@ public sealed record Visit
     }
 
     /// <summary>The visit that ended at a URL with a response, after a number of redirects.</summary>
-    public static Visit Of(CanonicalUrl url, FetchResponse response, int redirects) =>
+    internal static Visit Of(CanonicalUrl url, FetchResponse response, int redirects) =>
         new()
         {
             FinalUrl = url,

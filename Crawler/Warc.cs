@@ -9,7 +9,7 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Crawler;
 
 /// <summary>Writes records of WARC 1.1 (ISO 28500), each as one gzip member, and the lines of their CDXJ index.</summary>
-public static class Warc
+internal static class Warc
 {
     /// <summary>The warcinfo record with which a file begins.</summary>
     /// <param name="collection">The name of the crawl.</param>

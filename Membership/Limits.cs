@@ -7,7 +7,7 @@ namespace Wetware.Membership;
 /// The limits of peer discovery, gossip and the routing table, each with its unit, its reason, and what happens when it is reached. A frame
 /// is a gossip packet, a heartbeat is a member's signed record of itself, and a view is a node's list of live members.
 /// </summary>
-public static class Limits
+internal static class Limits
 {
     /// <summary>
     /// The longest signed heartbeat, in bytes. One with the maximum of labels and addresses needs less than 7,000. Longer ones are dropped.

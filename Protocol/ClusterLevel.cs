@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Wetware.Protocol;
 
 /// <summary>
 /// The cluster levels. A level is a version that fixes everything that replicas compute and store, so two releases at one level always
 /// agree. Each change to a command, a limit or a file format takes a new level, and applies only once the cluster has reached it.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ClusterLevel
+internal static class ClusterLevel
 {
     /// <summary>The level of release 0.1.0, which does not report a level.</summary>
     internal const int First = 1;

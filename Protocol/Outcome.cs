@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Wetware.Core;
 
 namespace Wetware.Protocol;
@@ -8,8 +7,7 @@ namespace Wetware.Protocol;
 /// <param name="Index">The index of the committed entry; otherwise zero.</param>
 /// <param name="Reply">The reply to the applied command if the entry is committed; otherwise empty. The receiver owns it.</param>
 /// <param name="Reason">Why the entry is not known to be committed; otherwise empty.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct Outcome(OutcomeKind Kind, LogIndex Index, ReadOnlyMemory<byte> Reply, string Reason)
+internal readonly record struct Outcome(OutcomeKind Kind, LogIndex Index, ReadOnlyMemory<byte> Reply, string Reason)
 {
     /// <summary>Whether the same proposal can be made again without harm: it was certainly not applied.</summary>
     public bool MayBeRepeated => Kind is OutcomeKind.Dropped or OutcomeKind.Refused;

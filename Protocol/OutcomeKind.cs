@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
 namespace Wetware.Protocol;
 
 /// <summary>
 /// The outcome of a proposal. Only after <see cref="Dropped"/> and <see cref="Refused"/> is it safe to propose the same again.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum OutcomeKind
+internal enum OutcomeKind
 {
     /// <summary>The proposal was committed and applied.</summary>
     Committed,

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Wetware.Protocol;
 
 /// <summary>The limits of nodes that affect clients.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ProtocolLimits
+internal static class ProtocolLimits
 {
     /// <summary>
     /// The number of messages that a node keeps for a subscription with a slow reader. Then it drops the oldest and counts them.

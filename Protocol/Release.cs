@@ -7,7 +7,7 @@ namespace Wetware.Protocol;
 /// </summary>
 /// <param name="Version">The version, such as <c>0.2.0</c>.</param>
 /// <param name="Commit">The commit from which it was built; empty if that is unknown.</param>
-/// <param name="LevelMin">The lowest <see cref="ClusterLevel"/> at which it can run.</param>
+/// <param name="LevelMin">The lowest cluster level at which it can run.</param>
 /// <param name="LevelMax">The highest one.</param>
 public sealed record Release(string Version, string Commit, int LevelMin, int LevelMax)
 {

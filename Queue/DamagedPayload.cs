@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Wetware.Queue;
 
 /// <summary>
@@ -10,8 +8,7 @@ namespace Wetware.Queue;
 /// <param name="Offset">The offset of the message, the number of the block, or the revision of the value.</param>
 /// <param name="Key">The key of a value; otherwise empty.</param>
 /// <param name="Name">Its name for people, such as "message 7 of queue 'jobs'".</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DamagedPayload(int Queue, ulong Offset, ReadOnlyMemory<byte> Key, string Name)
+internal sealed record DamagedPayload(int Queue, ulong Offset, ReadOnlyMemory<byte> Key, string Name)
 {
     /// <summary>Whether applying a command can require this payload. That is true only for the blocks of packed queues.</summary>
     public bool IsNeededByCommands => Queue < 0;

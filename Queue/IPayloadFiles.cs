@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Wetware.Core;
 
 namespace Wetware.Queue;
@@ -7,8 +6,7 @@ namespace Wetware.Queue;
 /// Writes and reads the files that hold the payloads of a <c>QueueMachine</c>. A file is written once, and snapshots can refer to it. All
 /// methods are called on the thread that uses the <c>QueueMachine</c>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IPayloadFiles : IDisposable
+internal interface IPayloadFiles : IDisposable
 {
     /// <summary>Starts to write a file. It can block for a moment if files are started faster than the disk writes them.</summary>
     /// <param name="write">A new number for this write.</param>

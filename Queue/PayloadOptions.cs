@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Queue;
@@ -6,8 +5,7 @@ namespace Wetware.Queue;
 /// <summary>Where a <c>QueueMachine</c> stores the payloads of its messages.</summary>
 /// <param name="CacheBytes">The maximum bytes of payloads in memory. Above it, the least recently used chunk is evicted to a file.</param>
 /// <param name="Open">Opens an empty set of files, which the <c>QueueMachine</c> disposes of. Null to store all payloads in memory.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PayloadOptions(long CacheBytes, Func<IPayloadFiles>? Open)
+internal sealed record PayloadOptions(long CacheBytes, Func<IPayloadFiles>? Open)
 {
     /// <summary>All payloads are in memory.</summary>
     public static PayloadOptions InMemory { get; } = new(long.MaxValue, null);

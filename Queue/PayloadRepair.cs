@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Wetware.Core;
 using Wetware.Protocol;
 using Wetware.Protocol.Queues;
@@ -15,8 +14,7 @@ namespace Wetware.Queue;
 /// Invariants: a repair changes neither the length nor the hash that the replicated state has for a payload. A replaced payload matches
 /// both, and no longer uses its damaged place.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PayloadRepair
+internal sealed class PayloadRepair
 {
     private readonly QueueState _state;
     private readonly DamageSearch _search;

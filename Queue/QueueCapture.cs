@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 using Wetware.Core;
 using Wetware.Queue.Sessions;
 using Wetware.Queue.Snapshots;
@@ -11,8 +10,7 @@ namespace Wetware.Queue;
 /// while the <c>QueueMachine</c> applies commands. The capture shares pages of memory with the live state, which copies a page before it
 /// changes it.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class QueueCapture
+internal sealed class QueueCapture
 {
     private readonly LogIndex _applied;
     private readonly ulong _digest;

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 using Wetware.Capnp;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
@@ -22,8 +21,7 @@ namespace Wetware.Queue;
 /// service. The digest covers the current state, and does not depend on what a replica has in memory or on disk.
 /// <see cref="CheckInvariants"/> checks this.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class QueueMachine : IDisposable
+internal sealed class QueueMachine : IDisposable
 {
     private readonly ReplyWriter _reply = new();
     private readonly QueryHandler _queries = new();

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text;
 using Wetware.Protocol.Queues;
 using Wetware.Queue.Messages;
@@ -15,8 +14,7 @@ namespace Wetware.Queue;
 /// <param name="ReaderLag">
 /// How many offsets the committed position of the queue's slowest reader group is behind the end of the queue; 0 without readers.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct QueueUsage(long MemoryBytes, long DiskBytes, long ReaderLag)
+internal readonly record struct QueueUsage(long MemoryBytes, long DiskBytes, long ReaderLag)
 {
     /// <summary>The maximum number of sampled messages, so that a queue of any size takes microseconds.</summary>
     private const ulong SamplesMax = 128;

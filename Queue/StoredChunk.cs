@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Wetware.Core;
 using Wetware.Queue.Storage;
 
 namespace Wetware.Queue;
 
 /// <summary>A chunk of payloads on a disk, which any thread can verify while its <c>QueueMachine</c> keeps running.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class StoredChunk
+internal sealed class StoredChunk
 {
     private readonly IStoredBytes _source;
     private readonly long _position;

@@ -1,7 +1,7 @@
 namespace Wetware.Raft;
 
 /// <summary>The limits of the Raft consensus core, each with its unit and reason.</summary>
-public static class Limits
+internal static class Limits
 {
     /// <summary>
     /// The maximum number of single changes in one configuration change. A longer one is invalid. Replacing all members of a group takes

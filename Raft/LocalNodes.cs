@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Wetware.Core;
 
 namespace Wetware.Raft;
@@ -7,8 +6,7 @@ namespace Wetware.Raft;
 /// Reserved node ids for the components of this process that store and apply entries. Members cannot have them, and messages from other
 /// processes cannot use them.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class LocalNodes
+internal static class LocalNodes
 {
     /// <summary>The component that persists the content of a <see cref="Ready"/>.</summary>
     public static NodeId AppendThread { get; } = new(ulong.MaxValue);

@@ -162,37 +162,37 @@ public struct Message
         };
 
     /// <summary><see cref="Context"/> of a MsgAppResp that rejects an append because acknowledged entries were lost.</summary>
-    public const ulong LostEntries = 1;
+    internal const ulong LostEntries = 1;
 
     /// <summary>
     /// <see cref="Context"/> of a MsgAppResp from a restarted follower that does not know yet where its log agrees with the leader's.
     /// </summary>
-    public const ulong Unsure = 2;
+    internal const ulong Unsure = 2;
 
     /// <summary>
     /// A bit in the <see cref="Context"/> of a MsgHeartbeat with which a leader puts an idle group to sleep. The other bits contain the
     /// number of the leader's last heartbeat round.
     /// </summary>
-    public const ulong Quiesce = 1UL << 63;
+    internal const ulong Quiesce = 1UL << 63;
 
     /// <summary>
     /// <see cref="Context"/> of a MsgPreVote that asks for no vote: a restarted member only asks where the recipient's log ends. The answer
     /// has the same context. The answer is a rejection if there is a leader.
     /// </summary>
-    public const ulong RollCall = 2;
+    internal const ulong RollCall = 2;
 
     /// <summary><see cref="Context"/> of a MsgApp without entries that needs no answer if the follower agrees.</summary>
-    public const ulong NoAnswer = 4;
+    internal const ulong NoAnswer = 4;
 
     /// <summary>
     /// <see cref="Context"/> of a MsgVote in a campaign that the leader requested, to transfer its leadership. Members answer it even if
     /// they still hear from the leader.
     /// </summary>
-    public const ulong CampaignTransfer = 1;
+    internal const ulong CampaignTransfer = 1;
 
     /// <summary>
     /// <see cref="Context"/> of a granted pre-vote from a restarted member whose disk may be an older copy, without its votes in later
     /// terms. The candidate then jumps ahead by a random number of terms, to avoid a term that already had a leader.
     /// </summary>
-    public const ulong SkipTerms = 8;
+    internal const ulong SkipTerms = 8;
 }

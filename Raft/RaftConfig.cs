@@ -5,7 +5,7 @@ namespace Wetware.Raft;
 /// <summary>The configuration of a node. Times are in ticks, whose length the host (the code that drives the node) chooses.</summary>
 public sealed record RaftConfig
 {
-    /// <summary>The id of this member. Neither zero nor one of <see cref="LocalNodes"/>.</summary>
+    /// <summary>The id of this member. Neither zero nor one of the two highest numbers, which stand for local storage.</summary>
     public required NodeId Id { get; init; }
 
     /// <summary>The storage from which the node reads its log, hard state and snapshot.</summary>

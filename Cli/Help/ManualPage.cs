@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.CommandLine.Completions;
 using System.Globalization;
 using System.Text.Json;
-using Wetware.Cli.Parsing;
 using Wetware.Host;
 
 namespace Wetware.Cli.Help;

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Wetware.Core.Identity;
 
 /// <summary>Why a peer's certificate was rejected.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum CertificateFault
+internal enum CertificateFault
 {
     /// <summary>The certificate is valid.</summary>
     None,

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Wetware.Core.Multiformats;
@@ -11,8 +10,7 @@ namespace Wetware.Core.Identity;
 /// length, so a signature for one purpose is invalid for another.
 /// Invariant: the signature of an instance was verified.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Envelope
+internal sealed class Envelope
 {
     private const int KeyField = 1;
     private const int TypeField = 2;

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Wetware.Core.Identity;
 
 /// <summary>Why an envelope was rejected.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum EnvelopeFault
+internal enum EnvelopeFault
 {
     /// <summary>The envelope is valid.</summary>
     None,

@@ -4,7 +4,7 @@ namespace Wetware.Core.Identity;
 /// Decides which peers belong to a cluster. A node checks its peers with it in gossip, publish-subscribe topics, discovery, TLS, Raft and
 /// logins. In some cases it does so for every received frame, so the check must be fast. Safe for concurrent use.
 /// </summary>
-public interface IAdmission
+internal interface IAdmission
 {
     /// <summary>Accepts all peers. For networks that are protected in another way.</summary>
     static IAdmission Open { get; } = new OpenAdmission();

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Wetware.Core.Identity;
 
 /// <summary>The limits of signed envelopes and certificates.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class IdentityLimits
+internal static class IdentityLimits
 {
     /// <summary>
     /// The longest signed envelope in bytes. It has room for a published message of 32 KiB, the name of its topic, a public key and a

@@ -125,7 +125,7 @@ public sealed class MembershipCertificate
         Envelope.Seal(authority, RevocationDomain + ns, RevocationType, peer.Bytes);
 
     /// <summary>Parses a revocation. Returns false unless the authority signed it for this cluster.</summary>
-    public static bool TryOpenRevocation(ReadOnlySpan<byte> bytes, string ns, in PeerId authority, out PeerId peer)
+    internal static bool TryOpenRevocation(ReadOnlySpan<byte> bytes, string ns, in PeerId authority, out PeerId peer)
     {
         peer = PeerId.None;
         return Envelope.TryOpen(bytes, RevocationDomain + ns, RevocationType, out var envelope, out _)
@@ -156,7 +156,7 @@ public sealed class MembershipCertificate
     /// <param name="authority">The peer id of the authority that must have signed it.</param>
     /// <param name="next">The peer id of the new key.</param>
     /// <param name="isMutual">Whether the new key has signed too. It is false for successions that older releases have stored.</param>
-    public static bool TryOpenSuccession(ReadOnlySpan<byte> bytes, string ns, in PeerId authority, out PeerId next, out bool isMutual)
+    internal static bool TryOpenSuccession(ReadOnlySpan<byte> bytes, string ns, in PeerId authority, out PeerId next, out bool isMutual)
     {
         (next, isMutual) = (PeerId.None, false);
         if (!Envelope.TryOpen(bytes, SuccessionDomain + ns, SuccessionType, out var envelope, out _) || envelope.Signer.Peer != authority)
@@ -177,7 +177,7 @@ public sealed class MembershipCertificate
     /// Returns the peer that a certificate, revocation or succession names as its signer, without verifying the signature. Returns
     /// <c>PeerId.None</c> if the statement is malformed.
     /// </summary>
-    public static PeerId SignerOf(ReadOnlySpan<byte> statement) =>
+    internal static PeerId SignerOf(ReadOnlySpan<byte> statement) =>
         Envelope.TrySplit(statement, out var key, out _, out _, out _) ? PeerId.FromPublicKey(key) : PeerId.None;
 
     private static MembershipCertificate? Read(ReadOnlySpan<byte> payload, in PeerId issuer, ReadOnlySpan<byte> signed)

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Formats.Asn1;
 using System.Security.Cryptography;
@@ -12,8 +11,7 @@ namespace Wetware.Core.Identity;
 /// self-signed. An extension contains the peer's public identity key, and the identity key's signature of the certificate's key. No
 /// authority is involved.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class PeerCertificate
+internal static class PeerCertificate
 {
     /// <summary>The libp2p public-key extension.</summary>
     public const string ExtensionOid = "1.3.6.1.4.1.53594.1.1";

@@ -24,7 +24,7 @@ public sealed class PeerKey : IDisposable
     }
 
     /// <summary>The public key.</summary>
-    public PublicKey Public { get; }
+    internal PublicKey Public { get; }
 
     /// <summary>The peer that has this key.</summary>
     public PeerId Peer => Public.Peer;
@@ -43,7 +43,7 @@ public sealed class PeerKey : IDisposable
     /// The public P-256 key that others use for key agreement with this peer, as the coordinates of its point. It is empty for an ECDSA
     /// peer, whose identity key serves that purpose.
     /// </summary>
-    public ReadOnlyMemory<byte> Exchange => _seed is null ? default : _key.Point;
+    internal ReadOnlyMemory<byte> Exchange => _seed is null ? default : _key.Point;
 
     /// <summary>The provider of this key, and of the session keys and TLS connections that are made for it.</summary>
     internal CryptoProvider Provider => _key.Provider.Kind;
@@ -64,7 +64,7 @@ public sealed class PeerKey : IDisposable
     public static PeerKey FromPem(string pem, ReadOnlyMemory<byte> certificate) => FromPem(pem, certificate, CryptoProvider.Auto);
 
     /// <summary>Makes a copy for another thread. The caller must dispose it.</summary>
-    public PeerKey Copy() => new(_key.Copy(), _seed, _membership);
+    internal PeerKey Copy() => new(_key.Copy(), _seed, _membership);
 
     /// <summary>The key as PKCS#8 PEM text. Keep it secret: anyone who has it can act as this peer.</summary>
     public string ToPem() => _seed is null ? P256Pem.Write(_key) : Ed25519Pem.Write(_seed);
@@ -72,7 +72,7 @@ public sealed class PeerKey : IDisposable
     /// <summary>
     /// Signs <paramref name="message"/>, in at most 72 bytes: ECDSA over its SHA-256, in DER, or Ed25519 (RFC 8032).
     /// </summary>
-    public byte[] Sign(ReadOnlySpan<byte> message)
+    internal byte[] Sign(ReadOnlySpan<byte> message)
     {
         var signature = _seed is null ? _key.Sign(message) : Curves.SignEd25519(_seed, message);
         Invariant.Check(signature.Length <= P256.SignatureBytesMax);
@@ -82,7 +82,7 @@ public sealed class PeerKey : IDisposable
     /// <summary>Computes the secret shared with the owner of a <see cref="SessionKey"/>; null if that is not a valid key.</summary>
     /// <param name="session">The public half of the other party's session key.</param>
     /// <param name="purpose">The purpose of the secret. Each purpose has an independent secret.</param>
-    public byte[]? Agree(ReadOnlySpan<byte> session, ReadOnlySpan<byte> purpose) => P256.Agree(_key, session, purpose);
+    internal byte[]? Agree(ReadOnlySpan<byte> session, ReadOnlySpan<byte> purpose) => P256.Agree(_key, session, purpose);
 
     /// <inheritdoc/>
     public void Dispose() => _key.Dispose();

@@ -5,7 +5,7 @@ using System.Security.Cryptography;
 namespace Wetware.Core.Identity;
 
 /// <summary>A peer's public key in libp2p's protobuf form, and the peer id that is derived from it.</summary>
-public sealed class PublicKey : IEquatable<PublicKey>
+internal sealed class PublicKey : IEquatable<PublicKey>
 {
     /// <summary>The longest encoded key in bytes. An RSA key of 4,096 bits takes about 560. Longer keys are rejected.</summary>
     public const int BytesMax = 1024;

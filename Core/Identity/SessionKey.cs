@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Wetware.Core.Identity;
 
 /// <summary>
@@ -7,8 +5,7 @@ namespace Wetware.Core.Identity;
 /// disposed of, the secrets that they shared cannot be computed again, even with the identity keys of their owners. Not safe for concurrent
 /// use.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SessionKey : IDisposable
+internal sealed class SessionKey : IDisposable
 {
     /// <summary>The length of a public key in bytes: the two coordinates of its point.</summary>
     public const int PublicBytes = 64;

@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Wetware.Core.Multiformats;
 
 /// <summary>
 /// base58btc: a big-endian number in the digits <c>1-9A-HJ-NP-Za-km-z</c>, with one leading 1 per leading zero byte. The digits ascend in
 /// ASCII, so texts of equal length sort like their numbers. The cost is quadratic, so the length is limited.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Base58
+internal static class Base58
 {
     /// <summary>The longest value in bytes, which is enough for ids and hashes. Longer values are rejected.</summary>
     public const int BytesMax = 128;

@@ -4,7 +4,7 @@ namespace Wetware.Core.Multiformats;
 /// A self-describing digest: varint code, varint length, digest (https://github.com/multiformats/multihash). This class supports the two
 /// kinds that peer ids use.
 /// </summary>
-public static class Multihash
+internal static class Multihash
 {
     /// <summary>The code of the identity hash, whose digest is the value itself.</summary>
     public const byte Identity = 0x00;

@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Wetware.Core.Multiformats;
 
 /// <summary>
 /// Unsigned variable-length integers as multiformats defines them: seven bits per byte, least significant group first, in the shortest form
 /// and at most nine bytes (https://github.com/multiformats/unsigned-varint).
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Varint
+internal static class Varint
 {
     /// <summary>The longest encoding in bytes, for 63 bits.</summary>
     public const int BytesMax = 9;

@@ -9,7 +9,7 @@ namespace Wetware.Crawler.Encodings;
 /// An encoding of the WHATWG Encoding standard. Single-byte encodings, Big5 and EUC-JP are decoded by the standard's tables, and the others
 /// by the code pages of .NET. Safe for concurrent use.
 /// </summary>
-public sealed class WebEncoding
+internal sealed class WebEncoding
 {
     private static readonly Dictionary<string, WebEncoding> Labels = ReadLabels();
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.IO.Compression;
 using System.Text;
 using Wetware.Protocol.Crawls;
@@ -6,8 +5,7 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>Reads a body back from the archive of a crawl.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ArchivedBody
+internal static class ArchivedBody
 {
     /// <summary>The body of a response without its content codings; null if it was truncated, or cannot be decoded.</summary>
     public static async Task<ReadOnlyMemory<byte>?> ReadAsync(ArchivedResponse response, CancellationToken cancellationToken = default)

@@ -2,7 +2,7 @@ namespace Wetware.Crawler.Fetch;
 
 /// <summary>One GET request.</summary>
 /// <param name="Url">The URL.</param>
-public sealed record FetchRequest(CanonicalUrl Url)
+internal sealed record FetchRequest(CanonicalUrl Url)
 {
     /// <summary>
     /// Whether the response is read as a robots.txt: whatever its content type, and up to the size limit for robots.txt files.

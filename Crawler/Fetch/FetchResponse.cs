@@ -3,7 +3,7 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>The response to one request. Redirects are not followed.</summary>
-public sealed record FetchResponse
+internal sealed record FetchResponse
 {
     /// <summary>Why there is no response or no body.</summary>
     public FetchProblem Problem { get; init; }

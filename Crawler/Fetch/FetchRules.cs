@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Wetware.Protocol.Crawls;
@@ -6,8 +5,7 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>Checks and interprets the fetch settings of a crawl.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class FetchRules
+internal static class FetchRules
 {
     /// <summary>Returns why settings are invalid, in one line; null if they are valid.</summary>
     public static string? Reject(FetchSettings settings) =>

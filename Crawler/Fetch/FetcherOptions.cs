@@ -3,7 +3,7 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>The options for fetching pages.</summary>
-public sealed record FetcherOptions
+internal sealed record FetcherOptions
 {
     /// <summary>The defaults.</summary>
     public static FetcherOptions Default { get; } = new();

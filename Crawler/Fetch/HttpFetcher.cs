@@ -9,7 +9,7 @@ namespace Wetware.Crawler.Fetch;
 /// Fetches over HTTP with a limit for each wait and each size, and only from allowed addresses. It keeps connections until it is
 /// disposed.
 /// </summary>
-public sealed class HttpFetcher : IFetcher, IDisposable
+internal sealed class HttpFetcher : IFetcher, IDisposable
 {
     /// <summary>
     /// Turns off Uri's canonicalization, so that the server receives exactly the path and query that were checked against robots.txt.

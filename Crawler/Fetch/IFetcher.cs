@@ -1,7 +1,7 @@
 namespace Wetware.Crawler.Fetch;
 
 /// <summary>Fetches URLs. Safe for concurrent use.</summary>
-public interface IFetcher
+internal interface IFetcher
 {
     /// <summary>Fetches a URL without following redirects.</summary>
     /// <param name="request">The request.</param>

@@ -7,7 +7,7 @@ using Wetware.Crawler.Encodings;
 namespace Wetware.Crawler.Urls;
 
 /// <summary>Parses URLs as browsers do: the basic URL parser of the WHATWG URL standard, section 4.4.</summary>
-public static class UrlParser
+internal static class UrlParser
 {
     private static readonly SearchValues<char> SchemeCharacters = SearchValues.Create(
         "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+-."

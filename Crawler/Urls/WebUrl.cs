@@ -2,7 +2,7 @@ namespace Wetware.Crawler.Urls;
 
 /// <summary>A URL of any scheme (WHATWG URL, section 4.1). Its parts are in their serialized form.</summary>
 /// <param name="Scheme">The scheme in lower case, without its colon.</param>
-public readonly record struct WebUrl(string Scheme)
+internal readonly record struct WebUrl(string Scheme)
 {
     /// <summary>The user's name and password; null if both are empty.</summary>
     public string? UserInfo { get; init; }

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net;
 using Wetware.Core;
 
@@ -8,8 +7,7 @@ namespace Wetware.Membership.Boot;
 /// The addresses of a network, each once, in an order that does not look like a scan: a counter is combined with a random mask by exclusive
 /// or. The network and broadcast addresses are left out, unless the network has only one or two addresses.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class AddressRange
+internal sealed class AddressRange
 {
     /// <summary>
     /// The maximum number of host bits of a network that is crawled, which means that each of its addresses is asked for a peer. That is

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Wetware.Capnp;
@@ -13,8 +12,7 @@ namespace Wetware.Membership.Boot;
 /// Converts boot packets, with which nodes discover each other, to signed ("sealed") datagrams and back, in exactly the format of the Go
 /// implementation of Wetware.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class BootCodec : IDisposable
+internal sealed class BootCodec : IDisposable
 {
     /// <summary>
     /// The signature domain of boot packets: a text that is signed with them, so that their signatures are valid for nothing else.

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Wetware.Membership.Boot;
 
 /// <summary>Why a boot packet (a peer discovery datagram) was rejected.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum BootFault
+internal enum BootFault
 {
     /// <summary>The packet is valid.</summary>
     None,

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Wetware.Core;
 
 namespace Wetware.Membership.Boot;
@@ -13,8 +12,7 @@ namespace Wetware.Membership.Boot;
 /// <param name="Addresses">
 /// For a response: where the peer listens, as binary multiaddrs. Addresses with unknown protocols are kept unchanged.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BootPacket(
+internal sealed record BootPacket(
     BootPacketKind Kind,
     string Namespace,
     PeerId Peer,

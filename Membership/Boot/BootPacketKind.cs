@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Wetware.Membership.Boot;
 
 /// <summary>The kinds of boot packet (a peer discovery datagram), by their number in the schema's union.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum BootPacketKind
+internal enum BootPacketKind
 {
     /// <summary>Asks the one node that receives the packet for its addresses.</summary>
     Request = 0,

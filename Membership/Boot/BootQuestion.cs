@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net;
 
 namespace Wetware.Membership.Boot;
@@ -7,5 +6,4 @@ namespace Wetware.Membership.Boot;
 /// <param name="Kind">A request, which asks one address, or a survey, which asks a multicast group.</param>
 /// <param name="Distance">For a survey: how widely it asks. A higher distance makes more peers answer.</param>
 /// <param name="To">The destination.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct BootQuestion(BootPacketKind Kind, byte Distance, IPEndPoint To);
+internal readonly record struct BootQuestion(BootPacketKind Kind, byte Distance, IPEndPoint To);

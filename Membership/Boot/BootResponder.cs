@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using Wetware.Core;
 using Wetware.Core.Identity;
@@ -11,8 +10,7 @@ namespace Wetware.Membership.Boot;
 /// of other namespaces (cluster names). It answers for a namespace only after a call of <c>Advertise</c>, and until the TTL of that call
 /// ends. The rate of answers is limited, and a signed answer is reused until the addresses change.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class BootResponder : IDisposable
+internal sealed class BootResponder : IDisposable
 {
     /// <summary>The default TTL of an advertisement in milliseconds: two minutes, as in the Go implementation of Wetware.</summary>
     public const ulong AdvertiseMsDefault = 120_000;

@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Wetware.Membership.Boot;
 
 /// <summary>
 /// A search for peers, without I/O. It returns the discovery datagrams ("questions") to send when they are due, until a peer is found. A
 /// crawl asks each address of a network, and a survey asks a multicast group.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract class BootSearch
+internal abstract class BootSearch
 {
     /// <summary>How long one pass takes, in which the search asks everywhere once, in milliseconds.</summary>
     public abstract ulong PassMs { get; }

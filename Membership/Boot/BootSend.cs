@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Wetware.Membership.Boot;
 
 /// <summary>Where to send the answer to a peer discovery datagram.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum BootSend
+internal enum BootSend
 {
     /// <summary>There is no answer.</summary>
     Nothing,

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Wetware.Core;
 
 namespace Wetware.Membership.Boot;
@@ -9,8 +8,7 @@ namespace Wetware.Membership.Boot;
 /// that there is a cluster to join. Otherwise, the asking node with the lowest peer id founds a cluster, and the others keep asking until
 /// it answers. Each node must ask several times within that listening window. Without I/O.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class FoundingRule
+internal sealed class FoundingRule
 {
     /// <summary>
     /// The limit, in listening windows, for how long peers with lower ids can postpone this node's decision. If such a peer has not founded

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Wetware.Membership.Boot;
 
 /// <summary>
@@ -8,8 +6,7 @@ namespace Wetware.Membership.Boot;
 /// reaches sixteen times as many peers, until it reaches all. Then the survey repeats at growing intervals, because datagrams can be lost
 /// and peers can start later. The first answer ends it. Without I/O: the caller passes the time.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class GradualSurvey
+internal sealed class GradualSurvey
 {
     private const int Step = 4;
 

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Wetware.Core;
 
 namespace Wetware.Membership.Boot;
 
 /// <summary>A range of ports, each once, in an order that does not look like a scan.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PortRange
+internal sealed class PortRange
 {
     /// <summary>The first port that needs no privilege.</summary>
     public const int LowestUnprivileged = 1024;

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 using Wetware.Core;
 
 namespace Wetware.Membership.Boot;
@@ -10,8 +9,7 @@ namespace Wetware.Membership.Boot;
 /// result is below 2^d. At distance 0, only ids with the same last four bytes answer; at 31, every second peer; from 32 on, every peer.
 /// Each increase of the distance by one doubles the number of answers.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class SurveyRule
+internal static class SurveyRule
 {
     /// <summary>From this distance on, every peer answers.</summary>
     public const byte AllPeers = 32;

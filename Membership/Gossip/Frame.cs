@@ -6,7 +6,7 @@ namespace Wetware.Membership.Gossip;
 /// A packet of the gossip protocol, from one member to another. A record is a member's signed description of itself, and a view is a node's
 /// list of live members. Fields that are zero or empty are absent. Frames may be lost, repeated and reordered; the protocol tolerates that.
 /// </summary>
-public sealed class Frame
+internal sealed class Frame
 {
     private ulong _from;
 

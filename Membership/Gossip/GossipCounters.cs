@@ -4,7 +4,7 @@ namespace Wetware.Membership.Gossip;
 /// Counters of a node's gossip protocol since its start. A frame is one gossip packet, and a record is a member's signed description of
 /// itself.
 /// </summary>
-public sealed class GossipCounters
+internal sealed class GossipCounters
 {
     /// <summary>Frames received.</summary>
     public long FramesIn { get; set; }

@@ -64,7 +64,7 @@ public sealed class GossipEndpoint : ISelf, IDisposable
     }
 
     /// <summary>The protocol's state machine. Read its state, but do not call its methods.</summary>
-    public GossipNode Node { get; }
+    internal GossipNode Node { get; }
 
     /// <summary>
     /// The records of all members, including this node. Read the table only through its snapshots, and create those only on the thread that
@@ -73,7 +73,7 @@ public sealed class GossipEndpoint : ISelf, IDisposable
     public RoutingTable Table { get; }
 
     /// <summary>The counters of the node.</summary>
-    public GossipCounters Counters => Node.Counters;
+    internal GossipCounters Counters => Node.Counters;
 
     /// <summary>Adds an address where another member may listen: a configured one, or one that peer discovery found.</summary>
     public void AddSeed(Multiaddr address) => Node.AddSeed(address);
@@ -121,7 +121,7 @@ public sealed class GossipEndpoint : ISelf, IDisposable
     /// <summary>The addresses of the peers in a file, for a node that has not started yet. Empty if the file is damaged.</summary>
     /// <param name="file">The result of <see cref="Remembered"/>.</param>
     /// <param name="ns">The namespace of the cluster.</param>
-    public static IReadOnlyList<Multiaddr> AddressesIn(ReadOnlyMemory<byte> file, string ns)
+    internal static IReadOnlyList<Multiaddr> AddressesIn(ReadOnlyMemory<byte> file, string ns)
     {
         var known = new List<Multiaddr>();
         using var heartbeats = new HeartbeatCodec(ns);
@@ -137,7 +137,7 @@ public sealed class GossipEndpoint : ISelf, IDisposable
     }
 
     /// <summary>Whether bytes have the form of a file of remembered peers. Their signatures are checked when they are used.</summary>
-    public static bool IsPeersFile(ReadOnlyMemory<byte> file) => PexCodec.TryRead(file, out _, out _);
+    internal static bool IsPeersFile(ReadOnlyMemory<byte> file) => PexCodec.TryRead(file, out _, out _);
 
     /// <summary>Replaces the published profile (host name, labels and addresses) of this node, and sends it to all members.</summary>
     /// <param name="profile">The new profile of the same peer.</param>

@@ -23,7 +23,7 @@ public sealed record GossipIdentity
     public required Profile Profile { get; init; }
 
     /// <summary>Decides which nodes may be members. Called for every gossip packet.</summary>
-    public IAdmission Admission { get; init; } = IAdmission.Open;
+    internal IAdmission Admission { get; init; } = IAdmission.Open;
 
     /// <summary>
     /// The TTL of the node's heartbeats, in milliseconds. If you set it, routing tables keep the node for this long after it falls silent.

@@ -12,7 +12,7 @@ namespace Wetware.Membership.Gossip;
 /// content of a frame must have been authenticated. Time is in milliseconds of a clock that never goes back. All randomness comes from the
 /// seed. Not safe for concurrent use. Invariant: the node itself is in its view, with its latest record, until it leaves.
 /// </summary>
-public sealed class GossipNode
+internal sealed class GossipNode
 {
     /// <summary>
     /// After this many milliseconds without traffic other than probes and peer exchanges, the node is idle and may skip ticks.
@@ -55,9 +55,6 @@ public sealed class GossipNode
 
     /// <summary>The number of members in the view, including this node.</summary>
     public int Count => _state.View.Count;
-
-    /// <summary>Whether the node has received the whole view of another member since its start.</summary>
-    public bool HasJoined => _state.Joiner.IsDone;
 
     /// <summary>Whether the node has left. Then it sends nothing more.</summary>
     public bool HasLeft { get; private set; }

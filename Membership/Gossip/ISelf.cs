@@ -1,7 +1,7 @@
 namespace Wetware.Membership.Gossip;
 
 /// <summary>Signs the records in which this node describes itself to the other members.</summary>
-public interface ISelf
+internal interface ISelf
 {
     /// <summary>Signs this node's record with a sequence number.</summary>
     /// <param name="seq">The sequence number, which must be higher than that of any earlier record.</param>

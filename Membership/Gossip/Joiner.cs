@@ -16,9 +16,6 @@ internal sealed class Joiner(GossipOptions options, MemberView view, SendQueue s
     private int _waitMs = options.SeedMs;
     private int _cursor;
 
-    /// <summary>Whether the whole view of a member has been received.</summary>
-    internal bool IsDone { get; private set; }
-
     internal void Add(Multiaddr seed)
     {
         if (!_seeds.Contains(seed))
@@ -61,7 +58,6 @@ internal sealed class Joiner(GossipOptions options, MemberView view, SendQueue s
     {
         if (next == uint.MaxValue)
         {
-            IsDone = true;
             _pullAt = 0;
             return;
         }

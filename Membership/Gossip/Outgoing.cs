@@ -6,4 +6,4 @@ namespace Wetware.Membership.Gossip;
 /// <param name="To">The record of the member to send to; null if only <paramref name="Address"/> is known.</param>
 /// <param name="Address">The address of an unknown node; null for a member, whose record contains its addresses.</param>
 /// <param name="Frame">The frame.</param>
-public readonly record struct Outgoing(SignedRecord? To, Multiaddr? Address, Frame Frame);
+internal readonly record struct Outgoing(SignedRecord? To, Multiaddr? Address, Frame Frame);

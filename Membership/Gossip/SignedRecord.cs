@@ -13,7 +13,7 @@ namespace Wetware.Membership.Gossip;
 public sealed record SignedRecord(PeerRecord Record, ReadOnlyMemory<byte> Envelope, bool IsLeave)
 {
     /// <summary>The peer's public identity key, which signed the record; null only in simulations, which do not sign records.</summary>
-    public PublicKey? Signer { get; init; }
+    internal PublicKey? Signer { get; init; }
 
     /// <summary>The public key for key agreement with a peer whose identity key is not a P-256 key; empty for other peers.</summary>
     internal ReadOnlyMemory<byte> Exchange { get; init; }
@@ -31,7 +31,7 @@ public sealed record SignedRecord(PeerRecord Record, ReadOnlyMemory<byte> Envelo
     internal ReadOnlyMemory<byte> Session { get; init; }
 
     /// <summary>The peer's short name: the last 64 bits of its peer id, which identify it in frames.</summary>
-    public ulong Tail { get; } = Record.Peer.Tail;
+    internal ulong Tail { get; } = Record.Peer.Tail;
 
     /// <summary>
     /// The record's contribution to the hash of a node's member list: 64 bits that depend on the peer, the id of its process's run, and the

@@ -9,7 +9,7 @@ namespace Wetware.Membership.Gossip;
 /// <param name="Prefix">Those digits.</param>
 /// <param name="Prints">Sixteen fingerprints; empty if <paramref name="Digests"/> lists the part.</param>
 /// <param name="Digests">The ids of the records of all members in the part; empty if <c>Prints</c> describes it.</param>
-public sealed record SyncRange(int Depth, ulong Prefix, IReadOnlyList<uint> Prints, IReadOnlyList<Digest> Digests)
+internal sealed record SyncRange(int Depth, ulong Prefix, IReadOnlyList<uint> Prints, IReadOnlyList<Digest> Digests)
 {
     /// <summary>The number of sub-parts: one per digit.</summary>
     public const int FanOut = 16;

@@ -10,4 +10,4 @@ namespace Wetware.Membership.Gossip;
 /// <param name="AgeMs">
 /// For <see cref="WordKind.Vouch"/>: how long ago the sender last had evidence that the member is alive, in milliseconds.
 /// </param>
-public readonly record struct Word(WordKind Kind, ulong Subject, ulong Seq, uint AgeMs);
+internal readonly record struct Word(WordKind Kind, ulong Subject, ulong Seq, uint AgeMs);

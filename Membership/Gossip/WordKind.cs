@@ -1,7 +1,7 @@
 namespace Wetware.Membership.Gossip;
 
 /// <summary>The kinds of statements that one node sends to another about a member (the statement's subject).</summary>
-public enum WordKind
+internal enum WordKind
 {
     /// <summary>Asks the receiver to probe the member, and to report back if the member answers.</summary>
     Reach,

@@ -20,14 +20,14 @@ public readonly record struct PeerRecord(Profile Profile, ServerId Server, ulong
     /// equal. This is a strict total order on (seq, server), so every table ends with the same record, whatever the order of arrival.
     /// </summary>
     /// <returns>Positive if the first is newer, negative if the second is newer, zero if they are the same heartbeat.</returns>
-    public static int CompareAge(ulong seq, ServerId server, ulong otherSeq, ServerId otherServer)
+    internal static int CompareAge(ulong seq, ServerId server, ulong otherSeq, ServerId otherServer)
     {
         var order = seq.CompareTo(otherSeq);
         return order != 0 ? order : server.CompareTo(otherServer);
     }
 
     /// <summary>Whether this record replaces <paramref name="other"/>; see <see cref="CompareAge"/>.</summary>
-    public bool Supersedes(in PeerRecord other)
+    internal bool Supersedes(in PeerRecord other)
     {
         Invariant.Check(Peer == other.Peer);
         return CompareAge(Seq, Server, other.Seq, other.Server) > 0;
@@ -36,6 +36,6 @@ public readonly record struct PeerRecord(Profile Profile, ServerId Server, ulong
     /// <summary>
     /// Whether another record has the same content for the same run of the same peer. The heartbeat's sequence number may differ.
     /// </summary>
-    public bool SaysTheSame(in PeerRecord other) =>
+    internal bool SaysTheSame(in PeerRecord other) =>
         Server == other.Server && TtlMs == other.TtlMs && (ReferenceEquals(Profile, other.Profile) || Profile.SaysTheSame(other.Profile));
 }

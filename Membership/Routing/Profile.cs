@@ -8,7 +8,7 @@ namespace Wetware.Membership.Routing;
 
 /// <summary>
 /// The rarely changing data of a peer: its host name, labels and addresses. Immutable, and shared by every record with the same content.
-/// Invariant: the labels are sorted and distinct, and everything is within <see cref="Limits"/>.
+/// Invariant: the labels are sorted and distinct, and everything is within the limits of gossip.
 /// </summary>
 public sealed class Profile
 {
@@ -53,16 +53,16 @@ public sealed class Profile
     public ReadOnlySpan<Multiaddr> Addresses => _addresses;
 
     /// <summary>Identifies the cluster that the peer's replicated data comes from; null if the peer does not publish it.</summary>
-    public Lineage? Lineage { get; private init; }
+    internal Lineage? Lineage { get; private init; }
 
     /// <summary>The version of the peer's software; empty if the peer does not say.</summary>
     public string Version { get; private init; } = "";
 
     /// <summary>The total size of the peer id, host name, labels and addresses, in bytes.</summary>
-    public int SizeBytes { get; }
+    internal int SizeBytes { get; }
 
     /// <summary>Makes a profile.</summary>
-    /// <exception cref="ArgumentException">A value is not text, is a label without '=', or exceeds <see cref="Limits"/>.</exception>
+    /// <exception cref="ArgumentException">A value is not text, is a label without '=', or exceeds a limit, which the message names.</exception>
     public static Profile Create(PeerId peer, string host, IReadOnlyList<string> meta, IReadOnlyList<Multiaddr> addresses)
     {
         var labels = new List<ReadOnlyMemory<byte>>(meta.Count);
@@ -116,10 +116,10 @@ public sealed class Profile
     }
 
     /// <summary>A copy of the profile with another <c>Lineage</c>.</summary>
-    public Profile With(Lineage? lineage) => new(Peer, Host, _meta, _addresses) { Lineage = lineage, Version = Version };
+    internal Profile With(Lineage? lineage) => new(Peer, Host, _meta, _addresses) { Lineage = lineage, Version = Version };
 
     /// <summary>The same profile with another version. A version that is not UTF-8 text of at most 64 bytes is treated as absent.</summary>
-    public Profile WithVersion(ReadOnlySpan<byte> version) =>
+    internal Profile WithVersion(ReadOnlySpan<byte> version) =>
         new(Peer, Host, _meta, _addresses)
         {
             Lineage = Lineage,
@@ -142,7 +142,7 @@ public sealed class Profile
     }
 
     /// <summary>Whether another profile of the same peer has the same content, apart from its lineage.</summary>
-    public bool SaysTheSame(Profile other)
+    internal bool SaysTheSame(Profile other)
     {
         if (Peer != other.Peer || Label.Compare(Host, other.Host) != 0 || Meta.Length != other.Meta.Length)
         {

@@ -89,7 +89,7 @@ public sealed class RoutingTable
     /// </summary>
     /// <param name="record">The record. A TTL of zero means the default. A TTL above the limit is reduced to it.</param>
     /// <param name="now">The present, in milliseconds.</param>
-    public UpsertResult Upsert(in PeerRecord record, ulong now)
+    internal UpsertResult Upsert(in PeerRecord record, ulong now)
     {
         var profile = record.Profile;
         if (!_liveSlots.TryGetValue(profile.Peer, out var slot))
@@ -113,7 +113,7 @@ public sealed class RoutingTable
     }
 
     /// <summary>Restarts the TTL of a peer's record at <paramref name="now"/>. Returns false if the peer has no record.</summary>
-    public bool Renew(in PeerId peer, ulong now)
+    internal bool Renew(in PeerId peer, ulong now)
     {
         if (!_liveSlots.TryGetValue(peer, out var slot))
         {
@@ -154,7 +154,7 @@ public sealed class RoutingTable
     /// <summary>
     /// Advances the time to <paramref name="now"/> and returns one record whose TTL has ended. Call it until it returns false.
     /// </summary>
-    public bool TryExpire(ulong now, out PeerRecord expired)
+    internal bool TryExpire(ulong now, out PeerRecord expired)
     {
         if (_expiredCount == 0 && !Expire(now))
         {

@@ -1,7 +1,7 @@
 namespace Wetware.Membership.Routing;
 
 /// <summary>What a table did with an offered record.</summary>
-public enum UpsertResult
+internal enum UpsertResult
 {
     /// <summary>The table already contains a record of the peer that is as new or newer. Nothing changed.</summary>
     Stale,

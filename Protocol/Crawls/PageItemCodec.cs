@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using Wetware.Capnp;
 
 namespace Wetware.Protocol.Crawls;
 
 /// <summary>Encodes and decodes the messages of the results queue: <c>crawl.capnp</c>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class PageItemCodec
+internal static class PageItemCodec
 {
     /// <summary>The number of counts of skipped links that every release writes. The count of sign-out links follows them.</summary>
     private const int SkipReasons = 6;

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using System.ComponentModel;
 
 namespace Wetware.Protocol.Machines;
 
@@ -13,8 +12,7 @@ namespace Wetware.Protocol.Machines;
 /// <param name="Session">A command session, the state by which the machine recognizes retries; 0 for none.</param>
 /// <param name="Number">The number of the request in its session.</param>
 /// <param name="Account">The account that opens a session; 0 for the cluster itself.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct MachineRequest(MachineRequestKind Kind, ulong Session = 0, ulong Number = 0, uint Account = 0)
+internal readonly record struct MachineRequest(MachineRequestKind Kind, ulong Session = 0, ulong Number = 0, uint Account = 0)
 {
     /// <summary>Bytes of the header.</summary>
     public const int Bytes = 24;

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Wetware.Protocol.Machines;
 
 /// <summary>The kinds of <see cref="MachineRequest"/>, and what their fields mean.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum MachineRequestKind
+internal enum MachineRequestKind
 {
     /// <summary>
     /// Advances the clock, which fires timers. From cluster level 8 (the version of the replicated behaviour) on, the Account field holds

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Wetware.Protocol.Machines;
 
 /// <summary>The first byte of the reply to a <see cref="MachineRequest"/>, and of the result of each command in it.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum MachineStatus
+internal enum MachineStatus
 {
     /// <summary>It was carried out.</summary>
     Ok = 0,

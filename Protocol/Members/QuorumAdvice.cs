@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Wetware.Protocol.Members;
 
 /// <summary>Advice for an operator about missing voters. Every text is valid for any number of voters.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class QuorumAdvice
+internal static class QuorumAdvice
 {
     /// <summary>Why a node whose log belongs to another cluster is not admitted.</summary>
     public const string OtherHistory =

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Wetware.Protocol.Queues;
 
 /// <summary>The kind of a command.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum CommandKind
+internal enum CommandKind
 {
     /// <summary>Advances the clock and changes nothing else.</summary>
     Tick = 0,

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Wetware.Capnp;
 
 namespace Wetware.Protocol.Queues;
 
 /// <summary>Encodes the headers of messages.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class HeaderCodec
+internal static class HeaderCodec
 {
     private static readonly IReadOnlyDictionary<string, string> s_none = new Dictionary<string, string>();
 

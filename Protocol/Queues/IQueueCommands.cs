@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Wetware.Core;
 
 namespace Wetware.Protocol.Queues;
 
 /// <summary>Executes commands on the replicated queues, each exactly once. Safe for concurrent use.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IQueueCommands
+internal interface IQueueCommands
 {
     /// <summary>
     /// Replicates a command and returns its reply. Adds the time and, if a retry must not take effect twice, the command

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Wetware.Protocol.Queues;
 
 /// <summary>A key with its value, or a change of it.</summary>
@@ -8,8 +6,7 @@ namespace Wetware.Protocol.Queues;
 /// <param name="Revision">The revision of the last change. All changes of a command have the same one.</param>
 /// <param name="Expires">When the key is deleted, in Unix milliseconds; 0 for never.</param>
 /// <param name="IsDeleted">Whether this is the deletion of the key.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct KeyValue(
+internal readonly record struct KeyValue(
     ReadOnlyMemory<byte> Key,
     ReadOnlyMemory<byte> Value,
     ulong Revision,

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Wetware.Protocol.Queues;
 
 /// <summary>
@@ -8,5 +6,4 @@ namespace Wetware.Protocol.Queues;
 /// </summary>
 /// <param name="Offset">The offset of the message in its queue. The first is 0.</param>
 /// <param name="Lease">The number of the lease. The first is 1.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct LeaseToken(ulong Offset, uint Lease);
+internal readonly record struct LeaseToken(ulong Offset, uint Lease);

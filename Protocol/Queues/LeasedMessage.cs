@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Wetware.Protocol.Queues;
 
 /// <summary>A leased message.</summary>
@@ -11,8 +9,7 @@ namespace Wetware.Protocol.Queues;
 /// <param name="Payload">The payload.</param>
 /// <param name="Headers">The encoded headers; empty for none.</param>
 /// <param name="Priority">The priority.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct LeasedMessage(
+internal readonly record struct LeasedMessage(
     LeaseToken Token,
     uint Attempts,
     ulong Deadline,

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Wetware.Protocol.Queues;
 
 /// <summary>The kind of an operation in a transaction.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum OperationKind
+internal enum OperationKind
 {
     /// <summary>Adds a message.</summary>
     Enqueue = 0,

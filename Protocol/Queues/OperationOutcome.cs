@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Wetware.Protocol.Queues;
 
 /// <summary>The outcome of an operation in a committed transaction.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum OperationOutcome
+internal enum OperationOutcome
 {
     /// <summary>The operation was performed. An enqueued message has an offset, and a changed key a revision.</summary>
     Done = 0,

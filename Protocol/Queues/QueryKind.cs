@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Wetware.Protocol.Queues;
 
 /// <summary>The kind of a query.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum QueryKind
+internal enum QueryKind
 {
     /// <summary>Finds a queue by its name.</summary>
     Find = 0,

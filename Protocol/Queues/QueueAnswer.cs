@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Wetware.Protocol.Queues;
 
 /// <summary>The answer to a query.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record QueueAnswer
+internal sealed record QueueAnswer
 {
     /// <summary>Ok, or why the query failed, such as Malformed or QueueUnknown.</summary>
     public QueueStatus Status { get; init; }

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 using Wetware.Capnp;
 using Wetware.Core;
 
@@ -8,8 +7,7 @@ namespace Wetware.Protocol.Queues;
 /// <summary>
 /// Encodes commands and queries, and decodes replies and answers: the client's part of <c>queue.capnp</c>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class QueueCodec
+internal static class QueueCodec
 {
     /// <summary>Sets the account on whose behalf an encoded command is executed.</summary>
     /// <param name="command">The command.</param>

@@ -6,7 +6,7 @@ namespace Wetware.Protocol.Queues;
 /// A command for the queues, without the time and the command session (by which the cluster recognizes retries) that the sender adds.
 /// Immutable. It can be encoded several times.
 /// </summary>
-public sealed record QueueCommand
+internal sealed record QueueCommand
 {
     /// <summary>Boxed, because options are large, and few commands have them.</summary>
     private readonly BoxedOptions? _options;

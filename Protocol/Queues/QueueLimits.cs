@@ -22,13 +22,13 @@ public static class QueueLimits
     /// The maximum number of queues that exist at the same time. Create a queue for each purpose, not for each user or item. Creating
     /// another queue fails until one is deleted.
     /// </summary>
-    public const int QueuesMax = 1024;
+    internal const int QueuesMax = 1024;
 
     /// <summary>
     /// The maximum number of existing queues that one account has created, which leaves some for other accounts. At the limit, the account
     /// cannot create another queue.
     /// </summary>
-    public const int AccountQueuesMax = QueuesMax / 4 * 3;
+    internal const int AccountQueuesMax = QueuesMax / 4 * 3;
 
     /// <summary>
     /// The maximum length of a queue's name in UTF-8 bytes, the same as for a file name. Longer names are rejected as malformed.
@@ -51,7 +51,7 @@ public static class QueueLimits
     /// The largest message, in bytes, that the reply to a lease includes. The cluster keeps replies in memory for retries, so the client
     /// reads a larger message with a scan.
     /// </summary>
-    public const int InlineBytesMax = 256 << 10;
+    internal const int InlineBytesMax = 256 << 10;
 
     /// <summary>
     /// The maximum size in bytes of a value in the key-value store, so that nodes can remember many changes for watchers. Larger values are
@@ -80,13 +80,13 @@ public static class QueueLimits
     /// The maximum total size of all payloads and large values, which are on disk. When this is reached, enqueueing and putting fail until
     /// some are removed. Usually the disk fills up first.
     /// </summary>
-    public const long PayloadBytesTotalMax = 1L << 40;
+    internal const long PayloadBytesTotalMax = 1L << 40;
 
     /// <summary>
     /// The maximum total size of all keys and their small values, which a node reads at each start. When this is reached, puts are rejected
     /// until keys are deleted.
     /// </summary>
-    public const long KeyValueBytesTotalMax = 16L << 30;
+    internal const long KeyValueBytesTotalMax = 16L << 30;
 
     /// <summary>
     /// Bytes that each key counts against a quota besides its name and value, as in the key tree, so that short keys count too.
@@ -99,10 +99,10 @@ public static class QueueLimits
     /// <summary>
     /// The maximum number of dedupe keys of a queue, which take 16 bytes of disk and 5 of memory each. At this limit, enqueueing fails.
     /// </summary>
-    public const int KeysMax = 1 << 30;
+    internal const int KeysMax = 1 << 30;
 
     /// <summary>The start of the names of queues and keys that only nodes use, in UTF-8.</summary>
-    public static ReadOnlySpan<byte> ReservedNames => "ww/"u8;
+    internal static ReadOnlySpan<byte> ReservedNames => "ww/"u8;
 
     /// <summary>
     /// The prefix of the keys that record in which placement group (shard) a queue outside group 1 is. The queue's name follows.
@@ -121,30 +121,30 @@ public static class QueueLimits
     /// The maximum number of keys in the key-value store, all of which a node reads at each start. When this is reached, new keys are
     /// rejected until others are deleted.
     /// </summary>
-    public const int KeyValuesMax = 64 << 20;
+    internal const int KeyValuesMax = 64 << 20;
 
     /// <summary>
     /// The maximum number of existing keys that one account has created, which leaves some for other accounts. At the limit, the account
     /// cannot create another key.
     /// </summary>
-    public const int AccountKeysMax = KeyValuesMax / 4 * 3;
+    internal const int AccountKeysMax = KeyValuesMax / 4 * 3;
 
     /// <summary>
     /// The maximum total size of one account's keys and their small values, which leaves room for other accounts. At the limit, the
     /// account's puts are refused.
     /// </summary>
-    public const long AccountKeyBytesMax = KeyValueBytesTotalMax / 4 * 3;
+    internal const long AccountKeyBytesMax = KeyValueBytesTotalMax / 4 * 3;
 
     /// <summary>
     /// The maximum number of keys in an answer, so that a query takes little time. The answer says where the next query continues.
     /// </summary>
-    public const int KeyAnswerCountMax = 32 << 10;
+    internal const int KeyAnswerCountMax = 32 << 10;
 
     /// <summary>
     /// The maximum total size of the changes of keys that each node remembers, so that watchers can continue after a short break. Older
     /// ones are forgotten.
     /// </summary>
-    public const long ChangeBytesMax = 32L << 20;
+    internal const long ChangeBytesMax = 32L << 20;
 
     /// <summary>The highest priority of a message. The lowest is 0.</summary>
     public const byte PriorityMax = 7;
@@ -164,19 +164,19 @@ public static class QueueLimits
     /// <summary>
     /// The maximum payload bytes that one command leases, so that the reply stays small. The first message is leased whatever its size.
     /// </summary>
-    public const int LeaseBytesMax = 512 << 10;
+    internal const int LeaseBytesMax = 512 << 10;
 
     /// <summary>
     /// The maximum number of messages that one command purges or deletes with their queue, so that it takes a few milliseconds. Repeat the
     /// command for more.
     /// </summary>
-    public const int PurgeCountMax = 32 << 10;
+    internal const int PurgeCountMax = 32 << 10;
 
     /// <summary>
     /// The maximum number of dead letters that one command moves back to their source queue, so that it takes little time. A command with
     /// more is malformed.
     /// </summary>
-    public const int RedriveCountMax = 1024;
+    internal const int RedriveCountMax = 1024;
 
     /// <summary>
     /// The maximum length of a dead letter's error text in UTF-8 bytes, because each snapshot writes it again. Longer texts are truncated.
@@ -197,12 +197,12 @@ public static class QueueLimits
     /// <summary>
     /// The maximum number of messages that a scan returns, so that it takes little time. The answer says where the next scan continues.
     /// </summary>
-    public const int ScanCountMax = 4096;
+    internal const int ScanCountMax = 4096;
 
     /// <summary>
     /// The maximum payload bytes that a scan returns, so that the answer stays small. The first message is returned whatever its size.
     /// </summary>
-    public const int ScanBytesMax = 2 << 20;
+    internal const int ScanBytesMax = 2 << 20;
 
     /// <summary>
     /// The maximum duration in milliseconds of a lease, or of the pause of a lane (a rate-limited part of a queue): one day. Longer ones
@@ -213,43 +213,43 @@ public static class QueueLimits
     /// <summary>
     /// The latest time of a command in Unix milliseconds: the end of the year 9999, so that sums do not overflow. Later ones are malformed.
     /// </summary>
-    public const ulong TimeMillisecondsMax = 253_402_300_799_999;
+    internal const ulong TimeMillisecondsMax = 253_402_300_799_999;
 
     /// <summary>
     /// The maximum number of open command sessions, in which the cluster keeps replies in memory to recognize retries. Opening another
     /// session ends the one that was idle longest.
     /// </summary>
-    public const int SessionsMax = 4096;
+    internal const int SessionsMax = 4096;
 
     /// <summary>
     /// The maximum number of open command sessions of one account. Opening another ends that account's longest-idle session, so that one
     /// account cannot evict the sessions of other accounts.
     /// </summary>
-    public const int AccountSessionsMax = SessionsMax / 4;
+    internal const int AccountSessionsMax = SessionsMax / 4;
 
     /// <summary>
     /// The number of stored replies per session, and so the number of commands that a client can have in flight. Further commands must
     /// wait.
     /// </summary>
-    public const int SessionWindow = 16;
+    internal const int SessionWindow = 16;
 
     /// <summary>
     /// The maximum total size of the replies that sessions keep in memory. Above it, the account with the most reply bytes loses its
     /// longest-idle sessions.
     /// </summary>
-    public const long SessionBytesTotalMax = 64L << 20;
+    internal const long SessionBytesTotalMax = 64L << 20;
 
     /// <summary>Milliseconds after which an idle session ends: ten minutes, which is much longer than a client retries.</summary>
-    public const ulong SessionIdleMilliseconds = 10UL * 60 * 1000;
+    internal const ulong SessionIdleMilliseconds = 10UL * 60 * 1000;
 
     /// <summary>The maximum size of a reply: the largest lease with its encoding. The other limits keep replies within this.</summary>
-    public const int ReplyBytesMax = 1 << 20;
+    internal const int ReplyBytesMax = 1 << 20;
 
     /// <summary>
     /// The maximum distance between the newest offset of a queue and its oldest message, so that the index takes at most 32 MiB. At the
     /// limit, enqueueing fails.
     /// </summary>
-    public const ulong OffsetSpanMax = 1UL << 32;
+    internal const ulong OffsetSpanMax = 1UL << 32;
 
     /// <summary>
     /// The maximum number of earlier waiters for a lock that one answer lists to a waiter. If a semaphore has more permits than this, its

@@ -8,55 +8,55 @@ namespace Wetware.Protocol.Queues;
 public readonly record struct QueueOperation
 {
     /// <summary>The kind of the operation.</summary>
-    public OperationKind Kind { get; private init; }
+    internal OperationKind Kind { get; private init; }
 
     /// <summary>The queue.</summary>
-    public QueueId Queue { get; private init; }
+    internal QueueId Queue { get; private init; }
 
     /// <summary>The lease. Revive, Drop and ExpectOffset use its offset only.</summary>
-    public LeaseToken Token { get; private init; }
+    internal LeaseToken Token { get; private init; }
 
     /// <summary>The delay of an enqueue or nack, or the new duration of an extended lease.</summary>
-    public ulong Milliseconds { get; private init; }
+    internal ulong Milliseconds { get; private init; }
 
     /// <summary>
     /// Whether <c>Milliseconds</c> holds a new message's delivery date in Unix milliseconds, instead of a delay. The date may be in the
     /// past.
     /// </summary>
-    public bool IsScheduled { get; init; }
+    internal bool IsScheduled { get; init; }
 
     /// <summary>Whether a nack gives the attempt back, so that the lease does not count towards the queue's limit on attempts.</summary>
-    public bool GivesBack { get; private init; }
+    internal bool GivesBack { get; private init; }
 
     /// <summary>
     /// For a nack, why the attempt failed. A dead letter keeps the first <see cref="QueueLimits.ErrorBytesMax"/> bytes of this text.
     /// </summary>
-    public string? Error { get; init; }
+    internal string? Error { get; init; }
 
     /// <summary>The expected revision of a key.</summary>
-    public ulong Revision { get; private init; }
+    internal ulong Revision { get; private init; }
 
     /// <summary>
     /// The time after which a key or a new message is deleted; 0 for never. A message is not deleted while it is leased or dead.
     /// </summary>
-    public ulong TimeToLiveMilliseconds { get; init; }
+    internal ulong TimeToLiveMilliseconds { get; init; }
 
     /// <summary>The priority of a new message, up to <see cref="QueueLimits.PriorityMax"/>. Higher ones are leased first.</summary>
-    public byte Priority { get; init; }
+    internal byte Priority { get; init; }
 
     /// <summary>
     /// The number of a new message's group; 0 for none. One message of a group at a time is ready, delayed or leased.
     /// </summary>
-    public ulong Group { get; init; }
+    internal ulong Group { get; init; }
 
     /// <summary>The headers of a new message, encoded by <see cref="HeaderCodec"/>; empty for none.</summary>
-    public ReadOnlyMemory<byte> Headers { get; init; }
+    internal ReadOnlyMemory<byte> Headers { get; init; }
 
     /// <summary>The dedupe key of a message, if the queue requires one, or the key to change.</summary>
-    public ReadOnlyMemory<byte>? Key { get; private init; }
+    internal ReadOnlyMemory<byte>? Key { get; private init; }
 
     /// <summary>The payload of a message, or the value of a key.</summary>
-    public ReadOnlyMemory<byte> Payload { get; private init; }
+    internal ReadOnlyMemory<byte> Payload { get; private init; }
 
     /// <summary>
     /// For a new message of a packed queue with lanes (a crawl's queue of URLs): whether it is held back until all messages without this
@@ -129,7 +129,7 @@ public readonly record struct QueueOperation
     internal uint Visibility => (uint)Milliseconds;
 
     /// <summary>Returns the operation for the keys or queues of a placement group (shard).</summary>
-    public QueueOperation In(GroupId group) => this with { Queue = Queue with { Group = group } };
+    internal QueueOperation In(GroupId group) => this with { Queue = Queue with { Group = group } };
 
     /// <summary>Returns the operation addressed to a queue. An operation on a key then follows that queue if a split moves it.</summary>
     internal QueueOperation Beside(QueueId queue) => this with { Queue = queue };
@@ -145,7 +145,7 @@ public readonly record struct QueueOperation
         };
 
     /// <summary>Enqueues a message in a queue that does not use dedupe keys.</summary>
-    public static QueueOperation Enqueue(QueueId queue, ReadOnlyMemory<byte> payload, ulong delayMilliseconds = 0) =>
+    internal static QueueOperation Enqueue(QueueId queue, ReadOnlyMemory<byte> payload, ulong delayMilliseconds = 0) =>
         new()
         {
             Kind = OperationKind.Enqueue,
@@ -155,7 +155,7 @@ public readonly record struct QueueOperation
         };
 
     /// <summary>Enqueues a message with a dedupe key, unless the queue has accepted that key before.</summary>
-    public static QueueOperation Enqueue(
+    internal static QueueOperation Enqueue(
         QueueId queue,
         ReadOnlyMemory<byte> key,
         ReadOnlyMemory<byte> payload,
@@ -171,7 +171,7 @@ public readonly record struct QueueOperation
         };
 
     /// <summary>Removes a leased message, because its work is done.</summary>
-    public static QueueOperation Ack(QueueId queue, LeaseToken token) =>
+    internal static QueueOperation Ack(QueueId queue, LeaseToken token) =>
         new()
         {
             Kind = OperationKind.Ack,
@@ -180,7 +180,7 @@ public readonly record struct QueueOperation
         };
 
     /// <summary>Ends a lease early. The message is ready again after the delay.</summary>
-    public static QueueOperation Nack(QueueId queue, LeaseToken token, ulong delayMilliseconds = 0, bool givesBack = false) =>
+    internal static QueueOperation Nack(QueueId queue, LeaseToken token, ulong delayMilliseconds = 0, bool givesBack = false) =>
         new()
         {
             Kind = OperationKind.Nack,
@@ -191,7 +191,7 @@ public readonly record struct QueueOperation
         };
 
     /// <summary>Extends a lease, so that it ends <c>visibilityMilliseconds</c> from now.</summary>
-    public static QueueOperation Extend(QueueId queue, LeaseToken token, uint visibilityMilliseconds) =>
+    internal static QueueOperation Extend(QueueId queue, LeaseToken token, uint visibilityMilliseconds) =>
         new()
         {
             Kind = OperationKind.Extend,
@@ -201,7 +201,7 @@ public readonly record struct QueueOperation
         };
 
     /// <summary>Makes a dead message ready again and resets its attempts.</summary>
-    public static QueueOperation Revive(QueueId queue, ulong offset) =>
+    internal static QueueOperation Revive(QueueId queue, ulong offset) =>
         new()
         {
             Kind = OperationKind.Revive,
@@ -210,7 +210,7 @@ public readonly record struct QueueOperation
         };
 
     /// <summary>Removes a dead message.</summary>
-    public static QueueOperation Drop(QueueId queue, ulong offset) =>
+    internal static QueueOperation Drop(QueueId queue, ulong offset) =>
         new()
         {
             Kind = OperationKind.Drop,
@@ -230,7 +230,7 @@ public readonly record struct QueueOperation
         };
 
     /// <summary>Requires that the queue's next offset, before the transaction, is the given one. From cluster level 2 on.</summary>
-    public static QueueOperation ExpectOffset(QueueId queue, ulong offset) =>
+    internal static QueueOperation ExpectOffset(QueueId queue, ulong offset) =>
         new()
         {
             Kind = OperationKind.ExpectOffset,

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Wetware.Core;
 
 namespace Wetware.Protocol.Queues;
 
 /// <summary>A query, which changes nothing and needs no log entry.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record QueueQuery
+internal sealed record QueueQuery
 {
     private QueueQuery(QueryKind kind) => Kind = kind;
 

@@ -1,7 +1,7 @@
 namespace Wetware.Protocol.Queues;
 
 /// <summary>Removes any number of messages by several commands, each of which takes little time.</summary>
-public static class QueueRemoval
+internal static class QueueRemoval
 {
     /// <summary>Removes the messages below an offset, whatever their state.</summary>
     /// <param name="commands">Executes the commands.</param>

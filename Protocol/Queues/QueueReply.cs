@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Wetware.Protocol.Queues;
 
 /// <summary>The reply to a command.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record QueueReply
+internal sealed record QueueReply
 {
     /// <summary>
     /// The value of <see cref="Failed"/> that means <see cref="NeedsIdleConsumer"/>. The field is reused because the size of replies is

@@ -1,7 +1,7 @@
 namespace Wetware.Protocol.Queues;
 
 /// <summary>The status of a command. A command that does not return <see cref="Ok"/> has changed nothing except the clock.</summary>
-public enum QueueStatus
+internal enum QueueStatus
 {
     /// <summary>The command was executed.</summary>
     Ok = 0,

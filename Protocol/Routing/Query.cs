@@ -75,7 +75,7 @@ public sealed record Query
             : throw new ArgumentException($"the end is a key of {key.Kind}, but the query uses the index {Kind}", nameof(key));
 
     /// <summary>Keeps only the records that pass a test.</summary>
-    /// <exception cref="ArgumentException">The query has <see cref="QueryLimits.ConditionsMax"/> conditions already.</exception>
+    /// <exception cref="ArgumentException">The query has 32 conditions already.</exception>
     public Query Where(Condition condition) =>
         Conditions.Length < QueryLimits.ConditionsMax
             ? this with

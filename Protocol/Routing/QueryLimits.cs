@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Wetware.Protocol.Routing;
 
 /// <summary>The limits of queries of the routing table.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class QueryLimits
+internal static class QueryLimits
 {
     /// <summary>
     /// The longest host name or label "key=value", in bytes: one line of text, so that a heartbeat stays a few datagrams. A longer key is

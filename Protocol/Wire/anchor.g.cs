@@ -9,7 +9,7 @@
 namespace Wetware.Protocol.Wire;
 
 /// <summary>A register and its children. The holder of an anchor can reach its children, but not its parent.</summary>
-public static class Anchor
+internal static class Anchor
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0xe41237e4098ed922UL;

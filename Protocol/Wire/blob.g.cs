@@ -6,7 +6,7 @@
 namespace Wetware.Protocol.Wire;
 
 /// <summary>The interface BlobStore.</summary>
-public static class BlobStore
+internal static class BlobStore
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0x9ba14b40a8ecd128UL;

@@ -11,7 +11,7 @@
 namespace Wetware.Protocol.Wire;
 
 /// <summary>The interface Closer.</summary>
-public static class Closer
+internal static class Closer
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0xfad0e4b80d3779c3UL;
@@ -181,7 +181,7 @@ public static class Closer
 }
 
 /// <summary>The interface Sender.</summary>
-public static class Sender
+internal static class Sender
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0xe8bbed1438ea16eeUL;
@@ -452,7 +452,7 @@ public static class Sender
 }
 
 /// <summary>The interface Recver.</summary>
-public static class Recver
+internal static class Recver
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0xdf05a90d671c0c07UL;
@@ -732,7 +732,7 @@ public static class Recver
 }
 
 /// <summary>The interface SendCloser.</summary>
-public static class SendCloser
+internal static class SendCloser
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0xe9a7d19a7d14e94eUL;
@@ -1135,7 +1135,7 @@ public static class SendCloser
 }
 
 /// <summary>A channel with all its operations. It ends with its last reference, and its buffered values are lost.</summary>
-public static class Chan
+internal static class Chan
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0x95c89fe7d966f751UL;
@@ -1575,7 +1575,7 @@ public static class Chan
 }
 
 /// <summary>Creates channels in the memory of a node.</summary>
-public static class Channels
+internal static class Channels
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0xdc4b4c38a2540d08UL;

@@ -9,7 +9,7 @@
 namespace Wetware.Protocol.Wire;
 
 /// <summary>The interface Consensus.</summary>
-public static class Consensus
+internal static class Consensus
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0xe605df84b5186d97UL;
@@ -6498,7 +6498,7 @@ public static class Consensus
 }
 
 /// <summary>Consecutive log entries with one term.</summary>
-public static class StoredTerm
+internal static class StoredTerm
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0xdcce2a499189bd5bUL;
@@ -6585,7 +6585,7 @@ public static class StoredTerm
 }
 
 /// <summary>The struct ReplicaDigest.</summary>
-public static class ReplicaDigest
+internal static class ReplicaDigest
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0xb7898114a6a92b63UL;
@@ -6683,7 +6683,7 @@ public static class ReplicaDigest
 }
 
 /// <summary>The struct Message.</summary>
-public static class Message
+internal static class Message
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0xed4625e6c059d2dcUL;
@@ -6955,7 +6955,7 @@ public static class Message
 }
 
 /// <summary>The struct Entry.</summary>
-public static class Entry
+internal static class Entry
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0xb2a00fc0ef9a8acfUL;
@@ -7067,7 +7067,7 @@ public static class Entry
 }
 
 /// <summary>The struct SnapshotMetadata.</summary>
-public static class SnapshotMetadata
+internal static class SnapshotMetadata
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0xbf4f1c87fc36d85eUL;
@@ -7279,7 +7279,7 @@ public static class SnapshotMetadata
 }
 
 /// <summary>The struct Outcome.</summary>
-public static class Outcome
+internal static class Outcome
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0xc2cb6cfb5590c4c9UL;

@@ -10,7 +10,7 @@ namespace Wetware.Protocol.Wire;
 /// only that program's descendants. Programs that were started through the executor of a login are killed when its last reference is
 /// released, so they end with the connection of their starter.
 /// </summary>
-public static class Executor
+internal static class Executor
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0x804fe3440f678ff3UL;

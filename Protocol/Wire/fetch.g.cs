@@ -4,7 +4,7 @@
 namespace Wetware.Protocol.Wire;
 
 /// <summary>The struct FetchSpec.</summary>
-public static class FetchSpec
+internal static class FetchSpec
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0x9c7d129968e8970dUL;
@@ -709,7 +709,7 @@ public static class FetchSpec
 }
 
 /// <summary>What a crawl extracts from each page. docs/guides/crawler.md describes the settings.</summary>
-public static class ExtractSpec
+internal static class ExtractSpec
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0xd23490f8fb2105eeUL;

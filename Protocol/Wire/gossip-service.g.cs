@@ -6,7 +6,7 @@
 namespace Wetware.Protocol.Wire;
 
 /// <summary>The interface Gossip.</summary>
-public static class Gossip
+internal static class Gossip
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0x85558da545b00e40UL;

@@ -6,7 +6,7 @@
 namespace Wetware.Protocol.Wire;
 
 /// <summary>The interface HttpService.</summary>
-public static class HttpService
+internal static class HttpService
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0xe5a90c37d41b6f82UL;

@@ -6,7 +6,7 @@
 namespace Wetware.Protocol.Wire;
 
 /// <summary>The interface MachineService.</summary>
-public static class MachineService
+internal static class MachineService
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0xad61fe824ea70d8bUL;

@@ -7,7 +7,7 @@
 namespace Wetware.Protocol.Wire;
 
 /// <summary>Every node serves this interface. It forwards operations that only the leader can do.</summary>
-public static class MemberAdmin
+internal static class MemberAdmin
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0xd55c70628a86ee3bUL;
@@ -3707,7 +3707,7 @@ public static class MemberAdmin
 }
 
 /// <summary>The struct CertificateHolder.</summary>
-public static class CertificateHolder
+internal static class CertificateHolder
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0xe2f4cae677e6d205UL;
@@ -3847,7 +3847,7 @@ public static class CertificateHolder
 }
 
 /// <summary>The struct AdminChange.</summary>
-public static class AdminChange
+internal static class AdminChange
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0x8ea4911c4987cc33UL;
@@ -4056,7 +4056,7 @@ public static class AdminChange
 }
 
 /// <summary>The struct ChangeEffect.</summary>
-public static class ChangeEffect
+internal static class ChangeEffect
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0x9568dea4fbc929edUL;
@@ -4218,7 +4218,7 @@ public static class ChangeEffect
 }
 
 /// <summary>A build. Release 0.1.0 sends none; it supports level 1.</summary>
-public static class Release
+internal static class Release
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0x85060bd851115bc1UL;
@@ -4344,7 +4344,7 @@ public static class Release
 }
 
 /// <summary>The struct UpgradeStatus.</summary>
-public static class UpgradeStatus
+internal static class UpgradeStatus
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0xd89e855b2bdfd43cUL;
@@ -4524,7 +4524,7 @@ public static class UpgradeStatus
 }
 
 /// <summary>The struct Group.</summary>
-public static class Group
+internal static class Group
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0xb7790da1103788c2UL;
@@ -4730,7 +4730,7 @@ public static class Group
 }
 
 /// <summary>The interface Backup.</summary>
-public static class Backup
+internal static class Backup
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0xd2db2a4fab4a7956UL;
@@ -5071,7 +5071,7 @@ public static class Backup
 }
 
 /// <summary>The struct MemberView.</summary>
-public static class MemberView
+internal static class MemberView
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0x8ff2cb3f2f9cbdaeUL;
@@ -5161,7 +5161,7 @@ public static class MemberView
 }
 
 /// <summary>The struct Member.</summary>
-public static class Member
+internal static class Member
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0x99466d9fb7ad8ceeUL;
@@ -5377,7 +5377,7 @@ public static class Member
 }
 
 /// <summary>The struct MemberOrder.</summary>
-public static class MemberOrder
+internal static class MemberOrder
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0xc5a700043099d523UL;
@@ -5558,7 +5558,7 @@ public static class MemberOrder
 }
 
 /// <summary>The struct Verdict.</summary>
-public static class Verdict
+internal static class Verdict
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0x814f9bbdabc53321UL;
@@ -5709,7 +5709,7 @@ public static class Verdict
 }
 
 /// <summary>The struct GroupStatus.</summary>
-public static class GroupStatus
+internal static class GroupStatus
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0xb44930d6981345a1UL;
@@ -6075,7 +6075,7 @@ public static class GroupStatus
 }
 
 /// <summary>The struct MemberReport.</summary>
-public static class MemberReport
+internal static class MemberReport
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0x9f335594f5c4a179UL;
@@ -6368,7 +6368,7 @@ public static class MemberReport
 }
 
 /// <summary>The struct HealthCondition.</summary>
-public static class HealthCondition
+internal static class HealthCondition
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0x8ba7e50817b93d9bUL;

@@ -9,7 +9,7 @@ namespace Wetware.Protocol.Wire;
 /// `node` is the server id of the node that runs the process. Ids from 1 to 2^32 - 1 are free for other runtimes: their entries last until
 /// they are removed. In results, a `node` of 0 means that there is no such name. The empty environment is "default".
 /// </summary>
-public static class ProcessNames
+internal static class ProcessNames
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0xc5b1d7a04e93f216UL;

@@ -14,7 +14,7 @@ namespace Wetware.Protocol.Wire;
 /// Modules by their content id: a binary CIDv1 of raw bytes with their SHA-256. The size is limited. The least recently used modules are
 /// removed.
 /// </summary>
-public static class BytecodeCache
+internal static class BytecodeCache
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0xe64ce403f6090174UL;
@@ -571,7 +571,7 @@ public static class BytecodeCache
 }
 
 /// <summary>The interface Process.</summary>
-public static class Process
+internal static class Process
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0xda23f0d3a8250633UL;
@@ -931,7 +931,7 @@ public static class Process
 }
 
 /// <summary>The enum Ending.</summary>
-public enum Ending : ushort
+internal enum Ending : ushort
 {
     /// <summary>It ended by itself, with its own exit code.</summary>
     Exited = 0,
@@ -944,7 +944,7 @@ public enum Ending : ushort
 }
 
 /// <summary>The struct Info.</summary>
-public static class Info
+internal static class Info
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0xc3153fa5a13d8a26UL;
@@ -1081,7 +1081,7 @@ public static class Info
 }
 
 /// <summary>How a program is run. Null selects the defaults.</summary>
-public static class Launch
+internal static class Launch
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0xf4a4d3fcefeae81cUL;
@@ -1202,7 +1202,7 @@ public static class Launch
 }
 
 /// <summary>The program's standard streams. Null discards output, or is an empty input.</summary>
-public static class Stdio
+internal static class Stdio
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0xbc71ba89ad0e3d4eUL;
@@ -1329,7 +1329,7 @@ public static class Stdio
 }
 
 /// <summary>The interface ByteSource.</summary>
-public static class ByteSource
+internal static class ByteSource
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0xb390c219a884d33dUL;
@@ -1540,7 +1540,7 @@ public static class ByteSource
 }
 
 /// <summary>The interface ByteSink.</summary>
-public static class ByteSink
+internal static class ByteSink
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0xcb877fdd6e52119dUL;
@@ -1816,7 +1816,7 @@ public static class ByteSink
 }
 
 /// <summary>The environment of a program: the bootstrap capability of the socket in module "ww".</summary>
-public static class BootContext
+internal static class BootContext
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0xef622b23fee0980eUL;
@@ -2970,7 +2970,7 @@ public static class BootContext
 /// The queues and keys of a program's session, by their names. The host of the program retries each command so that it takes effect once,
 /// and renews leases until they or the program end. It serves one call at a time.
 /// </summary>
-public static class ProgramQueues
+internal static class ProgramQueues
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0xc3f8e1265b7a09d4UL;

@@ -6,7 +6,7 @@
 namespace Wetware.Protocol.Wire;
 
 /// <summary>An account sees its own programs, and an operator all.</summary>
-public static class ProgramService
+internal static class ProgramService
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0xd7c41e9b52a3f068UL;

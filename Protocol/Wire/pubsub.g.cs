@@ -8,7 +8,7 @@
 namespace Wetware.Protocol.Wire;
 
 /// <summary>The interface Topic.</summary>
-public static class Topic
+internal static class Topic
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0x986ea9282f106bb0UL;
@@ -658,7 +658,7 @@ public static class Topic
 }
 
 /// <summary>The interface Router.</summary>
-public static class Router
+internal static class Router
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0xde50b3e61b766f3aUL;

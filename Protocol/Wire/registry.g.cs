@@ -7,7 +7,7 @@
 namespace Wetware.Protocol.Wire;
 
 /// <summary>The interface Registry.</summary>
-public static class Registry
+internal static class Registry
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0x93725d0cfde5aa85UL;
@@ -816,7 +816,7 @@ public static class Registry
 }
 
 /// <summary>The struct Location.</summary>
-public static class Location
+internal static class Location
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0xaa2d977ecbb0175bUL;
@@ -1045,7 +1045,7 @@ public static class Location
 }
 
 /// <summary>The struct Provider.</summary>
-public static class Provider
+internal static class Provider
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0xb4b81c6b94d0a128UL;

@@ -7,7 +7,7 @@
 namespace Wetware.Protocol.Wire;
 
 /// <summary>The data is the same as on a direct connection. The TLS session is between the two peers, so the relay sees only ciphertext.</summary>
-public static class Relay
+internal static class Relay
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0xe7b61f1c5f2cc146UL;

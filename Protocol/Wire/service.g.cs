@@ -8,7 +8,7 @@
 namespace Wetware.Protocol.Wire;
 
 /// <summary>The replicated queues. Commands and replies are the messages of queue.capnp. `group` is a placement group; 0 means the first one.</summary>
-public static class QueueService
+internal static class QueueService
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0xb24e35151d2d5a38UL;
@@ -2230,7 +2230,7 @@ public static class QueueService
 }
 
 /// <summary>The interface CrawlService.</summary>
-public static class CrawlService
+internal static class CrawlService
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0x9e40a415be73fad8UL;
@@ -4049,7 +4049,7 @@ public static class CrawlService
 }
 
 /// <summary>The struct CrawlSpec.</summary>
-public static class CrawlSpec
+internal static class CrawlSpec
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0xec5222c34b89650cUL;
@@ -4687,7 +4687,7 @@ public static class CrawlSpec
 }
 
 /// <summary>The struct CrawlStatus.</summary>
-public static class CrawlStatus
+internal static class CrawlStatus
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0xe3ab9cb9592aea38UL;

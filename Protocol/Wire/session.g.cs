@@ -8,7 +8,7 @@
 namespace Wetware.Protocol.Wire;
 
 /// <summary>The bootstrap capability of every connection.</summary>
-public static class Terminal
+internal static class Terminal
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0xc1490e5430cf4ea3UL;
@@ -489,7 +489,7 @@ public static class Terminal
 }
 
 /// <summary>Lets a client continue when its node fails. Every client has it, whatever its rights.</summary>
-public static class Guide
+internal static class Guide
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0x9b1edbeabaff6668UL;
@@ -684,7 +684,7 @@ public static class Guide
 }
 
 /// <summary>The struct Directions.</summary>
-public static class Directions
+internal static class Directions
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0xe348181a2d650572UL;
@@ -925,7 +925,7 @@ public static class Directions
 }
 
 /// <summary>The capabilities between the nodes of a cluster. They are not part of a session, so clients and programs cannot have them.</summary>
-public static class Peering
+internal static class Peering
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0x971c7455cdfdf991UL;
@@ -1033,7 +1033,7 @@ public static class Peering
 }
 
 /// <summary>The interface Signer.</summary>
-public static class Signer
+internal static class Signer
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0x8d014668397b2ac9UL;
@@ -1258,7 +1258,7 @@ public static class Signer
 }
 
 /// <summary>The granted capabilities. Those that were not granted are null.</summary>
-public static class Session
+internal static class Session
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0xc6ca0df55dc5b512UL;

@@ -8,7 +8,7 @@
 namespace Wetware.Protocol.Wire;
 
 /// <summary>The latest published data of a peer, as the queried node knows it.</summary>
-public static class Record
+internal static class Record
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0x8e9f33c348823fedUL;
@@ -220,7 +220,7 @@ public static class Record
 }
 
 /// <summary>A key of an index of the routing table.</summary>
-public static class Index
+internal static class Index
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0xef7259119a0f9638UL;
@@ -455,7 +455,7 @@ public static class Index
 }
 
 /// <summary>The struct Selector.</summary>
-public static class Selector
+internal static class Selector
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0xc016605fae22436aUL;
@@ -606,7 +606,7 @@ public static class Selector
 }
 
 /// <summary>The struct Constraint.</summary>
-public static class Constraint
+internal static class Constraint
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0xabc19b05e5151d18UL;
@@ -768,7 +768,7 @@ public static class Constraint
 }
 
 /// <summary>A label is compared with a number as a number. If the selector matches all values of that label, the first filter sorts by it.</summary>
-public static class Filter
+internal static class Filter
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0xa45c29f2f70239e5UL;
@@ -883,7 +883,7 @@ public static class Filter
 }
 
 /// <summary>The interface View.</summary>
-public static class View
+internal static class View
 {
     /// <summary>The id of the interface.</summary>
     public const ulong TypeId = 0xe4e1f84d570416edUL;
@@ -2020,7 +2020,7 @@ public static class View
 }
 
 /// <summary>A change in the result of a query.</summary>
-public static class Change
+internal static class Change
 {
     /// <summary>The id of the type.</summary>
     public const ulong TypeId = 0xb88a60c52d2bc32bUL;

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using System.ComponentModel;
 using System.Text;
 using Wetware.Core;
 using Wetware.Protocol;
@@ -21,8 +20,7 @@ namespace Wetware.Queue.Applications;
 /// number is executed at most once. Replies, timers and published messages depend only on the entries, except for the members that are
 /// marked as not replicated.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MachineCore
+internal sealed class MachineCore
 {
     /// <summary>
     /// The first byte of a snapshot below cluster level 4. The cluster level is the version of the replicated behaviour and data formats.

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Wetware.Core;
 
 namespace Wetware.Queue.Applications;
@@ -7,8 +6,7 @@ namespace Wetware.Queue.Applications;
 /// <param name="Number">Its sequence number among all messages that the machine has published, counted from 0.</param>
 /// <param name="Queue">The name of its queue.</param>
 /// <param name="Payload">Its bytes.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct PublishedMessage(ulong Number, string Queue, ReadOnlyMemory<byte> Payload)
+internal readonly record struct PublishedMessage(ulong Number, string Queue, ReadOnlyMemory<byte> Payload)
 {
     /// <summary>The message's encoded time of delivery, time to live, group, priority and headers; empty if it has none.</summary>
     public ReadOnlyMemory<byte> Options { get; init; }

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Wetware.Core;
 using Wetware.Raft.Log.Format;
 
@@ -10,8 +9,7 @@ namespace Wetware.Raft.Log;
 /// computed range by range, and need not exist on a disk. Immutable.
 /// </summary>
 /// <param name="data">The size of the data, and their CRC-32C.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class BackupAttachment(SnapshotReference data)
+internal sealed class BackupAttachment(SnapshotReference data)
 {
     private const int ChunkBytes = LogLimits.SnapshotChunkBytes;
 

@@ -6,4 +6,4 @@ namespace Wetware.Raft.Log;
 /// The exclusive or of two CRC-32Cs: the one that was stored with the record, and the one computed from the record's damaged bytes. It
 /// helps to locate the damage.
 /// </param>
-public readonly record struct DamagedEntry(Entry Remains, uint Syndrome);
+internal readonly record struct DamagedEntry(Entry Remains, uint Syndrome);

@@ -16,7 +16,7 @@ namespace Wetware.Raft.Log;
 /// Invariants: entries are restored in the order of their indexes. A repair changes neither end of the log, the readable one or the stored
 /// one, until the log is opened again.
 /// </remarks>
-public sealed class EntryRepair
+internal sealed class EntryRepair
 {
     private readonly WriteAheadLog _log;
     private readonly GroupLog _group;

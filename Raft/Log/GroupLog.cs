@@ -50,7 +50,7 @@ public sealed class GroupLog : IRaftStorage
     public LogIndex LastIndex => _entries.LastReadable;
 
     /// <summary>The last stored index, readable or not.</summary>
-    public LogIndex StoredLast => _entries.StoredLast;
+    internal LogIndex StoredLast => _entries.StoredLast;
 
     /// <summary>The last index that is known to be on disk.</summary>
     public LogIndex DurableIndex => _entries.Durable;
@@ -59,7 +59,7 @@ public sealed class GroupLog : IRaftStorage
     /// The first entry in the memory cache, which keeps references to the appended payloads. Earlier entries are read from the disk, and
     /// the log no longer refers to their buffers.
     /// </summary>
-    public LogIndex FirstCached => _entries.FirstCached;
+    internal LogIndex FirstCached => _entries.FirstCached;
 
     /// <summary>The snapshot that replaces the start of the log; null if there is none.</summary>
     public Snapshot? LatestSnapshot { get; internal set; }
@@ -71,19 +71,19 @@ public sealed class GroupLog : IRaftStorage
     /// Whether the log may have lost a term or a vote. The node must not vote or campaign in this group until the cluster has reached a
     /// later term, which <see cref="SetHardState"/> records.
     /// </summary>
-    public bool IsHardStateUnknown { get; internal set; }
+    internal bool IsHardStateUnknown { get; set; }
 
     /// <summary>
     /// Whether entries after <see cref="StoredLast"/> may have been acknowledged. The node must not vote or campaign until a leader has
     /// sent it new entries or a snapshot.
     /// </summary>
-    public bool IsTailUncertain { get; internal set; }
+    internal bool IsTailUncertain { get; set; }
 
     /// <summary>
     /// Whether acknowledged entries cannot be read. The node must not campaign, acknowledge later entries, or vote for a candidate that may
     /// lack them.
     /// </summary>
-    public bool HasUnknown => _entries.HasUnknown;
+    internal bool HasUnknown => _entries.HasUnknown;
 
     // The state file keeps each group's hard state and first index in a pair of slots. These are the number of the group's pair (-1 before
     // the group is first saved there), the number of writes to that pair, the last batch that the slots include, and whether the group has
@@ -152,19 +152,19 @@ public sealed class GroupLog : IRaftStorage
     /// The first index in [<paramref name="from"/>, <paramref name="to"/>] for which the entries from there to the end of that range take
     /// at most <paramref name="bytesMax"/> bytes of the log.
     /// </summary>
-    public LogIndex FirstWithin(LogIndex from, LogIndex to, long bytesMax) => _entries.FirstWithin(from, to, bytesMax);
+    internal LogIndex FirstWithin(LogIndex from, LogIndex to, long bytesMax) => _entries.FirstWithin(from, to, bytesMax);
 
     /// <summary>The unreadable entries in order. They must be fetched from peers.</summary>
-    public IEnumerable<UnknownEntry> Unknown() => _entries.Unknown();
+    internal IEnumerable<UnknownEntry> Unknown() => _entries.Unknown();
 
     /// <summary>Begins or continues the repair of the unreadable entries; null if there are none.</summary>
-    public EntryRepair? Repair() => HasUnknown ? _repair ??= new(_log, this) : null;
+    internal EntryRepair? Repair() => HasUnknown ? _repair ??= new(_log, this) : null;
 
     /// <summary>
     /// The index range of each term in this log, without the entries whose terms were lost to damage. Another member uses it to check
     /// copies of its lost entries. Takes time linear in the number of entries.
     /// </summary>
-    public LogTerms ReadTerms() =>
+    internal LogTerms ReadTerms() =>
         _repair?.Terms
         ?? new(_entries.Offset, new(Math.Clamp(HardState.Commit.Value, _entries.Offset.Value, StoredLast.Value)), _entries.TermRanges());
 
@@ -218,7 +218,7 @@ public sealed class GroupLog : IRaftStorage
     }
 
     /// <summary>
-    /// Removes the entries up to <paramref name="index"/>, which must be readable. <see cref="LogRoom.Reclaim"/> or a later
+    /// Removes the entries up to <paramref name="index"/>, which must be readable. A later
     /// <see cref="WriteAheadLog.Commit"/> frees the disk space.
     /// </summary>
     public void Compact(LogIndex index)
@@ -234,7 +234,7 @@ public sealed class GroupLog : IRaftStorage
     /// Node 2 has lost index 8 with its term, and still has 9 and 10 of term 2. The leader of term 3 has replaced 8 to 10, and sends its
     /// index 8. If that only filled the gap, node 2 would have term 3 at index 8 and term 2 at index 9: a log that no leader ever had.
     /// </remarks>
-    public void DoubtBehindLost()
+    internal void DoubtBehindLost()
     {
         foreach (var entry in _entries.Unknown())
         {
@@ -255,7 +255,7 @@ public sealed class GroupLog : IRaftStorage
     /// The largest payload to correct, in bytes. The larger a payload is, the more often other damage looks like one flipped bit.
     /// </param>
     /// <returns>The number of corrected entries.</returns>
-    public int CorrectBits(int bytesMax) =>
+    internal int CorrectBits(int bytesMax) =>
         _entries
             .Unknown()
             .Select(entry => _entries[entry.Index])
@@ -266,7 +266,7 @@ public sealed class GroupLog : IRaftStorage
             );
 
     /// <summary>Reads a durable entry from its segment, even if an earlier entry is damaged; null if there is no intact record.</summary>
-    public Entry? ReadStored(LogIndex index) =>
+    internal Entry? ReadStored(LogIndex index) =>
         index > _entries.Offset
         && index <= DurableIndex
         && _entries[index] is { HasRecord: true } position
@@ -275,7 +275,7 @@ public sealed class GroupLog : IRaftStorage
             : null;
 
     /// <summary>Reads the intact configuration changes after the snapshot, including those that follow a damaged entry.</summary>
-    public IEnumerable<Entry> ReadConfChanges()
+    internal IEnumerable<Entry> ReadConfChanges()
     {
         var covered = Math.Max(_entries.Offset.Value, LatestSnapshot?.Metadata.Index.Value ?? 0);
         for (var index = new LogIndex(covered).Next; index <= StoredLast; index = index.Next)
@@ -288,7 +288,7 @@ public sealed class GroupLog : IRaftStorage
     }
 
     /// <summary>Reads what is left of a damaged entry; null if it is not damaged, or its record cannot be recognized.</summary>
-    public DamagedEntry? ReadDamaged(LogIndex index) =>
+    internal DamagedEntry? ReadDamaged(LogIndex index) =>
         index > _entries.Offset && index <= StoredLast && _entries[index] is { State: EntryState.Damaged, HasRecord: true } position
             ? SegmentRecords.ReadDamaged(_log.SegmentOf(position), Id, index, position)
             : null;
@@ -298,7 +298,7 @@ public sealed class GroupLog : IRaftStorage
     /// opened again.
     /// </summary>
     /// <returns>Whether the copy was written.</returns>
-    public bool TryRestore(LogIndex index, ReadOnlySpan<byte> payload) =>
+    internal bool TryRestore(LogIndex index, ReadOnlySpan<byte> payload) =>
         index > _entries.Offset
         && index <= StoredLast
         && _entries[index] is { State: EntryState.Damaged, HasRecord: true } position
@@ -307,7 +307,7 @@ public sealed class GroupLog : IRaftStorage
     /// <summary>Says where the durable entries from an index on are stored; null if there are none.</summary>
     /// <param name="from">The first index. Entries that were compacted are skipped.</param>
     /// <param name="bytesMax">No more records are added once they total this many bytes. The first is always included.</param>
-    public StoredEntries? Locate(LogIndex from, long bytesMax)
+    internal StoredEntries? Locate(LogIndex from, long bytesMax)
     {
         var stored = new StoredEntries(Id, from < FirstIndex ? FirstIndex : from);
         while (stored.Next <= LastIndex && stored.Next <= DurableIndex && (stored.Bytes == 0 || stored.Bytes < bytesMax))

@@ -3,7 +3,7 @@ using Wetware.Core;
 namespace Wetware.Raft.Log;
 
 /// <summary>The limits of the stored log, each with its unit and reason.</summary>
-public static class LogLimits
+internal static class LogLimits
 {
     /// <summary>
     /// The default size of a segment (one file of the log) in bytes: large enough that a new one is rarely needed, and small enough that

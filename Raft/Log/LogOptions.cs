@@ -16,13 +16,13 @@ public sealed record LogOptions
     /// From folder format 4 on (see <see cref="WriteAheadLog.RaiseFormat"/>), that segment's file is equally small, and the second segment
     /// has a quarter of the full size.
     /// </summary>
-    public bool StartsSmall { get; init; }
+    internal bool StartsSmall { get; init; }
 
     /// <summary>
     /// Whether the log keeps a reserve for a restart, a snapshot and the commands that remove data, and holds it in placeholder files when
     /// the disk is filling. From folder format 4 on, it then also uses smaller segments.
     /// </summary>
-    public bool KeepsBallast { get; init; }
+    internal bool KeepsBallast { get; init; }
 
     /// <summary>The size in bytes of the unit that the disk may damage or lose; a power of two. Only used for a new folder.</summary>
     public int SectorBytes { get; init; } = LogLimits.SectorBytesDefault;
@@ -31,7 +31,7 @@ public sealed record LogOptions
     /// Whether a log opens although its newest segments are missing. They then count as <see cref="RecoveryReport.LostBatches"/>, and the
     /// loss is permanent: putting the files back later does not undo it. This loss can be detected only in folders of format 5 or later.
     /// </summary>
-    public bool AllowsMissingTail { get; init; }
+    internal bool AllowsMissingTail { get; init; }
 
     /// <summary>Called while a log is opened, with the number of bytes read so far and in total.</summary>
     public Action<long, long>? Progress { get; init; }

@@ -12,7 +12,7 @@ namespace Wetware.Raft.Log;
 /// state of all groups. Suppose batch 40 compacts the last entries of segment 3. If the file were deleted before that batch is synced, a
 /// crash would leave a log that needs those entries and lacks them.
 /// </remarks>
-public sealed class LogRoom
+internal sealed class LogRoom
 {
     private readonly Ballast _files;
     private readonly SegmentTable _segments;
@@ -33,7 +33,6 @@ public sealed class LogRoom
     private int _freed;
     private long _ballastBytes;
     private bool _hasLastReclaimFailed;
-    private bool _isLending;
 
     // A segment whose remaining entries are damaged and cannot be moved.
     private Segment? _stuck;
@@ -87,12 +86,6 @@ public sealed class LogRoom
     public bool IsCramped => Space != LogSpace.Enough && UsableBytes < _plan.UnitBytes && !_maker.IsWorking;
 
     /// <summary>
-    /// Whether the disk is full and the next segment is not ready. The code that owns the log should then write few, large batches, which
-    /// waste less of the current segment on padding.
-    /// </summary>
-    public bool AwaitsSegment => Space != LogSpace.Enough && _tail.NextBytes == 0 && ReserveBytes < _plan.CommandBytes;
-
-    /// <summary>
     /// The estimated size in bytes of the largest snapshot, if it were written now. With <see cref="LogOptions.KeepsBallast"/>, room is
     /// kept for it.
     /// </summary>
@@ -101,18 +94,6 @@ public sealed class LogRoom
         get => Demand.SnapshotBytes;
         set => Demand = Demand with { SnapshotBytes = Math.Max(0, value) };
     }
-
-    /// <summary>
-    /// By how many bytes new snapshots of all groups would together be larger than the stored ones. The code that owns the log sets it.
-    /// </summary>
-    public long SnapshotGrowthBytes
-    {
-        get => Demand.GrowthBytes;
-        set => Demand = Demand with { GrowthBytes = Math.Max(0, value) };
-    }
-
-    /// <summary>Whether a snapshot is being written, or disk space is reserved for one that is larger than a segment.</summary>
-    public bool ExpectsSnapshot => _snapshots.IsWriting || (_sizes.KeepsReserve && SnapshotBytes > _sizes.Full);
 
     /// <summary>What the groups need. It takes effect with the next <see cref="Look"/>.</summary>
     internal SpaceDemand Demand { get; set; }
@@ -124,34 +105,6 @@ public sealed class LogRoom
     internal long TransferRoomBytes => _files.FreeBytes - _plan.SlackBytes;
 
     private int SmallestBytes => _sizes.CanShrink ? _sizes.Smallest : _sizes.Full;
-
-    /// <summary>
-    /// Whether the log could still go on after <c>group</c> has stored a snapshot that is <c>grownBytes</c> larger than its previous one.
-    /// </summary>
-    public bool CanAfford(GroupLog group, long grownBytes)
-    {
-        ArgumentNullException.ThrowIfNull(group);
-        return grownBytes <= 0 || grownBytes + _plan.SlackBytes - _tail.NextBytes <= _plan.FreeBytes;
-    }
-
-    /// <summary>
-    /// Frees disk space for another file until <see cref="EndLoan"/>: it deletes the prepared next segment, and placeholder files as needed.
-    /// The log's own snapshots need no loan.
-    /// </summary>
-    /// <param name="bytes">The approximate size of the other file in bytes.</param>
-    /// <returns>False if too little space can be freed, or if that space is already lent or in use.</returns>
-    /// <exception cref="LogFailedException">The disk failed.</exception>
-    public bool TryLend(long bytes)
-    {
-        if (_isLending || _maker.IsWorking || bytes - _tail.NextBytes > _plan.FreeBytes - Math.Min(_ballastBytes, _plan.SlackBytes))
-        {
-            return false;
-        }
-
-        _isLending = true;
-        LookAndFree(bytes);
-        return true;
-    }
 
     /// <summary>
     /// On a disk that is short of room, copies some needed entries out of the oldest segment, if the log is mostly padding and the copies
@@ -184,13 +137,6 @@ public sealed class LogRoom
             return true;
         }
     }
-
-    /// <summary>Ends a loan of <see cref="TryLend"/>. The next <see cref="Look"/> prepares the next segment again.</summary>
-    public void EndLoan() => _isLending = false;
-
-    /// <summary>Checks whether there is room for the next segment. Call it from time to time.</summary>
-    /// <exception cref="LogFailedException">The disk failed.</exception>
-    public void Look() => LookAndFree(bytes: 0);
 
     /// <inheritdoc cref="LogTail.IsLookDue"/>
     public bool IsLookDue => _tail.IsLookDue;
@@ -388,7 +334,9 @@ public sealed class LogRoom
         }
     }
 
-    private void LookAndFree(long bytes)
+    /// <summary>Checks whether there is room for the next segment. Call it from time to time.</summary>
+    /// <exception cref="LogFailedException">The disk failed.</exception>
+    public void Look()
     {
         _health.ThrowIfFailed();
         try
@@ -397,7 +345,7 @@ public sealed class LogRoom
             Replan();
 
             // No old segment can be freed until the state file has grown, so that gets the room of the next segment.
-            var yieldsNext = _isLending || (_hasLastReclaimFailed && _plan.FreeBytes <= _maker.Bytes);
+            var yieldsNext = _hasLastReclaimFailed && _plan.FreeBytes <= _maker.Bytes;
             if (_maker.IsReady && (yieldsNext || (_sizes.CanShrink && _plan.IsTooLarge(_maker.Bytes))))
             {
                 _maker.Discard();
@@ -412,14 +360,7 @@ public sealed class LogRoom
 
             _tail.Follow(_plan.FreeBytes, yieldsNext ? 0 : next);
             _files.KeepsLast = !_maker.IsReady;
-            if (_isLending)
-            {
-                _files.MakeRoom(bytes);
-            }
-            else
-            {
-                _files.Approach(_ballastBytes, _sizes.KeepsReserve ? _plan.ReserveFiles : 0);
-            }
+            _files.Approach(_ballastBytes, _sizes.KeepsReserve ? _plan.ReserveFiles : 0);
         }
         catch (IOException failure)
         {

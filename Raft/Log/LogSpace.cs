@@ -1,7 +1,7 @@
 namespace Wetware.Raft.Log;
 
 /// <summary>Whether the disk has room for the write-ahead log's next segment file.</summary>
-public enum LogSpace
+internal enum LogSpace
 {
     /// <summary>The next segment is ready, or not needed yet.</summary>
     Enough,

@@ -6,7 +6,7 @@ namespace Wetware.Raft.Log;
 /// <param name="Compacted">The last entry that a snapshot has replaced.</param>
 /// <param name="Commit">The last entry that is known to be committed.</param>
 /// <param name="Ranges">The index ranges whose term is known, at most one for each term. Lost entries can leave gaps between them.</param>
-public sealed record LogTerms(LogIndex Compacted, LogIndex Commit, IReadOnlyList<TermRange> Ranges)
+internal sealed record LogTerms(LogIndex Compacted, LogIndex Commit, IReadOnlyList<TermRange> Ranges)
 {
     /// <summary>
     /// Whether an entry with this index and term, from any member, certainly belongs to this log. It does if this log has an entry of the

@@ -1,7 +1,7 @@
 namespace Wetware.Raft.Log;
 
 /// <summary>The result of opening a data folder. A batch is the records of one write and sync.</summary>
-public sealed record RecoveryReport
+internal sealed record RecoveryReport
 {
     /// <summary>
     /// Whether the folder is new. If the cluster already knows this node's id, the node has lost its data, and must join again as a

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Wetware.Core;
 using Wetware.Raft.Log.Files;
 using Wetware.Raft.Log.Format;
@@ -9,8 +8,7 @@ namespace Wetware.Raft.Log;
 /// A backup: copies of the snapshot files of all Raft groups, one after another, group 1 last. A <see cref="BackupAttachment"/> can precede
 /// them. Checksums cover all of it.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SnapshotFile : IDisposable
+internal sealed class SnapshotFile : IDisposable
 {
     private readonly IFile _file;
 

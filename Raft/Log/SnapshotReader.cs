@@ -30,7 +30,7 @@ public sealed class SnapshotReader : IDisposable
     }
 
     /// <summary>The size of the data and their checksum.</summary>
-    public SnapshotReference Reference => new(_header.DataBytes, _header.DataChecksum);
+    internal SnapshotReference Reference => new(_header.DataBytes, _header.DataChecksum);
 
     /// <summary>The data folder that contains the snapshot; null for a file elsewhere, such as a backup.</summary>
     internal IFileSystem? Folder { get; init; }
@@ -47,14 +47,14 @@ public sealed class SnapshotReader : IDisposable
     /// The size in bytes of the snapshot as one self-contained file, with all data and checksums, which <see cref="SnapshotFile"/> can
     /// read.
     /// </summary>
-    public long FileBytes => SnapshotHeader.Bytes + Reference.Bytes + (SnapshotChunk.HeaderBytes * ChunkCount);
+    internal long FileBytes => SnapshotHeader.Bytes + Reference.Bytes + (SnapshotChunk.HeaderBytes * ChunkCount);
 
     private long ChunkCount => (Reference.Bytes + LogLimits.SnapshotChunkBytes - 1) / LogLimits.SnapshotChunkBytes;
 
     /// <summary>Reads the snapshot as if it were one self-contained file, with the data of its parts included.</summary>
     /// <returns>The number of bytes read. Less than requested only at the end.</returns>
     /// <exception cref="LogFormatException">The snapshot is damaged.</exception>
-    public int ReadFile(Span<byte> destination, long offset)
+    internal int ReadFile(Span<byte> destination, long offset)
     {
         var total = (int)Math.Clamp(FileBytes - offset, 0, destination.Length);
         for (var done = 0; done < total; )
@@ -68,7 +68,7 @@ public sealed class SnapshotReader : IDisposable
     /// <summary>Reads the whole snapshot and compares the checksums.</summary>
     /// <param name="progress">Called with the number of bytes read so far.</param>
     /// <exception cref="LogFormatException">The snapshot is damaged or truncated.</exception>
-    public void Verify(Action<long>? progress = null)
+    internal void Verify(Action<long>? progress = null)
     {
         var checksum = 0u;
         for (var at = 0L; at < Reference.Bytes; )
@@ -115,7 +115,7 @@ public sealed class SnapshotReader : IDisposable
     }
 
     /// <inheritdoc cref="IStoredBytes.TryReadUnverified"/>
-    public bool TryReadUnverified(long position, Span<byte> destination)
+    internal bool TryReadUnverified(long position, Span<byte> destination)
     {
         Invariant.Check(position >= 0 && position + destination.Length <= Reference.Bytes);
         for (var done = 0; done < destination.Length; )
@@ -146,7 +146,7 @@ public sealed class SnapshotReader : IDisposable
     /// which would keep the disk space from being freed.
     /// </returns>
     /// <exception cref="LogFormatException">They are damaged.</exception>
-    public int VerifyOwn(long position)
+    internal int VerifyOwn(long position)
     {
         if (position == 0)
         {
@@ -158,7 +158,7 @@ public sealed class SnapshotReader : IDisposable
     }
 
     /// <inheritdoc cref="IStoredBytes.OpenPart"/>
-    public IStoredBytes? OpenPart(long position) => _table.Locate(position) is ({ } part, 0, _) ? _store!.Open(part) : null;
+    internal IStoredBytes? OpenPart(long position) => _table.Locate(position) is ({ } part, 0, _) ? _store!.Open(part) : null;
 
     /// <inheritdoc/>
     public void Dispose()

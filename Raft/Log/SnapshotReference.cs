@@ -5,7 +5,7 @@ namespace Wetware.Raft.Log;
 /// <summary>The content of <see cref="Snapshot.Data"/> for a stored snapshot: the size of its data and their checksum.</summary>
 /// <param name="Bytes">Bytes of data.</param>
 /// <param name="Checksum">CRC-32C of the data.</param>
-public readonly record struct SnapshotReference(long Bytes, uint Checksum)
+internal readonly record struct SnapshotReference(long Bytes, uint Checksum)
 {
     /// <summary>Encodes the reference as an 8-byte size and a 4-byte checksum, both little-endian.</summary>
     public ReadOnlyMemory<byte> Encode()

@@ -21,14 +21,12 @@ public sealed class SnapshotStore
     }
 
     /// <summary>The immutable data files (parts) that snapshots refer to and share. Safe for concurrent use.</summary>
-    public PartStore Parts { get; }
+    internal PartStore Parts { get; }
 
     internal ReceivedParts Received { get; }
 
     /// <summary>The groups that had the mark of <see cref="MarkOutdated"/> when the log was opened.</summary>
     internal HashSet<GroupId> Outdated { get; } = [];
-
-    internal bool IsWriting => _stored.Exists(static one => one.Writer is { IsOpen: true });
 
     private readonly record struct Stored(
         GroupId Group,
@@ -44,7 +42,7 @@ public sealed class SnapshotStore
     /// damaged ones from other members.
     /// </summary>
     /// <returns>False if the marker file could not be created.</returns>
-    public bool TryMarkSuspect()
+    internal bool TryMarkSuspect()
     {
         try
         {
@@ -136,7 +134,7 @@ public sealed class SnapshotStore
     /// exists. In rare cases, larger damage looks like one flipped bit, so the caller must check the content.
     /// </summary>
     /// <returns>Whether a bit was corrected.</returns>
-    public bool CorrectBits(GroupId group, Snapshot snapshot)
+    internal bool CorrectBits(GroupId group, Snapshot snapshot)
     {
         ArgumentNullException.ThrowIfNull(snapshot);
         var name = FileNames.Snapshot(group, snapshot.Metadata.Index, snapshot.Metadata.Term);
@@ -180,7 +178,7 @@ public sealed class SnapshotStore
 
     /// <summary>Deletes the incomplete snapshots that nobody is writing, to free their room.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
-    public void DeletePartial()
+    internal void DeletePartial()
     {
         foreach (
             var stored in _stored.FindAll(static one => one is { IsPartial: true, Writer: null or { IsOpen: false, IsComplete: false } })

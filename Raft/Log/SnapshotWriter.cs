@@ -95,7 +95,7 @@ public sealed class SnapshotWriter : IDisposable
     internal bool IsComplete { get; private set; }
 
     /// <summary>CRC-32C over all data so far.</summary>
-    public uint Checksum { get; private set; }
+    internal uint Checksum { get; private set; }
 
     /// <summary>Appends data.</summary>
     /// <exception cref="DiskFullException">There is no room. The data stored so far remains, and writing can continue later.</exception>
@@ -118,7 +118,7 @@ public sealed class SnapshotWriter : IDisposable
     }
 
     /// <inheritdoc cref="IPartWriter.TryRefer"/>
-    public bool TryRefer(IStoredBytes part)
+    internal bool TryRefer(IStoredBytes part)
     {
         Begin();
         using var adopted = _store.TryAdopt(part);
@@ -134,7 +134,7 @@ public sealed class SnapshotWriter : IDisposable
     }
 
     /// <inheritdoc cref="IPartWriter.WritePart"/>
-    public IStoredBytes WritePart(ReadOnlySpan<byte> bytes)
+    internal IStoredBytes WritePart(ReadOnlySpan<byte> bytes)
     {
         var part = _store.Write(bytes);
         _newPartBytes += bytes.Length;
@@ -146,7 +146,7 @@ public sealed class SnapshotWriter : IDisposable
     /// Completes the snapshot, and makes it durable under its final name in one step. It has no effect until <see cref="GroupLog.Install"/>
     /// or <see cref="GroupLog.Offer"/>.
     /// </summary>
-    /// <returns>The snapshot. Its <see cref="Snapshot.Data"/> is a <see cref="SnapshotReference"/>.</returns>
+    /// <returns>The snapshot. Its <see cref="Snapshot.Data"/> only refers to the file.</returns>
     public Snapshot Complete()
     {
         Begin();

@@ -3,7 +3,7 @@ using Wetware.Core;
 namespace Wetware.Raft.Log;
 
 /// <summary>The records of some entries of a group, which any thread can verify while the log stays in use.</summary>
-public sealed class StoredEntries
+internal sealed class StoredEntries
 {
     private readonly GroupId _group;
     private readonly List<(LogIndex Index, Segment Segment, EntryPosition Position)> _records = [];

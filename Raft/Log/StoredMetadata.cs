@@ -4,7 +4,7 @@ namespace Wetware.Raft.Log;
 /// A piece of a log's metadata: the identity file, a slot of the state file, or the record of a group's vote. Any thread can verify it
 /// while the log stays in use. The open log has a copy in memory. Damage is repaired from that copy.
 /// </summary>
-public sealed class StoredMetadata
+internal sealed class StoredMetadata
 {
     private readonly DiskHealth _health;
     private readonly Func<bool> _isIntact;

@@ -6,4 +6,4 @@ namespace Wetware.Raft.Log;
 /// <param name="Term">Their term.</param>
 /// <param name="First">The first index.</param>
 /// <param name="Last">The last index.</param>
-public readonly record struct TermRange(Term Term, LogIndex First, LogIndex Last);
+internal readonly record struct TermRange(Term Term, LogIndex First, LogIndex Last);

@@ -6,4 +6,4 @@ namespace Wetware.Raft.Log;
 /// <param name="Index">Its index.</param>
 /// <param name="Term">Its term; null if it is unknown.</param>
 /// <param name="Length">The size of its payload in bytes, if its term is known.</param>
-public readonly record struct UnknownEntry(LogIndex Index, Term? Term, int Length);
+internal readonly record struct UnknownEntry(LogIndex Index, Term? Term, int Length);

@@ -7,13 +7,10 @@ namespace Wetware.Raft.Log;
 
 /// <summary>
 /// The write-ahead log that all Raft groups of a node share. It consists of segment files with records. The records appended since the last
-/// flush are the open batch, which takes one write and one sync. One thread owns it and calls everything, except that
-/// <see cref="RunFlush"/> can run on another thread.
+/// flush are the open batch, which takes one write and one sync. One thread owns it and calls everything.
 /// </summary>
 /// <remarks>
-/// In each iteration of the owner's loop, append entries and hard states through <see cref="Group"/>, then <see cref="Commit"/>. To
-/// continue collecting the next batch while the disk works, use <see cref="BeginFlush"/>, <see cref="RunFlush"/> elsewhere, and
-/// <see cref="EndFlush"/>.
+/// In each iteration of the owner's loop, append entries and hard states through <see cref="Group"/>, then <see cref="Commit"/>.
 /// </remarks>
 public sealed class WriteAheadLog : IDisposable
 {
@@ -62,10 +59,10 @@ public sealed class WriteAheadLog : IDisposable
     public LogIdentity Identity => _options.Identity;
 
     /// <summary>The format number of the data folder.</summary>
-    public int Format => _sizes.Format;
+    internal int Format => _sizes.Format;
 
     /// <summary>The result of opening the folder.</summary>
-    public RecoveryReport Recovery { get; internal set; } = new();
+    internal RecoveryReport Recovery { get; set; } = new();
 
     /// <summary>The groups that have stored data, or for which <c>Group</c> was called.</summary>
     public IReadOnlyCollection<GroupLog> Groups => _groups.Values;
@@ -77,13 +74,13 @@ public sealed class WriteAheadLog : IDisposable
     public int PendingBytes => _tail.PendingBytes;
 
     /// <summary>The number of segments with data.</summary>
-    public int SegmentCount => _segments.Count;
+    internal int SegmentCount => _segments.Count;
 
     /// <summary>Frees the disk space of unneeded data.</summary>
-    public LogRoom Room { get; }
+    internal LogRoom Room { get; }
 
     /// <summary>Payload bytes of the largest entry that fits.</summary>
-    public int EntryBytesMax => _tail.EntryBytesMax;
+    internal int EntryBytesMax => _tail.EntryBytesMax;
 
     /// <summary>Whether a write or a sync has failed. Then every write throws <see cref="LogFailedException"/>.</summary>
     public bool IsFailed => _health.HasFailed;
@@ -91,7 +88,7 @@ public sealed class WriteAheadLog : IDisposable
     /// <summary>
     /// Whether an entry that was readable when the log was opened has become unreadable. Opening the log again shows what is missing.
     /// </summary>
-    public bool IsDamaged { get; internal set; }
+    internal bool IsDamaged { get; set; }
 
     /// <summary>
     /// Whether new parts (immutable data files that snapshots share) can refer to bytes in segments instead of copying them. Such
@@ -134,7 +131,7 @@ public sealed class WriteAheadLog : IDisposable
 
     /// <summary>Reads the owner of a data folder.</summary>
     /// <exception cref="LogFormatException">The folder is not a log, or its identity file is damaged.</exception>
-    public static LogIdentity ReadIdentity(IFileSystem files)
+    internal static LogIdentity ReadIdentity(IFileSystem files)
     {
         ArgumentNullException.ThrowIfNull(files);
         if (!files.List().Contains(FileNames.Identity))
@@ -152,7 +149,7 @@ public sealed class WriteAheadLog : IDisposable
     /// Any thread can call it, but only one at a time. A lower number changes nothing.
     /// </summary>
     /// <exception cref="IOException">The disk failed.</exception>
-    public void RaiseFormat(int format)
+    internal void RaiseFormat(int format)
     {
         if (format > IdentityFile.VersionMax)
         {
@@ -170,7 +167,7 @@ public sealed class WriteAheadLog : IDisposable
     /// Lists, for verification, what opening the log needs besides entries and snapshots: the identity file, the state file, and the last
     /// votes.
     /// </summary>
-    public IReadOnlyList<StoredMetadata> LocateMetadata() => [.. _metadata.Locate(Groups, _tail.Durable)];
+    internal IReadOnlyList<StoredMetadata> LocateMetadata() => [.. _metadata.Locate(Groups, _tail.Durable)];
 
     /// <summary>The part of the log that belongs to a group. Created at the first call.</summary>
     public GroupLog Group(GroupId id)
@@ -191,7 +188,7 @@ public sealed class WriteAheadLog : IDisposable
 
     /// <summary>
     /// Writes and syncs everything appended since the last flush. Returns when it is durable. If a <c>RawNode</c> uses the log, this also
-    /// frees the segments that earlier commits have made unneeded, unless the log has <see cref="LogOptions.KeepsBallast"/>.
+    /// frees the segments that earlier commits have made unneeded.
     /// </summary>
     /// <exception cref="LogFailedException">The disk failed, and the log has stopped.</exception>
     public void Commit()
@@ -208,9 +205,10 @@ public sealed class WriteAheadLog : IDisposable
 
     /// <summary>
     /// Closes the open batch. If this returns true, <see cref="RunFlush"/> and then <see cref="EndFlush"/> must follow before the next
-    /// call.
+    /// call. Unlike with <see cref="Commit"/>, the owner can collect the next batch while the disk works, and frees segments through
+    /// <see cref="Room"/>.
     /// </summary>
-    public bool BeginFlush()
+    internal bool BeginFlush()
     {
         if (!_tail.BeginFlush())
         {
@@ -231,11 +229,11 @@ public sealed class WriteAheadLog : IDisposable
     /// failure is permanent.
     /// </summary>
     /// <exception cref="LogFailedException">The disk failed.</exception>
-    public void RunFlush() => _tail.RunFlush();
+    internal void RunFlush() => _tail.RunFlush();
 
     /// <summary>Marks the data that <see cref="RunFlush"/> wrote as durable.</summary>
     /// <exception cref="LogFailedException">The write or the sync failed.</exception>
-    public void EndFlush()
+    internal void EndFlush()
     {
         _tail.EndFlush();
         foreach (var group in _touchedFlushing)
@@ -251,7 +249,7 @@ public sealed class WriteAheadLog : IDisposable
     /// be called during a flush, or between <c>BeginReclaim</c> and <c>EndReclaim</c> of <c>Room</c>.
     /// </summary>
     /// <exception cref="LogFailedException">One is gone, and the log has stopped.</exception>
-    public void RequireFiles()
+    internal void RequireFiles()
     {
         _health.RequireLinked(FileNames.Identity, file: null);
         _health.RequireLinked(FileNames.State, _state.File);

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using System.ComponentModel;
 using Wetware.Core;
 
 namespace Wetware.Capnp;
@@ -12,8 +11,7 @@ namespace Wetware.Capnp;
 /// <param name="SegmentCount">The number of segments, at least 1.</param>
 /// <param name="TableBytes">Bytes of the table, including padding.</param>
 /// <param name="TotalBytes">Bytes of the message, including the table.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct FrameHeader(int SegmentCount, int TableBytes, long TotalBytes)
+internal readonly record struct FrameHeader(int SegmentCount, int TableBytes, long TotalBytes)
 {
     /// <summary>Reads a table if it is complete.</summary>
     /// <param name="bytes">The bytes received so far, from the first byte of the segment table.</param>

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Wetware.Capnp;
 
 /// <summary>The result of reading the first bytes of a frame: a message that starts with its table of segment sizes.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum FrameStatus
+internal enum FrameStatus
 {
     /// <summary>The segment table is incomplete.</summary>
     NeedMore,

@@ -1,7 +1,7 @@
 namespace Wetware.Capnp;
 
 /// <summary>The limits of the encoding: what each counts, what happens when it is reached, and the reason for its value.</summary>
-public static class Limits
+internal static class Limits
 {
     /// <summary>
     /// The maximum number of words (8 bytes) that can be read from one message: 64 MiB, as in the C++ implementation. Reading more

@@ -5,7 +5,10 @@ namespace Wetware.Hosting;
 
 /// <summary>Creates clients of one server, which share a connection. Safe for concurrent use.</summary>
 /// <typeparam name="TClient">The generated client of the server's bootstrap interface.</typeparam>
-/// <param name="address">The server's address, in one of the forms described at <see cref="Rpc.Transport.RpcAddress"/>.</param>
+/// <param name="address">
+/// The server's address: <c>tcp://host:port</c>, <c>tls://host:port</c>, <c>unix:///path</c>, <c>pipe:///name</c> for a named pipe of the
+/// current user, and <c>ws://</c> or <c>wss://</c> for a WebSocket.
+/// </param>
 /// <param name="options">The options.</param>
 public sealed class CapnpClientFactory<TClient>(Uri address, CapnpClientOptions options) : IDisposable
     where TClient : struct, ICapabilityClient<TClient>

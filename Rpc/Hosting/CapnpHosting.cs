@@ -42,7 +42,7 @@ public static class CapnpHosting
         return services.AddHostedService<LeakLog>().AddHostedService(provider => provider.GetRequiredService<CapnpServer>());
     }
 
-    /// <summary>Registers a <see cref="CapnpClientFactory{TClient}"/> for the server at an address (<see cref="RpcAddress"/>).</summary>
+    /// <summary>Registers a <see cref="CapnpClientFactory{TClient}"/> for the server at an address, in a form that it lists.</summary>
     public static IServiceCollection AddCapnpClient<TClient>(
         this IServiceCollection services,
         Uri address,

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Wetware.Rpc.Link;
 
 namespace Wetware.Rpc;
@@ -8,8 +7,7 @@ namespace Wetware.Rpc;
 /// not gathered, but sent at once. Use a batch in code that completes many received calls one after another. Must be disposed on the same
 /// thread.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly ref struct AnswerBatch
+internal readonly ref struct AnswerBatch
 {
     private readonly bool _isOuter;
 

@@ -7,7 +7,7 @@ namespace Wetware.Rpc;
 /// above 1,024. When such calls exceed their rate, the connection pauses its reads, so the peer waits and no call is lost. Other calls are
 /// not limited. An instance belongs to one connection over a socket, with or without TLS. Safe for concurrent use.
 /// </summary>
-public sealed class CallPace
+internal sealed class CallPace
 {
     /// <summary>
     /// The number of open calls that do not count against the rate limit. Above it, each call that sets a new peak is charged once.

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Wetware.Core;
 using Wetware.Rpc.Transport;
 
 namespace Wetware.Rpc;
 
 /// <summary>Connections that end together, such as those of a server. Safe for concurrent use.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ConnectionGroup : IDisposable
+internal sealed class ConnectionGroup : IDisposable
 {
     private readonly Lock _gate = new();
     private readonly HashSet<RpcConnection> _open = [];

@@ -1,7 +1,7 @@
 namespace Wetware.Rpc;
 
 /// <summary>The limits of Rpc: what each counts, what happens when it is reached, and the reason for its value.</summary>
-public static class Limits
+internal static class Limits
 {
     /// <summary>
     /// The maximum number of pointer fields on the path from a call's results to a capability. A longer path is a protocol error. Cap'n

@@ -26,7 +26,7 @@ public sealed class PipelinePath
     /// <summary>The index of the pointer that the last step follows.</summary>
     public ushort PointerField { get; }
 
-    /// <summary>The number of steps. Invariant: at most <see cref="Limits.PipelineDepthMax"/>.</summary>
+    /// <summary>The number of steps. Invariant: at most 64.</summary>
     public int Depth { get; }
 
     /// <summary>This path, extended by one pointer field.</summary>

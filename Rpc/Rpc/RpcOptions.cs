@@ -71,12 +71,12 @@ public sealed record RpcOptions
 
     /// <summary>
     /// Limits the total memory that the peer can make this side hold. Each connection needs its own instance. Null for a quota of
-    /// <see cref="Limits.PeerBytesMax"/>.
+    /// 1 GiB.
     /// </summary>
     public MemoryQuota? Memory { get; init; }
 
     /// <summary>Throttles a peer whose calls fail or pile up. An instance belongs to one connection. Null for no limit.</summary>
-    public CallPace? Pace { get; init; }
+    internal CallPace? Pace { get; init; }
 
     /// <summary>
     /// Whether code that continues after awaiting an answer, or after awaiting a streaming call, runs on the thread pool. If false, it runs
@@ -101,7 +101,7 @@ public sealed record RpcOptions
     public TimeSpan? SilenceMax { get; init; } = TimeSpan.FromSeconds(Limits.SilenceSecondsMax);
 
     /// <summary>Creates the flow controller for each object that receives streaming calls.</summary>
-    public Func<IFlowController> FlowControl { get; init; } = static () => new BbrWindow();
+    internal Func<IFlowController> FlowControl { get; init; } = static () => new BbrWindow();
 
     /// <summary>
     /// Whether callers receive the message and the stack trace of any exception that a handler throws. Those can contain secrets.

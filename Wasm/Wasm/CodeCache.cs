@@ -12,7 +12,7 @@ namespace Wetware.Wasm;
 /// <param name="folder">The folder. It is created at the first use.</param>
 /// <param name="bytesMax">The maximum total size of the files in bytes. Above this size, the least recently used files are removed.</param>
 /// <param name="warn">Receives the reason why a file or the folder was not used. The caller then compiles as without a cache.</param>
-public sealed class CodeCache(string folder, long bytesMax, Action<string>? warn = null)
+internal sealed class CodeCache(string folder, long bytesMax, Action<string>? warn = null)
 {
     private const string Extension = ".wwcode";
     private const int SealBytes = SHA256.HashSizeInBytes;

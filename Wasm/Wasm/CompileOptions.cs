@@ -3,7 +3,7 @@ using Wetware.Wasm.Platform;
 namespace Wetware.Wasm;
 
 /// <summary>How a module is compiled.</summary>
-public sealed record CompileOptions
+internal sealed record CompileOptions
 {
     /// <summary>The default options.</summary>
     public static CompileOptions Default { get; } = new();

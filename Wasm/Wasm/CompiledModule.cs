@@ -26,20 +26,24 @@ public sealed class CompiledModule : IModule
     }
 
     /// <summary>The options of the compilation.</summary>
-    public CompileOptions Options { get; }
+    internal CompileOptions Options { get; }
 
     /// <summary>The imports that an instance needs, in order: module, name, kind.</summary>
-    public IEnumerable<(string Module, string Name, ExternKind Kind)> Imports =>
+    internal IEnumerable<(string Module, string Name, ExternKind Kind)> Imports =>
         Definition.Imports.Select(static import => (import.Module, import.Name, import.Kind));
 
     /// <summary>The exports of an instance, in order.</summary>
-    public IEnumerable<(string Name, ExternKind Kind)> Exports => Definition.Exports.Select(static export => (export.Name, export.Kind));
+    internal IEnumerable<(string Name, ExternKind Kind)> Exports => Definition.Exports.Select(static export => (export.Name, export.Kind));
 
     /// <summary>Functions that are too large for the JIT to optimise. They work, but are several times slower.</summary>
-    public IReadOnlyList<string> UnoptimisedFunctions => _code.Unoptimised.ConvertAll(NameOf);
+    internal IReadOnlyList<string> UnoptimisedFunctions => _code.Unoptimised.ConvertAll(NameOf);
 
     /// <summary>The estimated memory of the loaded module in bytes, including its code.</summary>
-    public long SizeBytes { get; private init; }
+    internal long SizeBytes { get; private init; }
+
+    long IModule.SizeBytes => SizeBytes;
+
+    IEnumerable<(string Module, string Name, ExternKind Kind)> IModule.Imports => Imports;
 
     internal ModuleDefinition Definition { get; }
 
@@ -54,7 +58,7 @@ public sealed class CompiledModule : IModule
     /// <param name="bytes">The module. The bytes must not change as long as the result exists.</param>
     /// <param name="options">How to compile.</param>
     /// <exception cref="ModuleException">The module is refused.</exception>
-    public static CompiledModule Compile(ReadOnlyMemory<byte> bytes, CompileOptions? options = null)
+    internal static CompiledModule Compile(ReadOnlyMemory<byte> bytes, CompileOptions? options = null)
     {
         options ??= CompileOptions.Default;
         options.Limits.Validate();
@@ -84,7 +88,7 @@ public sealed class CompiledModule : IModule
     /// <exception cref="ModuleException">
     /// The compilation takes longer than <see cref="ModuleLimits.CompileTimeMax"/>. The module still works.
     /// </exception>
-    public void Prepare()
+    internal void Prepare()
     {
         var deadline = new Deadline(Options.Limits.CompileTimeMax);
         foreach (var method in _code.Type.GetMethods().Where(static method => method.IsStatic))
@@ -94,15 +98,19 @@ public sealed class CompiledModule : IModule
         }
     }
 
-    /// <inheritdoc/>
-    public FunctionType? TypeOf(string export) =>
+    /// <inheritdoc cref="IModule.TypeOf"/>
+    internal FunctionType? TypeOf(string export) =>
         Definition
             .Exports.Where(each => each.Name == export && each.Kind == ExternKind.Function)
             .Select(each => Definition.TypeOf(each.Index))
             .FirstOrDefault();
 
-    /// <inheritdoc/>
-    public IInstance Instantiate(Store store, Imports imports) => Instance.Create(store, this, imports);
+    /// <inheritdoc cref="IModule.Instantiate"/>
+    internal IInstance Instantiate(Store store, Imports imports) => Instance.Create(store, this, imports);
+
+    IInstance IModule.Instantiate(Store store, Imports imports) => Instantiate(store, imports);
+
+    FunctionType? IModule.TypeOf(string export) => TypeOf(export);
 
     internal string NameOf(int function) => Definition.NameOf(function);
 

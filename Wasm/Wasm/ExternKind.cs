@@ -1,7 +1,7 @@
 namespace Wetware.Wasm;
 
 /// <summary>The kinds of imports and exports. The numbers are those of the binary format.</summary>
-public enum ExternKind : byte
+internal enum ExternKind : byte
 {
     /// <summary>A function.</summary>
     Function = 0,

@@ -3,7 +3,7 @@ using Wetware.Wasm.Runtime;
 namespace Wetware.Wasm;
 
 /// <summary>A function with its instance: the value of a funcref. Emitted code calls functions through it.</summary>
-public sealed class FuncRef
+internal sealed class FuncRef
 {
     /// <summary>
     /// The address of the function's compiled method. Invariant: it takes <see cref="Context"/>, then the parameters of <see cref="Type"/>.

@@ -8,7 +8,7 @@ namespace Wetware.Wasm;
 /// A global variable. A numeric value is stored in a 16-byte slot, which emitted code accesses by address. A reference is stored in a
 /// field.
 /// </summary>
-public sealed unsafe class Global
+internal sealed unsafe class Global
 {
     internal const int SlotBytes = 16;
 

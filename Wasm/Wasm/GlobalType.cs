@@ -3,4 +3,4 @@ namespace Wetware.Wasm;
 /// <summary>The type of a global variable.</summary>
 /// <param name="Type">The type of the value.</param>
 /// <param name="Mutable">Whether it can be set.</param>
-public readonly record struct GlobalType(ValType Type, bool Mutable);
+internal readonly record struct GlobalType(ValType Type, bool Mutable);

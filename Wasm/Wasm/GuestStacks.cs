@@ -8,7 +8,7 @@ namespace Wetware.Wasm;
 /// limit, because every garbage collection pauses the process while it walks all their frames. When the budget is exceeded, the guest with
 /// the deepest stack is stopped, so that it cannot starve the others. Safe for concurrent use.
 /// </summary>
-public sealed class GuestStacks
+internal sealed class GuestStacks
 {
     private readonly Lock _lock = new();
 

@@ -14,7 +14,7 @@ public static unsafe class GuestThread
     /// The head-room: spare bytes of stack below a guest's stack limit. They are used by the JIT, by exceptions, by host functions, and by
     /// a guest frame that starts just above the limit.
     /// </summary>
-    public const int HeadroomBytes = 512 << 10;
+    internal const int HeadroomBytes = 512 << 10;
 
     /// <summary>Bytes of stack that the thread uses before a guest starts.</summary>
     private const int StartBytes = 64 << 10;
@@ -26,7 +26,7 @@ public static unsafe class GuestThread
     /// Creates a thread on which a store with <paramref name="options"/> has its full <see cref="StoreOptions.StackBytes"/>. The caller
     /// starts it.
     /// </summary>
-    public static Thread Create(Action body, StoreOptions options)
+    internal static Thread Create(Action body, StoreOptions options)
     {
         ArgumentNullException.ThrowIfNull(body);
         ArgumentNullException.ThrowIfNull(options);

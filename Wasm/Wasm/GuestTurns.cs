@@ -10,7 +10,7 @@ namespace Wetware.Wasm;
 /// they do not wait behind CPU-bound guests. Safe for concurrent use.
 /// </summary>
 /// <param name="count">The maximum number of guests of each queue that run at a time, such as the number of processors.</param>
-public sealed class GuestTurns(int count)
+internal sealed class GuestTurns(int count)
 {
     // While other guests wait, a time slice ends after one whole tick. A switch takes some tens of microseconds.
     private const int TickMilliseconds = 10;

@@ -1,7 +1,7 @@
 namespace Wetware.Wasm;
 
 /// <summary>
-/// Compiles WebAssembly. All engines share <see cref="Store"/>, <see cref="Imports"/>, the exceptions and WASI. Safe for concurrent use.
+/// Compiles WebAssembly: <see cref="ManagedEngine"/>, or the engine of <c>Wetware.Wasmtime</c>. Safe for concurrent use.
 /// </summary>
 public interface IEngine
 {
@@ -16,5 +16,5 @@ public interface IEngine
     /// <param name="bytes">The module. The bytes must not change as long as the result exists.</param>
     /// <param name="options">How to compile.</param>
     /// <exception cref="ModuleException">The module is refused.</exception>
-    IModule Compile(ReadOnlyMemory<byte> bytes, CompileOptions? options = null);
+    internal IModule Compile(ReadOnlyMemory<byte> bytes, CompileOptions? options = null);
 }

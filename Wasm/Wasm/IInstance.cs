@@ -1,7 +1,7 @@
 namespace Wetware.Wasm;
 
 /// <summary>An instance of an <see cref="IModule"/>. One thread at a time can use it.</summary>
-public interface IInstance
+internal interface IInstance
 {
     /// <summary>The store that contains it.</summary>
     Store Store { get; }

@@ -1,7 +1,7 @@
 namespace Wetware.Wasm;
 
 /// <summary>A module that an <see cref="IEngine"/> has compiled. Its instances share the code. Safe for concurrent use.</summary>
-public interface IModule
+internal interface IModule
 {
     /// <summary>The imports that an instance needs, in order.</summary>
     IEnumerable<(string Module, string Name, ExternKind Kind)> Imports { get; }

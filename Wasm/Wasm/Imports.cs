@@ -7,7 +7,7 @@ namespace Wetware.Wasm;
 /// Vector128&lt;byte&gt;, <see cref="FuncRef"/> and object represent the value types. A ValueTuple represents several results. An optional
 /// first parameter of type <see cref="IInstance"/>, or <see cref="Wasm.Instance"/> on the managed engine, receives the importing instance.
 /// </summary>
-public sealed class Imports
+internal sealed class Imports
 {
     private readonly Dictionary<(string Module, string Name), object> _items = [];
 

@@ -5,7 +5,7 @@ using Wetware.Wasm.Runtime;
 namespace Wetware.Wasm;
 
 /// <summary>An instance of a module in a store. It has its own memory, tables and globals, and shares the module's code.</summary>
-public sealed class Instance : IInstance
+internal sealed class Instance : IInstance
 {
     private readonly InstanceContext _context;
     private readonly FuncRef?[] _functions;

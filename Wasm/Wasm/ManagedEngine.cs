@@ -11,5 +11,5 @@ public sealed class ManagedEngine : IEngine
         System.Runtime.CompilerServices.RuntimeFeature.IsDynamicCodeSupported ? null : "this process cannot generate code";
 
     /// <inheritdoc/>
-    public IModule Compile(ReadOnlyMemory<byte> bytes, CompileOptions? options = null) => CompiledModule.Compile(bytes, options);
+    IModule IEngine.Compile(ReadOnlyMemory<byte> bytes, CompileOptions? options) => CompiledModule.Compile(bytes, options);
 }

@@ -8,7 +8,7 @@ namespace Wetware.Wasm;
 /// A linear memory: a reserved range of addresses whose first pages are usable. It never moves, so growing copies nothing. Must be used on
 /// the store's thread. Its spans are valid until the store is disposed.
 /// </summary>
-public sealed unsafe class Memory : IDisposable
+internal sealed unsafe class Memory : IDisposable
 {
     /// <summary>Bytes of a page.</summary>
     public const int PageBytes = 65_536;

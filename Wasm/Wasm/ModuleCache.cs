@@ -7,7 +7,7 @@ namespace Wetware.Wasm;
 /// Caches compiled modules by content. The same bytes are compiled once, even if several threads request them at the same time. When the
 /// budget is exceeded, the least recently used modules are removed; an instance keeps its own module alive. Safe for concurrent use.
 /// </summary>
-public sealed class ModuleCache
+internal sealed class ModuleCache
 {
     private readonly CompileOptions _options;
     private readonly Lock _lock = new();

@@ -12,7 +12,7 @@ namespace Wetware.Wasm;
 /// A group of instances that can be linked, with common limits. A guest is the WebAssembly code that runs in them. One thread at a time can
 /// run guests of a store. Any thread can call <see cref="Interrupt"/>.
 /// </summary>
-public sealed unsafe class Store : IDisposable, IPreemptible
+internal sealed unsafe class Store : IDisposable, IPreemptible
 {
     private const int ResultSlots = 16;
 

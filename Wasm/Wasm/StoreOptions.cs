@@ -3,7 +3,7 @@ using Wetware.Core;
 namespace Wetware.Wasm;
 
 /// <summary>The limits that all WebAssembly instances (guests) in one store share.</summary>
-public sealed record StoreOptions
+internal sealed record StoreOptions
 {
     /// <summary>The default options.</summary>
     public static StoreOptions Default { get; } = new();

@@ -3,7 +3,7 @@ using Wetware.Core;
 namespace Wetware.Wasm;
 
 /// <summary>A table of references. Must be used on the store's thread.</summary>
-public sealed class Table
+internal sealed class Table
 {
     /// <summary>
     /// The elements. Emitted code reads this field for each access, because growing replaces the array. Invariant: in a table of functions,

@@ -3,4 +3,4 @@ namespace Wetware.Wasm;
 /// <summary>The type of a table.</summary>
 /// <param name="Element">FuncRef or ExternRef.</param>
 /// <param name="Size">The minimum and maximum number of elements.</param>
-public readonly record struct TableType(ValType Element, SizeRange Size);
+internal readonly record struct TableType(ValType Element, SizeRange Size);

@@ -6,7 +6,7 @@ namespace Wetware.Wasm;
 /// A guest trapped. Its store can still be inspected, and other functions can be called, unless the store was stopped, as by an interrupt
 /// or its time limit.
 /// </summary>
-public sealed class TrapException : Exception
+internal sealed class TrapException : Exception
 {
     /// <summary>The largest number of frames in a trace.</summary>
     public const int GuestFramesMax = 64;

@@ -1,7 +1,7 @@
 namespace Wetware.Wasm;
 
 /// <summary>Why a guest was stopped.</summary>
-public enum TrapKind
+internal enum TrapKind
 {
     /// <summary>The guest executed <c>unreachable</c>.</summary>
     Unreachable,

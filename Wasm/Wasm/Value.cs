@@ -3,7 +3,7 @@ using System.Runtime.Intrinsics;
 namespace Wetware.Wasm;
 
 /// <summary>A WebAssembly value of any type, for calls whose types are not known at compile time.</summary>
-public readonly struct Value
+internal readonly struct Value
 {
     private readonly object? _reference;
     private readonly Vector128<ulong> _bits;
@@ -35,9 +35,6 @@ public readonly struct Value
 
     /// <summary>A reference to a function, or null.</summary>
     public static Value From(FuncRef? value) => new(ValType.FuncRef, default, value);
-
-    /// <summary>A reference to an object of the host, or null.</summary>
-    public static Value FromExtern(object? value) => new(ValType.ExternRef, default, value);
 
     internal static Value FromReference(object? value, ValType type) => new(type, default, value);
 

@@ -38,7 +38,9 @@ public sealed class WasmtimeEngine : IEngine
         : ChildProgram.Missing;
 
     /// <inheritdoc/>
-    public IModule Compile(ReadOnlyMemory<byte> bytes, CompileOptions? options = null) =>
+    IModule IEngine.Compile(ReadOnlyMemory<byte> bytes, CompileOptions? options) => Compile(bytes, options);
+
+    internal IModule Compile(ReadOnlyMemory<byte> bytes, CompileOptions? options = null) =>
         Outline.IsComponent(bytes.Span)
             ? new ComponentModule(bytes.Span, options ?? CompileOptions.Default, CompilesInProcess)
             : new WasmtimeModule(bytes, options ?? CompileOptions.Default, CompilesInProcess, PooledInstances);

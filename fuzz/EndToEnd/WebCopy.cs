@@ -7,9 +7,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Wetware.AspNetCore;
 using Wetware.Client;
-using Wetware.Client.Hosting;
 using Wetware.Fuzz.Rollouts;
-using Wetware.Host.Hosting;
 using Wetware.Protocol;
 using Wetware.Testing;
 

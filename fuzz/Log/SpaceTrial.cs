@@ -79,7 +79,7 @@ internal sealed class SpaceTrial(ulong seed, int sectors)
         log.RaiseFormat(_format = _random.Between(_format, IdentityFile.VersionMax));
         Look(log);
         UnlessLive(files.Shortened.Count == (isPadded && _format >= 4 ? 1 : 0));
-        Action<WriteAheadLog>[] steps = [Append, Append, Append, Append, Append, Vote, Vote, Look, Compact, Move, Lend];
+        Action<WriteAheadLog>[] steps = [Append, Append, Append, Append, Append, Vote, Vote, Look, Compact, Move];
         for (var step = _random.Pick(0, 2, 15 * life); step > 0; step--)
         {
             _random.Pick(steps)(log);
@@ -163,19 +163,6 @@ internal sealed class SpaceTrial(ulong seed, int sectors)
     {
         log.Room.Look();
         _lookedAt = (Active, _position);
-    }
-
-    private void Lend(WriteAheadLog log)
-    {
-        var room = log.Room;
-        UnlessLive(room.TryLend(_free + 1) == (_prepared > 0));
-        Look(log);
-        UnlessLive(Logs.Segments(_disk).Length == _segments.Count);
-        room.EndLoan();
-        Look(log);
-        // The second call finds the segment that the first call has created.
-        Look(log);
-        _prepared = _prepared > 0 ? NextSize : 0;
     }
 
     private void Compact(WriteAheadLog log)

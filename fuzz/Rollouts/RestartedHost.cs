@@ -8,7 +8,6 @@ using Wetware.Client;
 using Wetware.Core.Threading;
 using Wetware.Fuzz.Processes;
 using Wetware.Host;
-using Wetware.Host.Hosting;
 using Wetware.Tooling.Processes;
 
 namespace Wetware.Fuzz.Rollouts;

@@ -4,9 +4,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Wetware.Client;
-using Wetware.Client.Hosting;
 using Wetware.Core;
-using Wetware.Host.Hosting;
 using Wetware.Samples.Ledger;
 using Wetware.Samples.Orders;
 

@@ -238,7 +238,7 @@ internal static class WasmFuzz
                 ValType.F64 => Value.From((double)i),
                 ValType.V128 => Value.From(System.Runtime.Intrinsics.Vector128<byte>.One),
                 ValType.FuncRef => Value.From(null),
-                _ => Value.FromExtern(null),
+                _ => Value.FromReference(null, ValType.ExternRef),
             };
         }
 

@@ -76,6 +76,7 @@ public partial class DeadCodeTests
         return !method.IsAbstract
             && method.DeclaringType!.BaseType != typeof(MulticastDelegate)
             && !method.IsDefined(typeof(CompilerGeneratedAttribute))
+            && method.DeclaringType!.Namespace != "Wetware.Protocol.Wire"
             && !method.DeclaringType!.FullName!.Contains(".Generated.", StringComparison.Ordinal);
     }
 

@@ -6,7 +6,7 @@ public class LineageTests
     /// Each kind of pair of lineages that can occur, and the relation of the first to the second. A lineage is a cluster's id, followed by
     /// the ids of the clusters from which it was recovered, and a flag for whether the cluster has been written to.
     /// </summary>
-    public static TheoryData<ulong[], bool, ulong[], bool, Kinship> Pairs { get; } =
+    public static TheoryData<ulong[], bool, ulong[], bool, Enum> Pairs { get; } =
         new()
         {
             { [], false, [1], true, Kinship.Same },
@@ -23,14 +23,9 @@ public class LineageTests
 
     [Theory]
     [MemberData(nameof(Pairs))]
-    public void Both_sides_agree_on_which_cluster_continues(
-        ulong[] ids,
-        bool isWritten,
-        ulong[] others,
-        bool isOtherWritten,
-        Kinship kinship
-    )
+    public void Both_sides_agree_on_which_cluster_continues(ulong[] ids, bool isWritten, ulong[] others, bool isOtherWritten, Enum expected)
     {
+        var kinship = (Kinship)expected;
         var (one, other) = (new Lineage([.. ids], isWritten), new Lineage([.. others], isOtherWritten));
         Assert.Equal(kinship, one.To(other));
         Assert.Equal(

@@ -6,7 +6,6 @@ using Wetware.Client;
 using Wetware.Fuzz.Processes;
 using Wetware.Host;
 using Wetware.Host.Backup;
-using Wetware.Host.Hosting;
 using Wetware.Testing;
 
 namespace Wetware.Orleans.Tests;

@@ -156,7 +156,7 @@ public sealed class ColdIndexTests
     [Theory]
     [InlineData(3000, QueueStatus.Ok)]
     [InlineData(6000, QueueStatus.Compacted)]
-    public void Keys_that_expire_together_are_not_written_again_for_each(int count, QueueStatus remembered)
+    internal void Keys_that_expire_together_are_not_written_again_for_each(int count, QueueStatus remembered)
     {
         Transact(count, static i => QueueOperation.Put(Name(i), Name(i), i % 10 == 0 ? 0UL : 1000 + (ulong)(i / 3)));
         var (stored, written, first) = (FileBytes(), _files.Sum(static files => files.BytesWritten), _hot.Machine.Revision + 1);

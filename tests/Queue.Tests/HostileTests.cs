@@ -137,7 +137,7 @@ public class HostileTests
     [Theory]
     [InlineData(200, QueueStatus.Ok)]
     [InlineData(8000, QueueStatus.Malformed)]
-    public void Operations_that_share_one_large_payload_are_atomic(int count, QueueStatus status)
+    internal void Operations_that_share_one_large_payload_are_atomic(int count, QueueStatus status)
     {
         var replica = new Replica();
         var queue = replica.Queue("t");

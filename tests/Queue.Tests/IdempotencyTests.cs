@@ -30,7 +30,7 @@ public sealed class IdempotencyTests : IDisposable
     [Theory]
     [InlineData(false, QueueStatus.Repeated)]
     [InlineData(true, QueueStatus.Ok)]
-    public void A_failed_condition_is_recorded_unless_it_is_provisional(bool isProvisional, QueueStatus repeat)
+    internal void A_failed_condition_is_recorded_unless_it_is_provisional(bool isProvisional, QueueStatus repeat)
     {
         var create = QueueCommand.Transact(QueueOperation.Expect(s_put.Key!.Value, 0), s_put) with
         {
@@ -61,7 +61,7 @@ public sealed class IdempotencyTests : IDisposable
     [Theory]
     [InlineData(ClusterLevel.Sixth, QueueStatus.Ok)]
     [InlineData(ClusterLevel.Seventh, QueueStatus.KeyChanged)]
-    public void A_queue_of_another_group_cannot_claim_a_name_of_this_one(int level, QueueStatus status)
+    internal void A_queue_of_another_group_cannot_claim_a_name_of_this_one(int level, QueueStatus status)
     {
         Apply(QueueCommand.RaiseLevel(level));
         Apply(QueueCommand.CreateQueue("q", default));

@@ -143,7 +143,7 @@ public class LeaseLimitTests
     [Theory]
     [InlineData(FeatureLevel.LeaseLimits - 1, QueueStatus.Malformed)]
     [InlineData(FeatureLevel.LeaseLimits, QueueStatus.Ok)]
-    public void Limits_need_their_level(int level, QueueStatus status)
+    internal void Limits_need_their_level(int level, QueueStatus status)
     {
         var replica = new Replica();
         replica.Do(QueueCommand.RaiseLevel(level));

@@ -49,7 +49,7 @@ public abstract class EngineContract(IEngine engine)
     [InlineData("(loop (br 0))", TrapKind.FuelExhausted)]
     [InlineData("(memory.fill (i32.const 0) (i32.const 1) (i32.const 2000000)) (loop)", TrapKind.FuelExhausted)]
     [InlineData("(memory.copy (i32.const 0) (i32.const 1) (i32.const 2000000)) (loop)", TrapKind.FuelExhausted)]
-    public void A_trap_has_its_kind_and_names_its_function(string code, TrapKind kind)
+    internal void A_trap_has_its_kind_and_names_its_function(string code, TrapKind kind)
     {
         var instance = Start($"""(memory 40) (func $go (export "go") {code})""", limits: new StoreOptions { Fuel = 1_000_000 });
         var trap = Assert.Throws<TrapException>(() => instance.Call("go"));
@@ -124,7 +124,7 @@ public abstract class EngineContract(IEngine engine)
     [InlineData("(i32.load $b offset=4294967295 (i32.const 1))", TrapKind.MemoryOutOfBounds)]
     [InlineData("(call $throw) (i32.const 7)", TrapKind.Other)]
     [InlineData("(throw_ref (ref.null exn))", TrapKind.Other)]
-    public void Exceptions_memories_and_constants_of_version_3_work(string code, TrapKind? trap = null)
+    internal void Exceptions_memories_and_constants_of_version_3_work(string code, TrapKind? trap = null)
     {
         var instance = Start(
             $"""
@@ -224,7 +224,7 @@ public abstract class EngineContract(IEngine engine)
         Assert.Equal(0, instance.Store.FuelLeft);
     }
 
-    protected IInstance Start(string text, Imports? imports = null, StoreOptions? limits = null) =>
+    private protected IInstance Start(string text, Imports? imports = null, StoreOptions? limits = null) =>
         engine
             .Compile(Wat.Bytes($"(module {text})"), new CompileOptions { Fuel = limits?.Fuel is not null })
             .Instantiate(new Store(limits), imports ?? new Imports());

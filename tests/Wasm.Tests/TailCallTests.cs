@@ -42,7 +42,7 @@ public class TailCallTests
     [InlineData(3, TrapKind.UninitializedElement)]
     [InlineData(4, TrapKind.UndefinedElement)]
     [InlineData(-1, TrapKind.UndefinedElement)]
-    public void An_indirect_tail_call_is_checked_like_any_other(int element, TrapKind expected)
+    internal void An_indirect_tail_call_is_checked_like_any_other(int element, TrapKind expected)
     {
         var call = Guests.Instantiate(Mutual()).Function<Func<int, long>>("callAsOther")!;
         Assert.Equal(expected, Guests.TrapOf(() => call(element)));

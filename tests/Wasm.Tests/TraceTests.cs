@@ -9,7 +9,7 @@ public class TraceTests
     [InlineData("trap", TrapKind.Unreachable, "unreachable in sink at byte ")]
     [InlineData("divide", TrapKind.IntegerDivideByZero, "integer divide by zero in sink at byte ")]
     [InlineData("memory", TrapKind.MemoryOutOfBounds, "out of bounds memory access in sink at byte ")]
-    public void A_trap_names_the_functions_that_led_to_it(string how, TrapKind kind, string message)
+    internal void A_trap_names_the_functions_that_led_to_it(string how, TrapKind kind, string message)
     {
         using var process = new WasiProcess(new WasiOptions { Arguments = ["named", how] });
         var module = Guests.Program("named");

@@ -17,14 +17,10 @@ internal sealed record ConsumerPlan(
 
     /// <summary>A consumer that gives each message to an instance of a service.</summary>
     public static ConsumerPlan Of<T, THandler>(string queue, HandlerOptions options, IPayloadSerializer<T> serializer)
-        where THandler : class, IMessageHandler<T>
-    {
-        Func<object, QueueMessage, CancellationToken, ValueTask> handle = (handler, message, stop) =>
-            ((THandler)handler).HandleAsync(new(message, TypedPayloads.Read(serializer, message.Current)), stop);
-        return new(queue, options, typeof(THandler), (opened, handlers, handling, stop) =>
-            opened.ProcessAsync((message, lost) => handlers.CallAsync(handle, ReleaseAsync, message, lost), handling, stop)
+        where THandler : class, IMessageHandler<T> =>
+        Of(queue, options, typeof(THandler), (handler, message, stop) =>
+            ((THandler)handler).HandleAsync(new(message, TypedPayloads.Read(serializer, message.Current)), stop)
         );
-    }
 
     /// <summary>A consumer that gives batches to instances of a service. A payload that is no valid value fails before it joins one.</summary>
     public static ConsumerPlan OfBatches<T, THandler>(
@@ -58,6 +54,17 @@ internal sealed record ConsumerPlan(
 
         static Task ReleaseAllAsync(MessageBatch<T> batch) => Task.WhenAll(batch.Select(static one => ReleaseAsync(one.Message)));
     }
+
+    // The delegate is a parameter, so that it is created once, and not for each message.
+    private static ConsumerPlan Of(
+        string queue,
+        HandlerOptions options,
+        Type handler,
+        Func<object, QueueMessage, CancellationToken, ValueTask> handle
+    ) =>
+        new(queue, options, handler, (opened, handlers, handling, stop) =>
+            opened.ProcessAsync((message, lost) => handlers.CallAsync(handle, ReleaseAsync, message, lost), handling, stop)
+        );
 
     private static Task ReleaseAsync(QueueMessage message) => message.Lease.ReleaseAsync().AsTask();
 }

@@ -3,7 +3,7 @@ using Wetware.Protocol.Members;
 namespace Wetware.Client;
 
 /// <summary>
-/// Shows and raises the <see cref="Protocol.ClusterLevel"/> (the version of the replicated behaviour and data format), through any node.
+/// Shows and raises the cluster level (the version of the replicated behaviour and data format), through any node.
 /// Safe for concurrent use. Every method throws <see cref="Core.WetwareException"/> if the node refuses the call or is lost.
 /// </summary>
 public sealed class UpgradeClient

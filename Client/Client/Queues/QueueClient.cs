@@ -18,7 +18,7 @@ public sealed class QueueClient : IQueueClient
     private QueueClient(QueueCommands commands, QueuePlacement placement) => (Commands, _placement) = (commands, placement);
 
     /// <summary>The low-level commands and queries of the replicated queues and keys.</summary>
-    public QueueCommands Commands { get; }
+    internal QueueCommands Commands { get; }
 
     internal QueuePlacement Placement => _placement;
 

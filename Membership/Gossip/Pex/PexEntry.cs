@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Wetware.Membership.Gossip.Pex;
 
 /// <summary>One entry in a node's random sample of the cluster's peers.</summary>
@@ -7,5 +5,4 @@ namespace Wetware.Membership.Gossip.Pex;
 /// <param name="Hop">
 /// The age of the record: how many exchanges it went through since its peer sent it. Zero only if it comes from its peer directly.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct PexEntry(SignedRecord Record, ulong Hop);
+internal readonly record struct PexEntry(SignedRecord Record, ulong Hop);

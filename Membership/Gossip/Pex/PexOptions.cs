@@ -4,7 +4,7 @@ namespace Wetware.Membership.Gossip.Pex;
 /// The sizes and times of the peer-sampling service. Each node keeps a random sample of peers' records, and regularly exchanges some with
 /// another node. All members of a cluster should use the same values. Times are in milliseconds.
 /// </summary>
-public sealed record PexOptions
+internal sealed record PexOptions
 {
     /// <summary>The default values.</summary>
     public static PexOptions Default { get; } = new();

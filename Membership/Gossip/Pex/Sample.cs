@@ -6,4 +6,4 @@ namespace Wetware.Membership.Gossip.Pex;
 /// <param name="Record">
 /// The record itself, if the receiver may not have it. Null for the record of a current member, which every member already has.
 /// </param>
-public readonly record struct Sample(Digest Digest, ulong Hop, SignedRecord? Record);
+internal readonly record struct Sample(Digest Digest, ulong Hop, SignedRecord? Record);

@@ -62,7 +62,7 @@ public sealed class ModuleContext
     public Task StatusChanged => _node.Member.Group.Changed;
 
     /// <summary>Carries out commands in the first group, exactly once each, without a check of rights.</summary>
-    public IQueueCommands Commands => _node.First.Commands;
+    internal IQueueCommands Commands => _node.First.Commands;
 
     // The following members are internal, because their types change with the wire format and the replicated state.
     internal IHosts Hosts { get; }
@@ -86,7 +86,7 @@ public sealed class ModuleContext
         where TInstance : ModuleInstance => _earlier.OfType<TInstance>().FirstOrDefault();
 
     /// <summary>
-    /// Returns the <see cref="ClusterLevel"/> that this node's replica of the first group has applied. <see cref="Status"/> can lag behind
+    /// Returns the cluster level that this node's replica of the first group has applied. <see cref="Status"/> can lag behind
     /// it for a moment.
     /// </summary>
     public Task<int> GetLevelAsync() => _node.First.Queues.LevelAsync();

@@ -7,7 +7,7 @@ namespace Wetware.Raft.Log.Files;
 /// </summary>
 /// <param name="Name">The name of the file.</param>
 /// <param name="Reason">What is wrong with the file, as text for an operator.</param>
-public sealed record DamagedFile(string Name, string Reason)
+internal sealed record DamagedFile(string Name, string Reason)
 {
     /// <summary>Whether no stored snapshot referred to the file when the damage was found. Then a restart rebuilds its content.</summary>
     public bool CanBeRebuilt { get; init; }

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Wetware.Core.Files;
 
 namespace Wetware.Raft.Log.Files;
@@ -7,8 +6,7 @@ namespace Wetware.Raft.Log.Files;
 /// A folder on a real disk that is never changed: writes stay in memory. So the normal recovery code can check a log without changing it.
 /// Not safe for concurrent use.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class OverlayFileSystem : IFileSystem, IDisposable
+internal sealed class OverlayFileSystem : IFileSystem, IDisposable
 {
     private readonly string _folder;
     private readonly Dictionary<string, OverlayFile> _files = [with(StringComparer.Ordinal)];

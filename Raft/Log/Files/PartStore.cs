@@ -6,7 +6,7 @@ namespace Wetware.Raft.Log.Files;
 /// The parts in a log's folder: files that never change, and that state machines and their snapshots share. A file is deleted in the
 /// background when its last user has released it. Opening the log deletes the parts to which no snapshot refers. Safe for concurrent use.
 /// </summary>
-public sealed class PartStore
+internal sealed class PartStore
 {
     private readonly IFileSystem _files;
 

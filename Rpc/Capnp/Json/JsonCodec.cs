@@ -22,7 +22,7 @@ public static class JsonCodec
     /// <param name="value">The struct.</param>
     /// <param name="output">Receives UTF-8.</param>
     /// <param name="indented">Whether each value has its own line.</param>
-    /// <param name="bytesMax">The maximum size of the JSON in bytes, up to <see cref="Limits.CodecBytesMax"/>.</param>
+    /// <param name="bytesMax">The maximum size of the JSON in bytes, up to 1,000,000,000.</param>
     /// <exception cref="DecodeException">The message is malformed.</exception>
     /// <exception cref="SchemaException">A value has no JSON form or is nested too deeply, or the text would exceed the limit.</exception>
     public static void Encode(
@@ -40,7 +40,7 @@ public static class JsonCodec
     /// <param name="utf8">One JSON object.</param>
     /// <param name="target">A new struct, which is filled.</param>
     /// <param name="bytesMax">
-    /// The maximum size in bytes of the JSON, and of the message built from it, up to <see cref="Limits.CodecBytesMax"/>.
+    /// The maximum size in bytes of the JSON, and of the message built from it, up to 1,000,000,000.
     /// </param>
     /// <exception cref="SchemaException">The input is not JSON, does not match the schema, or exceeds the limit.</exception>
     public static void Decode(ReadOnlyMemory<byte> utf8, DynamicStructBuilder target, long bytesMax = Limits.TextBytesMax)

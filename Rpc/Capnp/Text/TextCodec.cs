@@ -14,7 +14,7 @@ public static class TextCodec
 
     /// <summary>Prints a struct on one line.</summary>
     /// <param name="value">What to print.</param>
-    /// <param name="bytesMax">The maximum size of the text in UTF-8 bytes, up to <see cref="Limits.CodecBytesMax"/>.</param>
+    /// <param name="bytesMax">The maximum size of the text in UTF-8 bytes, up to 1,000,000,000.</param>
     /// <exception cref="DecodeException">The message is malformed.</exception>
     /// <exception cref="SchemaException">The text would exceed the limit.</exception>
     public static string Encode(DynamicStructReader value, long bytesMax = Limits.TextBytesMax)
@@ -38,7 +38,7 @@ public static class TextCodec
     /// <param name="target">A new struct, which is filled.</param>
     /// <param name="bytesMax">
     /// The maximum length of the text in characters, and the maximum size in bytes of the message built from it, up to
-    /// <see cref="Limits.CodecBytesMax"/>.
+    /// 1,000,000,000.
     /// </param>
     /// <exception cref="SchemaException">The text is malformed, does not match the schema, or exceeds the limit.</exception>
     public static void Decode(string text, DynamicStructBuilder target, long bytesMax = Limits.TextBytesMax)

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Wetware.Rpc.Flow;
 
 /// <summary>The phases of <see cref="BbrWindow"/> in its search for the link's rate and delay.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum BbrPhase
+internal enum BbrPhase
 {
     /// <summary>The window doubles every round until the rate stops growing.</summary>
     Startup,

@@ -9,7 +9,7 @@ namespace Wetware.Rpc.Flow;
 /// of answers do not end the startup too early. There is no pacing, because a timer below a millisecond costs more than the queue that it
 /// avoids.
 /// </summary>
-public sealed class BbrWindow : IFlowController
+internal sealed class BbrWindow : IFlowController
 {
     // A gain is the window as a multiple of rate times delay. That of the startup is 2/ln 2, which lets the rate double in each round.
     private const double StartupGain = 2.885;
@@ -83,9 +83,6 @@ public sealed class BbrWindow : IFlowController
 
     /// <summary>The estimated rate of the bottleneck in bytes per second.</summary>
     public double RateBytesPerSecond => _rate.Best * 1e9;
-
-    /// <summary>The lowest recent round-trip time in nanoseconds; 0 before the first.</summary>
-    public long DelayNs => _delay == long.MaxValue ? 0 : _delay;
 
     /// <inheritdoc/>
     public long WindowBytes

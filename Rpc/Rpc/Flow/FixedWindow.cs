@@ -4,7 +4,7 @@ namespace Wetware.Rpc.Flow;
 
 /// <summary>A constant window, for links with a known product of rate and delay.</summary>
 /// <param name="windowBytes">The bytes that may be in flight. At least 1.</param>
-public sealed class FixedWindow(long windowBytes) : IFlowController
+internal sealed class FixedWindow(long windowBytes) : IFlowController
 {
     /// <inheritdoc/>
     public long WindowBytes { get; } = windowBytes > 0 ? windowBytes : throw new ArgumentOutOfRangeException(nameof(windowBytes));

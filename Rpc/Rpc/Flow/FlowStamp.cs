@@ -11,4 +11,4 @@ namespace Wetware.Rpc.Flow;
 /// When the latest answer before the send arrived, in nanoseconds. Equal to <c>SentAt</c> if nothing was in flight.
 /// </param>
 /// <param name="IsAppLimited">Whether too little was in flight to measure the link's rate.</param>
-public readonly record struct FlowStamp(long Bytes, long SentAt, long DeliveredBytes, long DeliveredAt, bool IsAppLimited);
+internal readonly record struct FlowStamp(long Bytes, long SentAt, long DeliveredBytes, long DeliveredAt, bool IsAppLimited);

@@ -4,7 +4,7 @@ namespace Wetware.Rpc.Flow;
 /// Decides how many bytes of streaming calls to one object may be in flight. Pure: the caller passes the time. One instance serves one
 /// stream. Not safe for concurrent use.
 /// </summary>
-public interface IFlowController
+internal interface IFlowController
 {
     /// <summary>
     /// The window in bytes. The next message may be sent while fewer bytes are in flight, so a message larger than the window is sent

@@ -10,7 +10,7 @@ namespace Wetware.Rpc.Transport;
 /// Addresses as URIs: <c>tcp://host:port</c>, <c>tls://host:port</c>, <c>unix:///path</c>, <c>pipe:///name</c> for a named pipe of the
 /// current user, and <c>ws://</c> or <c>wss://</c> for a WebSocket.
 /// </summary>
-public static class RpcAddress
+internal static class RpcAddress
 {
     private const PipeOptions NamedPipe = PipeOptions.Asynchronous | PipeOptions.CurrentUserOnly;
 

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Wetware.Wasm.Wasi;
 
 /// <summary>
@@ -7,8 +5,7 @@ namespace Wetware.Wasm.Wasi;
 /// are called on the guest's thread and must not block. The host raises <see cref="Changed"/>, from any thread, when an operation that
 /// returned WouldBlock may succeed.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IGuestSocket
+internal interface IGuestSocket
 {
     /// <summary>Raised when the socket may have become readable, writable or closed.</summary>
     event Action? Changed;

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Wetware.Wasm.Wasi;
 
 /// <summary>The result of a read or write on a guest's socket.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum SocketState
+internal enum SocketState
 {
     /// <summary>Bytes were transferred.</summary>
     Done,

@@ -4,7 +4,7 @@ using Wetware.Core;
 namespace Wetware.Wasm.Wasi;
 
 /// <summary>The resources that WASI gives a guest (a running WebAssembly program). The guest cannot use anything else.</summary>
-public sealed record WasiOptions
+internal sealed record WasiOptions
 {
     /// <summary>The maximum number of open descriptors. At the limit, opening a file fails with EMFILE.</summary>
     public int DescriptorsMax { get; init; } = 256;

@@ -4,7 +4,7 @@ namespace Wetware.Wasm.Wasi;
 /// WASI preview 1 for one guest, and Wetware's socket functions (the import module "ww") if there is a socket. Pass it to an instance with
 /// <see cref="Define"/>, run the instance with <see cref="Run"/>, and dispose this object, which closes the guest's open descriptors.
 /// </summary>
-public sealed class WasiProcess : IDisposable
+internal sealed class WasiProcess : IDisposable
 {
     /// <summary>The name of the module from which guests import the functions of WASI preview 1.</summary>
     public const string ModuleName = "wasi_snapshot_preview1";

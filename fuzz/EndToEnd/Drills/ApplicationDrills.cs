@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Hosting;
 using Wetware.Client;
-using Wetware.Client.Hosting;
 using Wetware.Protocol.Health;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;

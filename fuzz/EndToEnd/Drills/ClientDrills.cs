@@ -1,10 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Wetware.Client;
-using Wetware.Client.Hosting;
 using Wetware.Core;
 using Wetware.Host.Backup;
-using Wetware.Host.Hosting;
 using Wetware.Host.Sessions;
 using Wetware.Protocol;
 using Wetware.Rpc;

@@ -3,7 +3,6 @@ using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using Wetware.Cli.Tests.Programs;
 using Wetware.Client;
-using Wetware.Client.Hosting;
 using Wetware.Host;
 
 namespace Wetware.Cli.Tests.Telemetry;

@@ -4,7 +4,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Wetware.Client;
-using Wetware.Client.Hosting;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
 using static Wetware.Host.Tests.Declarations.Copies;

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
-using Wetware.Client.Hosting;
 using static Wetware.Host.Tests.Declarations.Copies;
 
 namespace Wetware.Host.Tests.Declarations;

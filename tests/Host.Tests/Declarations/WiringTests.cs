@@ -2,9 +2,7 @@ using System.Text.Json.Serialization;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Wetware.Client;
-using Wetware.Client.Hosting;
 using Wetware.Core;
-using Wetware.Host.Hosting;
 using Wetware.Host.Tests.Hosting;
 
 namespace Wetware.Host.Tests.Declarations;

@@ -3,7 +3,6 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Wetware.Client;
-using Wetware.Client.Hosting;
 using Wetware.Core;
 using Wetware.Host.Tests.Queues;
 using Wetware.Protocol.Queues;

@@ -3,7 +3,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Wetware.Client;
 using Wetware.Core;
-using Wetware.Host.Hosting;
 
 namespace Wetware.Host.Tests.Hosting;
 

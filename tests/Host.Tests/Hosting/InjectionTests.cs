@@ -3,7 +3,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Wetware.Client;
 using Wetware.Client.Hosting;
-using Wetware.Host.Hosting;
 using Wetware.Host.Tests.Locks;
 using ISeats = Wetware.Client.IRemoteMachine<Wetware.Host.Tests.Hosting.SeatCommand, Wetware.Host.Tests.Hosting.CountSeats, object>;
 

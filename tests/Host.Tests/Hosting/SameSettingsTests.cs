@@ -5,7 +5,6 @@ using Microsoft.Extensions.Logging;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Fuzz.Processes;
-using Wetware.Host.Hosting;
 using Wetware.Protocol.Health;
 
 namespace Wetware.Host.Tests.Hosting;

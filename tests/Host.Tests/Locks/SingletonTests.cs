@@ -2,7 +2,6 @@ using System.Threading.Channels;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Wetware.Client;
-using Wetware.Client.Hosting;
 
 namespace Wetware.Host.Tests.Locks;
 

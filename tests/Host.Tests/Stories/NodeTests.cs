@@ -7,7 +7,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Wetware.Client;
 using Wetware.Core;
-using Wetware.Host.Hosting;
 using Wetware.Protocol.Crawls;
 using Wetware.Protocol.Queues;
 

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Wetware.Client;
 using Wetware.Core;
-using Wetware.Host.Hosting;
 using Wetware.Host.Sessions;
 using Wetware.Rpc;
 using Wetware.Samples.Echo;

@@ -20,7 +20,12 @@ public sealed class ValueLimitTests
     [Theory]
     [InlineData(false, 8_000, 3, MachineStatus.Ok)]
     [InlineData(true, 100_000, 340, MachineStatus.OutboxFull)]
-    public void A_build_with_larger_values_applies_the_same_commands_at_a_limit(bool publishes, int chars, int requests, MachineStatus last)
+    internal void A_build_with_larger_values_applies_the_same_commands_at_a_limit(
+        bool publishes,
+        int chars,
+        int requests,
+        MachineStatus last
+    )
     {
         var text = new string('a', chars);
         var replica = Replica.Start(() => new Echo<int, Before.Note>(_ => new(text), publishes));

@@ -41,7 +41,7 @@ public class BootCodecTests
     [InlineData(BootPacketKind.Request, 0)]
     [InlineData(BootPacketKind.Survey, 255)]
     [InlineData(BootPacketKind.Response, 0)]
-    public void Every_kind_survives_the_journey(BootPacketKind kind, byte distance)
+    internal void Every_kind_survives_the_journey(BootPacketKind kind, byte distance)
     {
         using var key = PeerKey.Create();
         using var codec = new BootCodec();

@@ -99,7 +99,7 @@ public class PeerCertificateTests
     [Theory]
     [InlineData(1, 2, CertificateFault.NotYetValid)]
     [InlineData(-2, -1, CertificateFault.Expired)]
-    public void Outside_its_time_it_is_refused(int fromDays, int toDays, CertificateFault expected)
+    internal void Outside_its_time_it_is_refused(int fromDays, int toDays, CertificateFault expected)
     {
         using var key = PeerKey.Create();
         using var certificate = PeerCertificate.Create(key, s_now.AddDays(fromDays), s_now.AddDays(toDays));

@@ -85,22 +85,6 @@ public sealed class RecyclingTests
     }
 
     [Fact]
-    public void It_opens_after_another_file_has_taken_the_room_of_a_loan()
-    {
-        var disk = new SimulatedDisk(1) { IsPrompt = true };
-        LogIndex last;
-        using (var log = Fill(disk, 140))
-        {
-            Assert.True(log.Room.TryLend(Segment));
-            disk.Capacity -= new BoundedDisk(disk).FreeBytes;
-            last = log.Group(new(1)).LastIndex;
-        }
-
-        using var again = WriteAheadLog.Open(new BoundedDisk(disk), s_options);
-        Assert.Equal((last, LogSpace.Short), (again.Group(new(1)).LastIndex, again.Room.Space));
-    }
-
-    [Fact]
     public void A_log_that_has_room_for_its_next_segment_can_free_an_old_one()
     {
         const int Smallest = Segment / 16;

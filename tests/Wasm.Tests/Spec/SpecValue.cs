@@ -16,7 +16,7 @@ internal static class SpecValue
             "i64" => Value.From((long)ulong.Parse(text.GetString()!, CultureInfo.InvariantCulture)),
             "f32" => Value.FromF32Bits(uint.Parse(text.GetString()!, CultureInfo.InvariantCulture)),
             "f64" => Value.FromF64Bits(ulong.Parse(text.GetString()!, CultureInfo.InvariantCulture)),
-            "externref" => Value.FromExtern(text.GetString() is "null" ? null : text.GetString()),
+            "externref" => Value.FromReference(text.GetString() is "null" ? null : text.GetString(), ValType.ExternRef),
             "funcref" => Value.From(null),
             _ => Value.From(Vector(json, static lane => ulong.Parse(lane, CultureInfo.InvariantCulture))),
         };

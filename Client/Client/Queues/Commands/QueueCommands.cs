@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Wetware.Core;
 using Wetware.Protocol.Queues;
 
@@ -12,8 +11,7 @@ namespace Wetware.Client;
 /// A command that is in progress when the cluster is restored fails. Applications that keep lease tokens or offsets must discard them when
 /// <see cref="WetwareClient.Incarnation"/> changes.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class QueueCommands : IQueueCommands
+internal sealed class QueueCommands : IQueueCommands
 {
     private readonly ISessionSource _source;
     private PinnedCommands _current;

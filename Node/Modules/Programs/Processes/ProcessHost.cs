@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Wetware.Client;
@@ -12,8 +11,7 @@ namespace Wetware.Host.Services.Processes;
 /// Runs WebAssembly programs in this process, without a node, like <c>ww run</c>. A program can use the session that it is started with,
 /// which may belong to a remote cluster. Safe for concurrent use.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ProcessHost : IAsyncDisposable
+internal sealed class ProcessHost : IAsyncDisposable
 {
     private readonly ProcessTable _table;
     private readonly Executor.Client _executor;

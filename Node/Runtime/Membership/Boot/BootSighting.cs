@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net;
 using Wetware.Membership.Boot;
 
@@ -9,5 +8,4 @@ namespace Wetware.Host.Membership.Boot;
 /// <param name="Fault">Why the packet is invalid, if <c>Packet</c> is null.</param>
 /// <param name="Bytes">Its size.</param>
 /// <param name="From">The address of the sender.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BootSighting(BootPacket? Packet, BootFault Fault, int Bytes, IPEndPoint From);
+internal sealed record BootSighting(BootPacket? Packet, BootFault Fault, int Bytes, IPEndPoint From);

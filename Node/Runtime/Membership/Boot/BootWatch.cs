@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Wetware.Client;
@@ -10,8 +9,7 @@ using Wetware.Membership.Boot;
 namespace Wetware.Host.Membership.Boot;
 
 /// <summary>Receives the packets of nodes that search for peers.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class BootWatch
+internal static class BootWatch
 {
     /// <summary>The maximum number of packets that are buffered for a slow reader. Beyond it, the oldest are dropped.</summary>
     private const int PacketsMax = 1_024;

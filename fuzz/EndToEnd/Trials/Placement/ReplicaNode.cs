@@ -103,7 +103,7 @@ internal sealed class ReplicaNode : ILogScheduler
         );
     }
 
-    public void Receive(Message message) => Turn(RaftEvent.Of(Placed, message with { From = Id(2), To = Self }));
+    public void Receive(Wetware.Raft.Message message) => Turn(RaftEvent.Of(Placed, message with { From = Id(2), To = Self }));
 
     /// <summary>
     /// Lets Raft ticks pass, and runs all pending disk work. Then checks that no deleted replica's state is still in memory.

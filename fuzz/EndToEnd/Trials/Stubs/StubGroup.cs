@@ -63,7 +63,7 @@ internal sealed class StubGroup
         Group.Handle(
             RaftEvent.Of(
                 Group.Id,
-                new Message
+                new Wetware.Raft.Message
                 {
                     Type = MessageType.MsgHeartbeat,
                     From = Id(2),
