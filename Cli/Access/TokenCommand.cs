@@ -50,13 +50,19 @@ internal static class TokenCommand
                 throw new WetwareOptionsException($"--valid must be more than 0 and at most {DaysMax}d");
             }
 
-            using var key = parsed.GetValue(identity) is { } file ? IdentityFile.Load(file) : PeerKey.Create();
-            if (key.Certificate.IsEmpty)
+            var file = parsed.GetValue(identity);
+            using var key = file is null ? PeerKey.Create() : IdentityFile.Load(file);
+            if (file is null)
             {
-                // A key of an allow list needs no certificate, so create no secret for it.
-                var secret = parsed.GetValue(identity) is null ? secrets.Load(parsed) : secrets.FindGiven(parsed) ?? SecretFiles.FindOwn();
                 var role = parsed.GetValue(metrics) ? GrantRules.MetricsRole : MembershipCertificate.AdminRole;
-                key.Certificate = secret is null ? [] : SecretAuthority.Certify(key, secret, parsed.GetValue(ns)!, role);
+                key.Certificate = SecretAuthority.Certify(key, secrets.Load(parsed), parsed.GetValue(ns)!, role);
+            }
+            else if (key.Certificate.IsEmpty && secrets.FindGiven(parsed) is not null)
+            {
+                // Without a given secret, it can be the key of an allow list, which needs no certificate.
+                throw new WetwareOptionsException(
+                    $"{file} has no certificate beside it, which would say its rights; run 'ww auth issue {file} --role NAME' first"
+                );
             }
 
             var expires = DateTimeOffset.UtcNow + time;

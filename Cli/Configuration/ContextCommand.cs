@@ -11,7 +11,7 @@ namespace Wetware.Cli.Configuration;
 internal static class ContextCommand
 {
     public static Command Create() =>
-        new("context", "Remember addresses, secret, key and namespace under a name, so that commands need no --join.")
+        new("context", "Remember addresses, secret file, key and namespace under a name, so that commands need no --join.")
         {
             Add(),
             Use(),

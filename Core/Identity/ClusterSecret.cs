@@ -68,7 +68,9 @@ public sealed class ClusterSecret
 
     /// <summary>Whether a text that was meant to be something else could be a secret, so that no message may repeat it.</summary>
     internal static bool Resembles(string text) =>
-        FindFault(ListText.Split(text)) is null && !Path.IsPathRooted(text) && !text.Contains('.', StringComparison.Ordinal);
+        FindFault(ListText.Split(text.Trim('"', '\''))) is null
+        && !Path.IsPathRooted(text)
+        && !text.Contains('.', StringComparison.Ordinal);
 
     /// <summary>Derives a private key, which the caller must dispose. The same entry and purpose always give the same key.</summary>
     /// <param name="purpose">The keys of different purposes are independent.</param>
@@ -99,6 +101,11 @@ public sealed class ClusterSecret
             return "has a comment or a separator line, which would count as a secret";
         }
 
+        if (entries.Any(IsWrapped))
+        {
+            return "has quotes, a variable or an assignment in place of the bare secret";
+        }
+
         if (entries.Any(IsPath))
         {
             return "has a path in place of a secret; name a file with --secret-file, WW_SECRET_FILE or SecretFile";
@@ -106,6 +113,13 @@ public sealed class ClusterSecret
 
         return entries.Length > CountMax ? $"has more than {CountMax} secrets" : null;
     }
+
+    /// <summary>Whether a shell or a template should have replaced a text, such as <c>${NAME}</c>. Others could guess it.</summary>
+    private static bool IsWrapped(string entry) =>
+        entry is ['$', '{', .., '}'] or ['$', '(', .., ')'] or ['{', .., '}'] or ['<', .., '>'] or ['%', .., '%']
+        || entry is ['"', .., '"'] or ['\'', .., '\'']
+        || (entry[0] == '$' && entry.Skip(1).All(static one => one is (>= 'A' and <= 'Z') or (>= '0' and <= '9') or '_'))
+        || entry.StartsWith("WW_SECRET=", StringComparison.Ordinal);
 
     /// <summary>
     /// Whether a text is a path, which others could guess. The file need not exist: its volume may be missing. Random base64 can start with

@@ -39,6 +39,16 @@ public sealed class SecretTests : IDisposable
 
         await ExpectAsync(200, node, "GET /healthz", "Authorization: ");
 
+        // The token of a key has the rights of its certificate, and none without one.
+        var viewer = _folder.File("viewer.pem");
+        (await Ww.RunAsync("auth", "issue", viewer, "--role", "viewer")).Succeeded();
+        await ExpectAsync(200, node, "GET /v1/keys/k", await LoginAsync([], "--identity", viewer));
+        var (lost, copy) = (_folder.File("lost.pem"), _folder.File("copy.pem"));
+        (await Ww.RunAsync("auth", "issue", lost, "--role", "viewer")).Succeeded();
+        File.Copy(lost, copy);
+        await ExpectAsync(401, node, "GET /v1/keys/k", await LoginAsync([], "--identity", copy));
+        (await Ww.RunAsync([("WW_SECRET", Secret)], "auth", "token", "--identity", copy)).Refused(2, "ww auth issue");
+
         // Each token has a key of its own, but a retry with the next one is still a duplicate.
         await ExpectAsync(200, node, "PUT /v1/queues/q");
         var first = await ExpectAsync(201, node, "POST /v1/queues/q/messages", own, "Idempotency-Key: a");
