@@ -4,7 +4,6 @@ using Wetware.Cli.ConsoleIO;
 using Wetware.Cli.Parsing;
 using Wetware.Client.Identity;
 using Wetware.Core;
-using Wetware.Core.Files;
 using Wetware.Core.Identity;
 using Wetware.Host.Access;
 using Wetware.Host.Sessions;
