@@ -40,17 +40,16 @@ internal static class CoreBench
 
     private static int Run(bool isSmoke, string[] options)
     {
-        var job = isSmoke ? Suites.SmokeJob.WithToolchain(InProcessEmitToolchain.Instance) : Job.Default;
+        // BenchmarkDotNet 0.15 cannot build a project for .NET 11.
+        var job = (isSmoke ? Suites.SmokeJob : Job.Default).WithToolchain(InProcessEmitToolchain.Instance);
         var config = ManualConfig
             .Create(DefaultConfig.Instance)
             .WithArtifactsPath(Path.GetFullPath("BenchmarkDotNet.Artifacts"))
             .AddJob(job.AsDefault())
             .AddDiagnoser(MemoryDiagnoser.Default)
             .AddFilter(new SimpleFilter(static benchmark => IndexOf(benchmark) >= 0))
-            .WithBuildTimeout(TimeSpan.FromMinutes(10))
             .WithOptions(ConfigOptions.DisableOptimizationsValidator);
         var all = Array.Exists(options, static option => option is "--filter" or "-f") ? options : ["--filter", "*", .. options];
-        Suites.EnterProject();
 
         // Standard output has only the table, which the results quote.
         var output = Console.Out;

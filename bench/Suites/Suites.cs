@@ -69,17 +69,15 @@ internal static class Suites
     /// <summary>Runs some suites with further options of BenchmarkDotNet, and returns the exit code.</summary>
     public static int Run(Type[] suites, bool isSmoke, string filter, params string[] options)
     {
-        // Except in a smoke run, each benchmark has its own process and starts with a cold runtime, so that they do not affect each other.
-        var job = isSmoke ? SmokeJob.WithToolchain(InProcessEmitToolchain.Instance) : Job.ShortRun;
+        // BenchmarkDotNet 0.15 cannot build a project for .NET 11, so all benchmarks share this process.
+        var job = (isSmoke ? SmokeJob : Job.ShortRun).WithToolchain(InProcessEmitToolchain.Instance);
         var config = ManualConfig
             .Create(DefaultConfig.Instance)
             .WithArtifactsPath(Path.GetFullPath("BenchmarkDotNet.Artifacts"))
             .AddJob(job)
             .AddDiagnoser(MemoryDiagnoser.Default)
-            .WithBuildTimeout(TimeSpan.FromMinutes(10))
             .AddLogicalGroupRules(BenchmarkLogicalGroupRule.ByCategory)
             .WithOptions(ConfigOptions.DisableOptimizationsValidator | ConfigOptions.JoinSummary);
-        EnterProject();
         var summaries = isSmoke
             ? BenchmarkRunner.Run(suites, config)
             : [.. BenchmarkSwitcher.FromTypes(suites).Run(["--filter", filter, .. options], config)];
@@ -117,18 +115,6 @@ internal static class Suites
         report.BenchmarkCase.Descriptor.DisplayInfo + report.BenchmarkCase.Parameters.DisplayInfo;
 
     private static long? BytesOf(BenchmarkReport report) => report.GcStats.GetBytesAllocatedPerOperation(report.BenchmarkCase);
-
-    /// <summary>BenchmarkDotNet looks for the project, which it builds for each job, from the current directory.</summary>
-    public static void EnterProject()
-    {
-        var folder = new DirectoryInfo(AppContext.BaseDirectory);
-        while (folder is not null && !File.Exists(Path.Combine(folder.FullName, "bench.csproj")))
-        {
-            folder = folder.Parent;
-        }
-
-        Directory.SetCurrentDirectory(folder?.FullName ?? Directory.GetCurrentDirectory());
-    }
 
     /// <summary>Whether BenchmarkDotNet only answers these options. Otherwise, no summary means a wrong option or an empty filter.</summary>
     public static bool IsQuestion(string[] options) =>
