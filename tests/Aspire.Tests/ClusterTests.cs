@@ -2,6 +2,7 @@ using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Testing;
 using Wetware.Client;
+using Wetware.Core;
 using Wetware.Core.Identity;
 
 namespace Wetware.Aspire.Tests;
