@@ -95,7 +95,7 @@ public sealed class WasiEscapeTests : IDisposable
         const int Truncate = 8;
         var root = _top.CreateSubdirectory("data/a").Parent!.FullName;
         File.WriteAllText(Path.Combine(root, "a/secret"), "own");
-        var failure = Record.Exception(() => PathResolver.Resolve(new(root, [], true, null), "a/secret", followLast: true, place =>
+        var failure = Record.Exception(() => PathResolver.Resolve(new(Platform.RootFolder.At(root), [], true, null), "a/secret", followLast: true, place =>
             {
                 var type = place.Status?.Type;
                 Directory.Move(Path.Combine(root, replaced), Path.Combine(root, "moved"));
@@ -104,6 +104,22 @@ public sealed class WasiEscapeTests : IDisposable
                 return Errno.Success;
             }));
         Assert.Equal(replaced != "a", failure is IOException);
+        AssertOutsideIsUntouched();
+    }
+
+    [Fact]
+    public void A_granted_folder_that_is_replaced_by_a_link_leads_nowhere()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "only Linux pins paths");
+        var root = Path.Combine(_top.FullName, "data");
+        Assert.Equal(Errno.Success, _guest.Open(Data, "own", Create, WriteRight));
+        Directory.Move(root, root + ".moved");
+        File.CreateSymbolicLink(root, ".");
+        Assert.Equal(Errno.NoEnt, _guest.Open(Data, "secret"));
+        Assert.Equal(Errno.NoEnt, _guest.Open(Data, "new", Create, WriteRight));
+        File.Delete(root);
+        Directory.Move(root + ".moved", root);
+        Assert.Equal(Errno.Success, _guest.Open(Data, "own"));
         AssertOutsideIsUntouched();
     }
 

@@ -10,23 +10,38 @@ internal sealed class PinnedPath : IDisposable
 {
     private readonly SafeFileHandle? _handle;
 
-    /// <exception cref="IOException">A component is missing, or one before the last is no folder.</exception>
-    public PinnedPath(string root, params ReadOnlySpan<string> inside)
+    /// <summary>Pins an entry of a folder that is pinned already.</summary>
+    /// <exception cref="IOException">The entry is missing.</exception>
+    public PinnedPath(string entry)
     {
-        if (!LinuxFiles.IsAvailable || inside.IsEmpty)
+        _handle = LinuxFiles.IsAvailable ? LinuxFiles.Pin(LinuxFiles.ByPath, entry) : null;
+        Name = _handle is null ? entry : NameOf(_handle);
+    }
+
+    /// <exception cref="IOException">The root has been replaced, a component is missing, or one before the last is no folder.</exception>
+    public PinnedPath(RootFolder root, params ReadOnlySpan<string> inside)
+    {
+        if (!LinuxFiles.IsAvailable)
         {
-            Name = Path.Combine([root, .. inside]);
+            Name = Path.Combine([root.Path, .. inside]);
             return;
         }
 
-        _handle = LinuxFiles.Pin(LinuxFiles.ByPath, Path.Combine(root, inside[0]));
-        foreach (var component in inside[1..])
+        _handle = LinuxFiles.Pin(LinuxFiles.ByPath, root.Path);
+        var status = HostFiles.Status(_handle, root.Path);
+        if ((status.Type, status.Device, status.Inode) != (FileType.Directory, root.Device, root.Inode))
+        {
+            _handle.Dispose();
+            throw new DirectoryNotFoundException();
+        }
+
+        foreach (var component in inside)
         {
             using var parent = _handle;
             _handle = LinuxFiles.Pin((int)parent.DangerousGetHandle(), component);
         }
 
-        Name = $"/proc/self/fd/{_handle.DangerousGetHandle()}";
+        Name = NameOf(_handle);
     }
 
     /// <summary>
@@ -38,4 +53,6 @@ internal sealed class PinnedPath : IDisposable
     public string Itself => _handle is null ? Name : Name + "/.";
 
     public void Dispose() => _handle?.Dispose();
+
+    private static string NameOf(SafeFileHandle handle) => $"/proc/self/fd/{handle.DangerousGetHandle()}";
 }

@@ -7,15 +7,15 @@ namespace Wetware.Wasm.Wasi;
 /// A preopened folder (one that the host granted to the guest), or one that was opened inside it. Relative paths are resolved below it and
 /// never leave its root.
 /// </summary>
-/// <param name="root">The preopened folder on this host, with links resolved.</param>
+/// <param name="root">The preopened folder on this host.</param>
 /// <param name="inside">The components of the path from the preopened folder to this folder.</param>
 /// <param name="writable">Whether the guest can change the folder's content.</param>
 /// <param name="guestName">The guest's name for a preopened folder; otherwise null.</param>
-internal sealed class DirectoryDescriptor(string root, string[] inside, bool writable, string? guestName) : Descriptor
+internal sealed class DirectoryDescriptor(RootFolder root, string[] inside, bool writable, string? guestName) : Descriptor
 {
     public override FileType Type => FileType.Directory;
 
-    public string Root { get; private set; } = root;
+    public RootFolder Root { get; private set; } = root;
 
     public string[] Inside { get; private set; } = inside;
 
@@ -35,7 +35,7 @@ internal sealed class DirectoryDescriptor(string root, string[] inside, bool wri
         {
             for (var i = 1; i <= Inside.Length; i++)
             {
-                if (new FileInfo(Path.Combine([Root, .. Inside.AsSpan(0, i)])).LinkTarget is not null)
+                if (new FileInfo(Path.Combine([Root.Path, .. Inside.AsSpan(0, i)])).LinkTarget is not null)
                 {
                     return true;
                 }
@@ -61,7 +61,7 @@ internal sealed class DirectoryDescriptor(string root, string[] inside, bool wri
     public string[]? Listing { get; set; }
 
     /// <summary>Updates this folder's path after the guest has renamed the folder or one of its ancestors.</summary>
-    public void Follow(string fromRoot, string[] from, string toRoot, string[] to)
+    public void Follow(RootFolder fromRoot, string[] from, RootFolder toRoot, string[] to)
     {
         if (Root == fromRoot && Inside.AsSpan().StartsWith(from))
         {

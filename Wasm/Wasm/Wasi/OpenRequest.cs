@@ -111,7 +111,7 @@ internal readonly struct OpenRequest(int how, Rights rights, int flags)
             // Another process has just created the file. Open it below.
         }
 
-        using var file = new PinnedPath(place.Parent, place.Inside.AsSpan(Math.Max(0, place.Inside.Length - 1)));
+        using var file = new PinnedPath(place.Host);
         return File.OpenHandle(file.Name, mode, access, share);
     }
 

@@ -127,7 +127,7 @@ internal sealed class PathFunctions(DescriptorTable descriptors, Clocks clocks)
 
     private static Errno ReadLink(GuestMemory memory, ResolvedPath place, int buffer, int size, int result)
     {
-        if (new FileInfo(place.Host).LinkTarget is not { } target)
+        if (place.IsStart || new FileInfo(place.Host).LinkTarget is not { } target)
         {
             return place.Status is null ? Errno.NoEnt : Errno.Inval;
         }

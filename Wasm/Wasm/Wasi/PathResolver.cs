@@ -51,7 +51,7 @@ internal static class PathResolver
                 continue;
             }
 
-            var host = Path.Combine([folder.Root, .. inside, component]);
+            var host = Path.Combine([folder.Root.Path, .. inside, component]);
             var (type, isLast) = (HostFiles.Status(host)?.Type, waiting.Count == 0);
             if (type == FileType.SymbolicLink && (!isLast || followLast))
             {
@@ -79,7 +79,7 @@ internal static class PathResolver
 
         Core.Invariant.Check(inside.Count >= folder.Inside.Length);
         using var parent = new PinnedPath(folder.Root, [.. inside.SkipLast(1)]);
-        return then(new ResolvedPath(folder, [.. inside], needsFolder, parent.Name));
+        return then(new ResolvedPath(folder, [.. inside], needsFolder, parent.Itself));
     }
 
     /// <summary>Pushes a path's components on the stack, the first one on top. Returns false for an absolute path.</summary>

@@ -1,3 +1,5 @@
+using Wetware.Wasm.Platform;
+
 namespace Wetware.Wasm.Wasi;
 
 /// <summary>
@@ -36,16 +38,9 @@ internal sealed class WasiProcess : IDisposable
         for (var i = 0; i < options.Preopens.Count; i++)
         {
             var preopen = options.Preopens[i];
-            var root = new DirectoryInfo(preopen.HostPath).ResolveLinkTarget(returnFinalTarget: true)?.FullName
-                ?? Path.GetFullPath(preopen.HostPath);
-            if (!Directory.Exists(root))
-            {
-                throw new DirectoryNotFoundException($"the preopened folder {preopen.HostPath} does not exist");
-            }
-
             _descriptors.Set(
                 FirstPreopen + i,
-                new DirectoryDescriptor(root, [], preopen.Writable, preopen.GuestPath)
+                new DirectoryDescriptor(RootFolder.At(preopen.HostPath), [], preopen.Writable, preopen.GuestPath)
                 {
                     Rights = preopen.Writable ? Rights.Folder : Rights.ReadOnlyFolder,
                     // Make all rights inheritable even in a read-only folder. Otherwise a C library that opens a file for writing would
