@@ -113,7 +113,6 @@ internal sealed class CrawlCommand
         await files.OpenAsync(inputs, stop).ConfigureAwait(false);
         var job = new CrawlJob(plan, files, isResumed: unfinished is not null);
         job.Gaps.Add(_sources.LinesSkipped, "bad lines of the list of URLs", "--skip-bad-lines");
-        WarnOfInexactDepth(plan.Request, isRecrawl: parsed.GetValue(_sources.Recrawl) is not null);
         if (plan.IsRetry)
         {
             job.TakeEarlier(take => RetryFile.Read(plan, inputs, take));
@@ -170,19 +169,6 @@ internal sealed class CrawlCommand
         var code = await job.RunAsync(watch, id, stop).ConfigureAwait(false);
         marker?.Finish();
         return code;
-    }
-
-    /// <summary>
-    /// Warns if --depth can miss pages because URLs are not found in breadth-first order. Up to depth 1 that cannot happen.
-    /// </summary>
-    private static void WarnOfInexactDepth(CrawlRequest request, bool isRecrawl)
-    {
-        if (request.DepthMax is > 1 and < uint.MaxValue && (isRecrawl || request.Scores.Count > 0 || request.Partitions > 1))
-        {
-            Console.Error.WriteLine(
-                "ww: with scores, --partitions or --recrawl, a URL keeps the depth at which it is first found, so --depth can miss pages"
-            );
-        }
     }
 
     /// <summary>

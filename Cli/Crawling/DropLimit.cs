@@ -9,11 +9,8 @@ namespace Wetware.Cli.Crawling;
 /// </param>
 internal readonly record struct DropLimit(Allowance Accepted, ulong NoiseMax = 0, ulong RowsPercent = 0)
 {
-    /// <summary>Beyond this, a run warns, and a strict run fails.</summary>
+    /// <summary>The limit without <c>--accept-drop</c>.</summary>
     public static DropLimit Usual => new(new(20, IsPercent: true), NoiseMax: 2, RowsPercent: 5);
-
-    /// <summary>Beyond this, the output has collapsed.</summary>
-    public static DropLimit Collapse => new(new(50, IsPercent: true), NoiseMax: 5, RowsPercent: 50);
 
     public bool IsExceeded(ulong before, ulong now, ulong rows) =>
         now < before

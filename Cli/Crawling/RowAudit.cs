@@ -17,7 +17,6 @@ internal sealed class RowAudit
     private readonly BodyChanges? _bodyChanges;
     private readonly Walls _walls;
     private readonly RowSources _sources;
-    private readonly WithdrawnPages _withdrawn;
     private readonly ulong _archivedBefore;
     private readonly WaitingRooms _rooms = new();
     private readonly RowTotals _totals;
@@ -34,7 +33,6 @@ internal sealed class RowAudit
     private ulong _expected;
 
     private ulong _archived;
-    private string? _smallDrop;
 
     public RowAudit(CrawlOutput.Plan plan, EarlierRows? earlier, EarlierBodies? bodies)
     {
@@ -47,7 +45,6 @@ internal sealed class RowAudit
         _bodyChanges = bodies is null || _rules.Drop is not null ? null : new(bodies);
         _walls = new(plan.Request, _missing);
         _sources = new(plan.Request);
-        _withdrawn = new(plan, _missing, _sources, earlier);
         _archivedBefore = bodies?.Count ?? 0;
     }
 
@@ -74,23 +71,14 @@ internal sealed class RowAudit
             .Concat(_unlisted.Select(static one => $"{one.Count} {one.Reason}"))
             .Select(loss => $"{(IsLossAccepted ? "accepted" : "incomplete")}: {loss}")
             .Concat(Faults.Select(static fault => $"incomplete: {fault}"))
-            .Concat(Warnings.Select(static warning => $"warning: {warning}"));
-
-    private IEnumerable<string> Warnings
-    {
-        get
-        {
-            if (_excused.Count > 0)
-            {
-                yield return $"{Urls((ulong)_excused.Count)} gave less than expected, which may be the site's intent, such as {Example(_excused)}";
-            }
-
-            if (_smallDrop is not null)
-            {
-                yield return $"against the earlier file, {_smallDrop}";
-            }
-        }
-    }
+            .Concat(
+                _excused.Count == 0
+                    ? []
+                    :
+                    [
+                        $"warning: {Urls((ulong)_excused.Count)} gave less than expected, which may be the site's intent, such as {Example(_excused)}",
+                    ]
+            );
 
     private ulong Unlisted => _unlisted.Aggregate(0UL, static (sum, one) => sum + one.Count);
 
@@ -150,19 +138,18 @@ internal sealed class RowAudit
             Faults.Add("no row has any value (check --extract)");
         }
 
-        CheckDrop();
+        var hasDropped = CheckDrop() && _rules.Drop is null;
         _sources.Finish();
         List<MissingUrl> all =
         [
             .. _suspects,
             .. _rooms.Finish(),
-            .. _changes?.Finish(_totals.Rows < _earlier!.Totals.Rows, _smallDrop is not null, _sources) ?? [],
+            .. _changes?.Finish(_totals.Rows < _earlier!.Totals.Rows, hasDropped, _sources) ?? [],
             .. _bodyChanges?.Finish() ?? [],
             .. _walls.Finish(),
         ];
         var held = all.GroupBy(static one => one.Url, StringComparer.Ordinal).Select(same => Merge([.. same])).ToList();
-        var withdrawn = _withdrawn.Among(held.Where(one => one.IsLost && !_rules.IsStrict));
-        held = held.ConvertAll(one => withdrawn.Contains(one.Url) ? Excuse(one) : one);
+        held = held.ConvertAll(one => one.IsWithdrawn && _fields.Count > 0 && !_rules.IsStrict ? Excuse(one) : one);
         _lost.AddRange(held.Where(static one => one.IsLost));
         _expected = Math.Max(_expected, Lost);
         return held;
@@ -227,20 +214,19 @@ internal sealed class RowAudit
         return suspect with { Kind = MissingKind.Warning };
     }
 
-    private void CheckDrop()
+    /// <summary>Returns whether the output has fallen too far.</summary>
+    private bool CheckDrop()
     {
-        var byDefault = _rules.IsStrict ? DropLimit.Usual : DropLimit.Collapse;
-        if (FindDrop(_rules.Drop is { } accepted ? new(accepted) : byDefault) is { } fall)
+        if (FindDrop(_rules.Drop is { } accepted ? new(accepted) : DropLimit.Usual) is not { } fall)
         {
-            // Advise the smallest share that passes. For a fall to nothing, that is a count, because 100% turns other checks off.
-            var percent = Enumerable.Range(1, 99).FirstOrDefault(share => FindDrop(new(new(share, IsPercent: true))) is null);
-            var least = percent > 0 ? $"{percent}%" : $"{Math.Max(_earlier?.Totals.Rows ?? 0, _archivedBefore)}";
-            Faults.Add($"against the earlier file, {fall} (--accept-drop {least} accepts this run)");
+            return false;
         }
-        else if (_rules.Drop is null)
-        {
-            _smallDrop = FindDrop(DropLimit.Usual);
-        }
+
+        // Advise the smallest share that passes. For a fall to nothing, that is a count, because 100% turns other checks off.
+        var percent = Enumerable.Range(1, 99).FirstOrDefault(share => FindDrop(new(new(share, IsPercent: true))) is null);
+        var least = percent > 0 ? $"{percent}%" : $"{Math.Max(_earlier?.Totals.Rows ?? 0, _archivedBefore)}";
+        Faults.Add($"against the earlier file, {fall} (--accept-drop {least} accepts this run)");
+        return true;
     }
 
     private string? FindDrop(DropLimit limit)

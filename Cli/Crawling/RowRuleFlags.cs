@@ -25,12 +25,12 @@ internal sealed class RowRuleFlags
     };
     private readonly Option<string?> _drop = new("--accept-drop")
     {
-        Description = "Replace the earlier file although its rows or values fall by this much. [default: 50%]",
+        Description = "Replace the earlier file although its rows or values fall by this much. [default: 20%]",
         HelpName = "count|share",
     };
     private readonly Option<bool> _strict = new("--strict")
     {
-        Description = "Also fail if a page seems withdrawn, or the rows fall by over 20%.",
+        Description = "Also fail if the title of a page says that it is gone, although its status does not.",
     };
 
     public Option[] Options => [_require, _rows, _loss, _drop, _strict];

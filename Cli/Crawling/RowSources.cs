@@ -17,9 +17,6 @@ internal sealed class RowSources(CrawlRequest request)
     private readonly HashSet<long> _lists = [];
     private int _valuesMax;
 
-    /// <summary>The number of pages that give rows.</summary>
-    public long Count { get; private set; }
-
     /// <summary>The fewest links on a page that gives rows: an estimate of the site's navigation.</summary>
     public long LinksMin { get; private set; } = long.MaxValue;
 
@@ -46,7 +43,6 @@ internal sealed class RowSources(CrawlRequest request)
         {
             Shape = Row.DigestOf(UrlShape.Narrow(item.FinalUrl)),
             Values = rows.Values,
-            Rows = rows.Digest,
             Links = MissingUrl.LinksOf(item),
         };
         _pages[page.Url] = page;
@@ -61,7 +57,6 @@ internal sealed class RowSources(CrawlRequest request)
         _lists.UnionWith(_links.Where(link => rowShapes.Contains(link.Shape)).Select(static link => link.Page));
         foreach (var (_, page) in _pages.Where(one => one.Key == one.Value.Url && GivesRows(one.Value)))
         {
-            Count++;
             LinksMin = Math.Min(LinksMin, page.Links);
 
             // A page with several rows is a list itself.
@@ -89,9 +84,6 @@ internal sealed class RowSources(CrawlRequest request)
     /// <summary>Whether each of these pages has answered in this run.</summary>
     public bool HasAll(IndexPages pages) => pages.Urls.All(_pages.ContainsKey);
 
-    /// <summary>The digest of a URL's rows; 0 if it has none.</summary>
-    public long RowsOf(string url) => _pages.GetValueOrDefault(Row.DigestOf(url))?.Rows ?? 0;
-
     /// <summary>
     /// A row counts if it has over half as many values as the fullest one. With the fields name=h1 and price, the contact page has a name
     /// too, but is not what the user is after.
@@ -101,8 +93,6 @@ internal sealed class RowSources(CrawlRequest request)
     private sealed record Page(long Url, long FinalUrl, long Referrer, long Title)
     {
         public long Shape { get; init; }
-
-        public long Rows { get; init; }
 
         public long Links { get; init; }
 

@@ -44,6 +44,9 @@ internal static class CrawlRequests
             : request.Partitions is 0 or > CrawlLimits.PartitionsMax ? $"a crawl has 1 to {CrawlLimits.PartitionsMax} partitions"
             : request.Partitions > request.WorkersPerNode || (request.PagesMax > 0 && request.Partitions > request.PagesMax)
                 ? "each partition needs at least one of the workers, and one of the pages"
+            // Without rounds, a URL keeps the depth at which it is first found. Up to depth 1 that is its distance in any order.
+            : request.DepthMax is > 1 and < uint.MaxValue && (request.Scores.Count > 0 || request.Partitions > 1)
+                ? "a depth above 1 would miss pages in a crawl with scores or partitions; leave those out, or limit the pages instead"
             : request.HostRequestsMax is 0 or > QueueLimits.LeaseCountMax
                 ? $"a host gets 1 to {QueueLimits.LeaseCountMax} requests at a time"
             : request.Delay.TotalMilliseconds > QueueLimits.DelayMillisecondsMax ? "the delay is at most one day"

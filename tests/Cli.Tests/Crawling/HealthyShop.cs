@@ -55,6 +55,9 @@ internal sealed class HealthyShop
     public IEnumerable<string> Rows =>
         _products.Where(static one => one.Listing == Listing.OnSale).Select(static one => $"{one.Name},{one.Price}.50");
 
+    /// <summary>The products that are redirected for now. Nothing tells them from those behind a waiting room.</summary>
+    public int Redirected => _products.Count(static one => one.Listing == Listing.Redirect);
+
     public void Change()
     {
         _footer = [.. s_oddities.Keys.Where(_ => _random.Next(4) > 0)];
@@ -93,7 +96,7 @@ internal sealed class HealthyShop
                 product.Name,
                 Offer(product) + Links($"/p/{product.Name}/review", $"/wishlist/{product.Name}", $"/?add-to-cart={product.Name}")
             ),
-            Listing.Notice => Page("Sorry", "This product is no longer available."),
+            Listing.Notice => Page("No longer available", "Sorry."),
             Listing.Redirect => Results.Redirect("/"),
             _ => null,
         };

@@ -1,9 +1,10 @@
+using System.Text.RegularExpressions;
 using Wetware.Cli.Tests.Programs;
 using Wetware.Testing;
 
 namespace Wetware.Cli.Tests.Crawling;
 
-/// <summary>The counterpart of <see cref="SiteFaultTests"/>: once its usual failures are accepted, a site never fails a nightly scrape.</summary>
+/// <summary>The counterpart of <see cref="SiteFaultTests"/>: once its usual failures are accepted, only a site that shrinks fails a nightly scrape.</summary>
 [Long]
 public sealed class HealthySiteTests
 {
@@ -31,8 +32,9 @@ public sealed class HealthySiteTests
             await using var site = await ScriptedSite.StartAsync(shop.Answer);
             for (var night = 1; night <= Nights; night++)
             {
+                var before = shop.Rows.ToList();
                 shop.Change();
-                var ended = await Ww.RunAsync([
+                string[] command = [
                     "crawl",
                     site.Root,
                     .. style,
@@ -41,12 +43,20 @@ public sealed class HealthySiteTests
                     "--accept-status=400,401,403,405,501",
                     "--exclude=/language",
                     "--exclude=/review",
+                    $"--accept-loss={shop.Redirected}",
                     "--out",
                     csv,
                     "--join",
                     node.Address,
                     "--timeout=60",
-                ]);
+                ];
+                var ended = await Ww.RunAsync(command);
+                if (Regex.Match(ended.Error, @"\(--accept-drop (\d+%) accepts") is { Success: true } advice)
+                {
+                    // Either products are gone, or fewer prices differ.
+                    Assert.True(shop.Rows.Count() < before.Count || Prices(shop.Rows) < Prices(before), $"WW_SEED={seed}: {ended}");
+                    ended = await Ww.RunAsync([.. command, "--accept-drop", advice.Groups[1].Value]);
+                }
 
                 Assert.True(ended.Code == ExitCode.Success, $"WW_SEED={seed}, night {night}: {ended}");
                 var rows = (await File.ReadAllLinesAsync(csv))
@@ -57,4 +67,6 @@ public sealed class HealthySiteTests
             }
         }
     }
+
+    private static int Prices(IEnumerable<string> rows) => rows.DistinctBy(static row => row.Split(',')[1]).Count();
 }

@@ -101,7 +101,7 @@ public sealed class RowAuditTests : IDisposable
     [InlineData("gone", "the rows fell from 40 to 30")]
     [InlineData("no price", "the rows with 'price' fell from 40 to 30")]
     [InlineData("same", "the distinct rows fell from 40 to 31")]
-    public void A_fall_is_a_warning_and_fails_a_strict_run_until_it_is_accepted(string change, string reason)
+    public void A_fall_fails_a_run_until_it_is_accepted(string change, string reason)
     {
         var shop = Shop(i =>
             i >= 10 ? Product(i)
@@ -111,12 +111,7 @@ public sealed class RowAuditTests : IDisposable
         );
         foreach (var format in (ResultFormat[])[ResultFormat.Csv, ResultFormat.Jsonl])
         {
-            Assert.Equal([$"warning: against the earlier file, {reason}"], Audit(shop, new(), Earlier(format)).Notes);
-            Assert.Contains(
-                reason,
-                Assert.Single(Audit(shop, new() { IsStrict = true }, Earlier(format)).Faults),
-                StringComparison.Ordinal
-            );
+            Assert.Contains(reason, Assert.Single(Audit(shop, new(), Earlier(format)).Faults), StringComparison.Ordinal);
             Assert.False(Audit(shop, new() { Drop = new(10, IsPercent: true) }, Earlier(format)).IsPassed);
             Assert.True(Audit(shop, new() { Drop = new(25, IsPercent: true) }, Earlier(format)).IsPassed);
         }
@@ -222,14 +217,27 @@ public sealed class RowAuditTests : IDisposable
     }
 
     [Theory]
-    [InlineData("Sorry", 2, 0)]
+    [InlineData("Sorry", 1, 1)]
     [InlineData("Sorry", 6, 6)]
     [InlineData("Access denied", 1, 1)]
     [InlineData("No longer available", 6, 0)]
-    public void Its_title_or_their_number_tells_a_notice_from_a_wall_with_navigation(string title, int count, ulong lost)
+    public void Only_its_title_tells_a_notice_from_a_wall_with_navigation(string title, int count, ulong lost)
     {
         var shop = Shop(i => (i < count ? Product(i, title, null) with { Title = title } : Product(i)) with { Links = 20 });
         Assert.Equal(lost, Audit(shop, new(), Earlier(ResultFormat.Csv)).Lost);
+        Assert.Equal((ulong)count, Audit(shop, new() { IsStrict = true }, Earlier(ResultFormat.Csv)).Lost);
+    }
+
+    [Theory]
+    [InlineData(2u, 1u, false, false)]
+    [InlineData(2u, 1u, true, true)]
+    [InlineData(2u, 2u, false, true)]
+    [InlineData(1u, 2u, true, false)]
+    [InlineData(uint.MaxValue, 2u, true, false)]
+    public void A_depth_that_could_miss_pages_is_refused(uint depth, uint partitions, bool hasScores, bool isRefused)
+    {
+        var request = s_request with { DepthMax = depth, Partitions = partitions, Scores = hasScores ? ["/p/=7"] : [] };
+        Assert.Equal(isRefused, Host.Services.Crawling.CrawlRequests.Reject(request) is not null);
     }
 
     [Fact]
@@ -365,7 +373,7 @@ public sealed class RowAuditTests : IDisposable
             now.Add(new([$"{i}", "Log in"]));
         }
 
-        Assert.Equal("the distinct values of 'price' fell from 20 to 1", now.FallFrom(before, DropLimit.Collapse));
+        Assert.Equal("the distinct values of 'price' fell from 20 to 1", now.FallFrom(before, DropLimit.Usual));
     }
 
     [Theory]
