@@ -95,14 +95,16 @@ public sealed class WasiEscapeTests : IDisposable
         const int Truncate = 8;
         var root = _top.CreateSubdirectory("data/a").Parent!.FullName;
         File.WriteAllText(Path.Combine(root, "a/secret"), "own");
-        var failure = Record.Exception(() => PathResolver.Resolve(new(Platform.RootFolder.At(root), [], true, null), "a/secret", followLast: true, place =>
+        var failure = Record.Exception(() =>
+            PathResolver.Resolve(new(Platform.RootFolder.At(root), [], true, null), "a/secret", followLast: true, place =>
             {
                 var type = place.Status?.Type;
                 Directory.Move(Path.Combine(root, replaced), Path.Combine(root, "moved"));
                 File.CreateSymbolicLink(Path.Combine(root, replaced), target);
                 new OpenRequest(Truncate, Rights.Write, 0).Open(place, type).Close();
                 return Errno.Success;
-            }));
+            })
+        );
         Assert.Equal(replaced != "a", failure is IOException);
         AssertOutsideIsUntouched();
     }

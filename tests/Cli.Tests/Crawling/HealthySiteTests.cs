@@ -34,7 +34,8 @@ public sealed class HealthySiteTests
             {
                 var before = shop.Rows.ToList();
                 shop.Change();
-                string[] command = [
+                string[] command =
+                [
                     "crawl",
                     site.Root,
                     .. style,
