@@ -31,7 +31,10 @@ internal sealed class Batches : IDisposable
     public int CountOf(string what) => _counts.GetValueOrDefault(what);
 
     public Build Compile(IEnumerable<TypeSpec> types, bool isRemedied = true) =>
-        Build.Compile(types, _folder, isDebug: (_seed + (ulong)_batch) % 2 == 0, isRemedied);
+        Compile(types.Select(static one => new SourceWriter(one).Write()), isRemedied);
+
+    public Build Compile(IEnumerable<string> sources, bool isRemedied = true) =>
+        Build.Compile(sources, _folder, isDebug: (_seed + (ulong)_batch) % 2 == 0, isRemedied);
 
     /// <summary>Draws from a generator. The same key gives the same value.</summary>
     public T Draw<T>(Gen<T> values, int key) => values.Sample(1, new Rnd(_seed + (ulong)key), 40)[0];

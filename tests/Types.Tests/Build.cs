@@ -29,15 +29,16 @@ internal sealed record Build(string Cases, string Release, int Level)
     public static Build Current(string cases) => new(cases, AppContext.BaseDirectory, Protocol.ClusterLevel.Max);
 
     /// <summary>Compiles some types. The IL of a debug build differs, and Wetware reads IL, so the tests use both.</summary>
-    public static Build Compile(IEnumerable<TypeSpec> types, DirectoryInfo folder, bool isDebug, bool isRemedied)
+    public static Build Compile(IEnumerable<string> sources, DirectoryInfo folder, bool isDebug, bool isRemedied)
     {
-        var sources = types.Select(static one => new SourceWriter(one).Write()).Append(SourceWriter.Prelude);
         var options = new CSharpCompilationOptions(
             OutputKind.DynamicallyLinkedLibrary,
             optimizationLevel: isDebug ? OptimizationLevel.Debug : OptimizationLevel.Release,
             nullableContextOptions: NullableContextOptions.Enable
         );
-        var trees = sources.Select(source => CSharpSyntaxTree.ParseText(Resolve(source, isRemedied), new(LanguageVersion.Preview)));
+        var trees = sources
+            .Append(SourceWriter.Prelude)
+            .Select(source => CSharpSyntaxTree.ParseText(Resolve(source, isRemedied), new(LanguageVersion.Preview)));
         var path = Path.Combine(folder.CreateSubdirectory($"{Guid.NewGuid():N}").FullName, "cases.dll");
         var errors = CSharpCompilation
             .Create("cases", trees, s_framework, options)

@@ -56,6 +56,12 @@ internal sealed class Level10Serializer<T>(PayloadJson types, JsonUse use, LossL
     {
         var json = Json.ForOwnTypeOf(value);
         var names = use == JsonUse.Message ? null : json.Enums;
+        if (!json.IsAlikeAtLevel10)
+        {
+            WriteAnyway(json, value, output, names);
+            return;
+        }
+
         try
         {
             // A value that the present rules accept has the same bytes under both.

@@ -43,6 +43,10 @@ public sealed class JsonPayloadSerializer<T>(JsonTypeInfo<T> type) : IPayloadSer
         {
             JsonWriterSlot.Serialize(value, type, output);
         }
+        else if (value is null && Use != JsonUse.Reply)
+        {
+            throw MessageJson.Refuse(new Loss("is null, which its receiver refuses", "send a value").In(Whole.Shape));
+        }
         else
         {
             // Replicas must refuse the same replies, so each is tried. A machine has a new serializer for each of its messages.

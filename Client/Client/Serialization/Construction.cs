@@ -39,6 +39,19 @@ internal sealed class Construction
     /// <summary>The hash codes that an object which has been read computes again, in its own process.</summary>
     public Member[] FreshHashes => field ??= Array.FindAll(_shape.Members, one => one.IsHash && Recomputes(one));
 
+    /// <summary>The ignored numbers that a constructor computes in a type with its own <c>GetHashCode</c>, which may return one.</summary>
+    public FieldInfo[] IgnoredHashes =>
+        field ??= [
+            .. from one in Declarations.FieldsOf(_shape.Type)
+            where one.FieldType.IsPrimitive && Declarations.IsIgnored(Declarations.DeclarationOf(one))
+            where HashFields.MethodOf(_shape.Type) is not null
+            where Array.Exists(_constructors, constructor => new ConstructorCode(constructor).Computed.Contains(one))
+            select one,
+        ];
+
+    /// <summary>Whether one of those is not computed by the constructor that System.Text.Json calls.</summary>
+    public bool MayLoseHash => IgnoredHashes.Length > 0 && !(_shape.IsCreatable && Code.Computed.IsSupersetOf(IgnoredHashes));
+
     public bool HasEmptyConstructor => _shape.Info!.CreateObject is not null || _constructors.FirstOrDefault()?.GetParameters() is [];
 
     /// <summary>Whether the constructor may change a member's argument, as <c>Amount = -amount</c> does.</summary>
@@ -47,6 +60,15 @@ internal sealed class Construction
         && Instruction.Of(Constructor).Length > 0
         && Declarations.IsOfApplication(_shape.Type)
         && (member.Field is null || Code.Arguments.GetValueOrDefault(member.Field)?.Position != parameter.Position);
+
+    /// <summary>
+    /// Whether the constructor may refuse a value that a member has got since it ran, or change the object in it a second time, as
+    /// <c>lines.Add(fee)</c> does.
+    /// </summary>
+    public bool MayInterfere(Member member) =>
+        Code.DoesMore
+        && member.Property?.AssociatedParameter is { IsMemberInitializer: false }
+        && (member.Setter is not null || member.Field is { IsInitOnly: false } || _shape.Of(member.Type).Kind != ShapeKind.Leaf);
 
     /// <summary>Whether the members can be set on an object that the constructor has not made.</summary>
     public bool CanBypass() =>
@@ -92,10 +114,9 @@ internal sealed class Construction
         {
             // A constructor without parameters is the application's way to make an object for JSON. It only cannot know the hash code.
             var lacking = _shape.Members.Except(restored).Where(one => one.IsHash || !HasEmptyConstructor);
-            var ignored =
-                from field in Declarations.FieldsOf(_shape.Type)
-                where Declarations.IsIgnored(field) && (!HasEmptyConstructor || HashFields.EagerOf(_shape.Type).Contains(field))
-                select field;
+            var ignored = HasEmptyConstructor
+                ? IgnoredHashes
+                : Declarations.FieldsOf(_shape.Type).Where(Declarations.IsIgnored).Union(IgnoredHashes);
             again = Bind(restored, [.. lacking.Select(static one => one.Field).OfType<FieldInfo>(), .. ignored]);
 
             // The object has its initial values already, and setters may have changed them.

@@ -137,6 +137,14 @@ internal sealed class FieldComparison(bool isState, bool isClosed = false)
             }
         }
 
+        foreach (var field in shape.Construction.IgnoredHashes)
+        {
+            if (field.GetValue(copy) is 0 && field.GetValue(value) is int hash and not 0 && hash == value.GetHashCode())
+            {
+                return Loss.OfHash.In($".{Declarations.NameOf(field)}");
+            }
+        }
+
         return null;
     }
 

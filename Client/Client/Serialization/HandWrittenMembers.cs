@@ -1,3 +1,4 @@
+using System.Reflection;
 using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization;
@@ -38,15 +39,22 @@ internal static class HandWrittenMembers
     /// <summary>Each computed property that shows a field with <c>[JsonInclude]</c>. Release 0.9 has stored the field under its name.</summary>
     public static (Member View, Member Field)[] ViewsOf(Shape shape) =>
         [
-            .. from member in shape.Members
-            where member is { IsIncluded: true, Field: not null }
+            .. from member in shape.Sent
+            where member is { IsIncluded: true, IsOneWay: false, Field: not null, Property.IsExtensionData: false }
             from view in shape.Members
+            where view.Role == MemberRole.Computed
             where
-                view.Role == MemberRole.Computed
-                && (shape.Of(view.Type).HasItems || MemberFinder.Fits(shape, member.Field!, view.Property!))
-            where new MethodEffects(shape.Type, view.Getter).Reads.Contains(member.Field!)
+                shape.Of(view.Type).HasItems
+                    ? new MethodEffects(shape.Type, view.Getter).Reads.Contains(member.Field!)
+                    : MethodEffects.FieldReturnedBy(view.Getter) == member.Field
             select (view, member),
         ];
+
+    /// <summary>Whether a computed property only returns another member, as <c>Amount =&gt; Total</c> does after a rename.</summary>
+    public static bool IsAliasOf(Member view, Member member) =>
+        view.Role == MemberRole.Computed
+        && Instruction.EssenceOf(view.Getter) is [{ Argument: 0 }, { Operand: MemberInfo read }]
+        && (read == member.Field || (member.Getter is { } getter && read.HasSameMetadataDefinitionAs(getter)));
 
     private static bool IsDirect(Member member) =>
         member.Field is { } field

@@ -22,6 +22,16 @@ internal sealed class Layout(Shape shape)
     /// <summary>Each computed property that shows a field with <c>[JsonInclude]</c>, and that field.</summary>
     public (Member View, Member Field)[] Views { get; } = HandWrittenMembers.ViewsOf(shape);
 
+    /// <summary>Each computed property that only returns a needed member, and that member.</summary>
+    public (Member View, Member Field)[] Aliases =>
+        field ??= [
+            .. from slot in Slots
+            where slot.IsNeeded
+            from view in shape.Members
+            where HandWrittenMembers.IsAliasOf(view, slot.Member)
+            select (view, slot.Member),
+        ];
+
     /// <summary>Returns a reader at the first token of JSON that is valid under the application's settings, which can be lenient.</summary>
     public static Utf8JsonReader Open(ReadOnlySpan<byte> json)
     {
@@ -119,7 +129,11 @@ internal sealed class Layout(Shape shape)
             Value = IsRead && !member.HasConverter ? type : null;
             Needs = Value is null || IsOptional(owner, member) ? JsonTokenType.None : TokenOf(type);
             Initial = IsRead ? InitialOf(owner, member) : null;
-            IsNeeded = IsRead && member.Property is { IsGetNullable: false, IsExtensionData: false } && !type.IsOption && !HasDefault(type);
+            IsNeeded =
+                IsRead
+                && member is { IsOneWay: false, Property.IsExtensionData: false }
+                && !IsNullable(member, type)
+                && !HasDefault(owner, type);
             Id = JsonDigest.Hash($"{member.Name} {member.Property!.CustomConverter?.GetType().Name} {Initial} {Describe(type)}");
         }
 
@@ -156,11 +170,16 @@ internal sealed class Layout(Shape shape)
             );
         }
 
+        /// <summary>System.Text.Json takes each <c>T</c> for nullable, because its type argument could be.</summary>
+        private static bool IsNullable(Member member, Shape type) =>
+            type.IsOption
+            || (member.Property!.IsGetNullable && (member.Type.IsValueType || !Declarations.HasBareTypeParameter(member.Field)));
+
         /// <summary>An initial <c>""</c>, <c>[]</c> or <c>new()</c> only satisfies the compiler.</summary>
-        private bool HasDefault(Shape type) =>
+        private bool HasDefault(Shape owner, Shape type) =>
             Member.Property!.AssociatedParameter is { IsMemberInitializer: false } parameter
                 ? parameter.HasDefaultValue
-                : type.Kind != ShapeKind.Object && Initial is not (null or "\"\"" or "[]" or "{}");
+                : type.Kind != ShapeKind.Object && (Initial ?? owner.StructDefaults.TextOf(Member)) is not (null or "\"\"" or "[]" or "{}");
 
         private static bool IsOptional(Shape owner, Member member) =>
             member.Property is { IsGetNullable: true } or { ShouldSerialize: not null }

@@ -15,13 +15,17 @@ internal sealed record Loss(string Problem, string Remedy)
     public static Loss OfValue { get; } =
         new(
             "would come back with another value",
-            $"make it a public auto-property, or mark it with [JsonIgnore] if it holds no data, or {AddConverter} for its class"
+            $"make it a public auto-property that no constructor changes, or mark it with [JsonIgnore] if it holds no data, or {AddConverter} for its class"
         );
+
+    public static Loss OfHash { get; } =
+        new("is its hash code, and would come back as 0, because no constructor takes only stored members", "compute it in GetHashCode");
 
     public static Loss OfComparer { get; } =
         new(
             "would come back with another comparer",
-            "declare the member as a set or a dictionary, without a read-only wrapper. Use an ordinal or invariant StringComparer, or the "
+            "declare the member as a set or a dictionary, without a read-only wrapper. The items of a list or a dictionary must "
+                + "share one comparer, and deeper collections need the default. Use an ordinal or invariant StringComparer, or the "
                 + "comparer of the initial value of a property that is no constructor's parameter"
         );
 

@@ -38,6 +38,12 @@ internal sealed record Member(string Name, string SourceName, Type Type, MemberR
     /// <summary>Whether the application has said that a message does not write it, or does not read it.</summary>
     public bool IsOneWay { get; init; }
 
+    /// <summary>
+    /// Like <see cref="IsOneWay"/>, as release 0.9 has judged it: by the attribute of the member or of what it overrides, and not by that
+    /// of its class. That decides the digests, and the bytes of cluster level 10.
+    /// </summary>
+    public bool WasOneWay { get; init; }
+
     /// <summary>The type in which a snapshot stores it.</summary>
     public Type StoredType => IsStoredAsField ? Field!.FieldType : Type;
 

@@ -49,14 +49,8 @@ internal sealed class MemberFinder(Shape shape)
             || (stored.HasItems && stored.Kind == shown.Kind && stored.Item == shown.Item && stored.Info!.KeyType == shown.Info!.KeyType);
     }
 
-    /// <summary>The attribute of a class applies to the members that it declares, unless they have their own.</summary>
-    private static bool IsOneWay(MemberInfo? member) =>
-        (
-            member?.GetCustomAttribute<JsonIgnoreAttribute>(inherit: false)
-            ?? member?.DeclaringType?.GetCustomAttribute<JsonIgnoreAttribute>(inherit: false)
-        )?.Condition
-            is JsonIgnoreCondition.WhenWriting
-                or JsonIgnoreCondition.WhenReading;
+    private static bool IsOneWay(JsonIgnoreAttribute? ignore) =>
+        ignore?.Condition is JsonIgnoreCondition.WhenWriting or JsonIgnoreCondition.WhenReading;
 
     private FieldInfo? TakeByName(JsonPropertyInfo property)
     {
@@ -94,11 +88,16 @@ internal sealed class MemberFinder(Shape shape)
 
     private Member Describe(JsonPropertyInfo property, FieldInfo? field)
     {
+        // The attribute of a class applies to the members that it declares, unless they have their own.
+        var source = property.AttributeProvider as MemberInfo;
+        var ignore = source?.GetCustomAttribute<JsonIgnoreAttribute>(inherit: false)
+            ?? source?.DeclaringType?.GetCustomAttribute<JsonIgnoreAttribute>(inherit: false);
         var member = new Member(property.Name, SourceNameOf(property), property.PropertyType, MemberRole.Settable)
         {
             Property = property,
             Field = field,
-            IsOneWay = IsOneWay(property.AttributeProvider as MemberInfo),
+            IsOneWay = IsOneWay(ignore),
+            WasOneWay = IsOneWay(source?.GetCustomAttribute<JsonIgnoreAttribute>()),
             IsAutomatic =
                 property.AttributeProvider is not PropertyInfo declared
                 || (Declarations.IsGenerated(declared.GetMethod) && Declarations.IsGenerated(declared.SetMethod))

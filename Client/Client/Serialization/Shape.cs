@@ -99,7 +99,7 @@ internal sealed class Shape
 
     /// <summary>The members that a message restores.</summary>
     public Member[] Sent =>
-        field ??= Array.FindAll(Members, one => one is { Property: not null, IsOneWay: false } && CanRestore(one, one.Type));
+        field ??= Array.FindAll(Members, one => one is { Property: not null, WasOneWay: false } && CanRestore(one, one.Type));
 
     /// <summary>The members that a snapshot has.</summary>
     public Member[] Stored => field ??= Array.FindAll(Members, one => Kind == ShapeKind.Object && CanRestore(one, one.StoredType));
@@ -117,6 +117,8 @@ internal sealed class Shape
     public Construction Construction => field ??= new(this);
 
     public InitialValues Initial => field ??= new(this);
+
+    public StructDefaults StructDefaults => field ??= new(this);
 
     /// <summary>The properties of an object in a message.</summary>
     public Layout Layout => field ??= new(this);

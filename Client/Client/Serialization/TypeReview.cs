@@ -28,6 +28,7 @@ internal static class TypeReview
             _ => shape is { IsApplicationObject: true, Type.IsAbstract: false }
                 && (
                     shape.Type.IsAssignableTo(typeof(IJsonOnDeserialized))
+                    || shape.Construction.MayLoseHash
                     || shape.Info.Options is { IgnoreReadOnlyFields: true } or { IgnoreReadOnlyProperties: true }
                     || Array.Exists(shape.Members, one => NeedsReadBack(shape, one))
                 ),
@@ -132,6 +133,7 @@ internal static class TypeReview
                 || handling == JsonObjectCreationHandling.Populate
                 || !owner.Sent.Contains(member)
                 || owner.Construction.MayChange(member)
+                || owner.Construction.MayInterfere(member)
             );
     }
 }

@@ -34,7 +34,8 @@ internal sealed class ConstructorCode
     /// <summary>The static fields that it reads.</summary>
     public HashSet<FieldInfo> Statics { get; } = [];
 
-    public bool Assigns(FieldInfo field) => Computed.Contains(field) || Initializers.Exists(one => one.Field == field);
+    /// <summary>Whether it does anything but assign fields, such as check an argument, or add an item to one.</summary>
+    public bool DoesMore { get; private set; }
 
     /// <summary>Cuts code where the stack is empty, and tells which of these statements each run of the method reaches.</summary>
     private static IEnumerable<(Instruction[] Code, bool IsCertain)> StatementsOf(ConstructorInfo constructor)
@@ -109,6 +110,7 @@ internal sealed class ConstructorCode
             }
             else
             {
+                DoesMore |= target is null && code[0].Code != OpCodes.Ret;
                 foreach (var field in effects.Writes.Where(static one => !one.IsStatic))
                 {
                     Forget(field);

@@ -88,6 +88,25 @@ internal static class Declarations
         return own.Length == 0 ? type.Name : $"{type.Name.Split('`')[0]}<{string.Join(", ", own)}>";
     }
 
+    /// <summary>Whether a field of a generic type is declared as <c>T</c>, and not as <c>T?</c>.</summary>
+    public static bool HasBareTypeParameter(FieldInfo? field)
+    {
+        const byte NotAnnotated = 1;
+        if (field?.DeclaringType is not { IsConstructedGenericType: true } owner)
+        {
+            return false;
+        }
+
+        var declared = owner.GetGenericTypeDefinition().GetField(field.Name, Declared);
+        var flag = declared?.GetCustomAttribute<NullableAttribute>()?.NullableFlags[0];
+        for (var scope = declared?.DeclaringType; flag is null && scope is not null; scope = scope.DeclaringType)
+        {
+            flag = scope.GetCustomAttribute<NullableContextAttribute>()?.Flag;
+        }
+
+        return declared is { FieldType.IsGenericParameter: true } && flag == NotAnnotated;
+    }
+
     /// <summary>Whether a field holds the handlers of an event.</summary>
     public static bool IsEvent(FieldInfo field) => field.DeclaringType!.GetEvent(field.Name, Declared) is not null;
 

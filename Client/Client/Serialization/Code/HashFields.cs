@@ -31,12 +31,15 @@ internal static class HashFields
         bool Creates(Instruction one) => one.Code == OpCodes.Newobj && ((MethodBase)one.Operand!).DeclaringType == type;
     }
 
-    private static MethodEffects? EffectsOf(Type type) =>
+    /// <summary>The <c>GetHashCode</c> that the application has written; null if there is none.</summary>
+    public static MethodInfo? MethodOf(Type type) =>
         Declarations.MethodsOf(type).FirstOrDefault(static one => one.Name == nameof(GetHashCode) && one.GetParameters() is [])
             is { } method
         && !Declarations.IsGenerated(method)
-            ? new(type, method)
+            ? method
             : null;
+
+    private static MethodEffects? EffectsOf(Type type) => MethodOf(type) is { } method ? new(type, method) : null;
 
     /// <summary>A flag counts, because it can say that the hash code has been computed.</summary>
     private static bool IsNumber(FieldInfo field) =>

@@ -103,7 +103,7 @@ internal sealed class MessageContracts
 
         var mayBeObserved = shape.Members.Length > shape.Sent.Length || shape.HasFieldsBeside(shape.Sent);
         var editor = new ContractEditor(type, shape, mayBeObserved, Conversions.Separate);
-        foreach (var member in shape.Members.Where(static one => one is { Property.IsExtensionData: false, IsOneWay: false }))
+        foreach (var member in shape.Members.Where(one => one.Property is { IsExtensionData: false } && !IsOneWay(one)))
         {
             var property = editor.Find(member)!;
             if (shape.Sent.Contains(member))
@@ -116,6 +116,12 @@ internal sealed class MessageContracts
                 }
             }
 
+            if (_use == ContractUse.Read && MayBeOmitted(property))
+            {
+                // Otherwise "required" would refuse what this very type has written.
+                property.IsRequired = false;
+            }
+
             if (isTolerant && !member.IsAutomatic)
             {
                 ContractEditor.OmitIfThrows(property);
@@ -126,7 +132,33 @@ internal sealed class MessageContracts
         {
             new StoredArguments(shape).ApplyTo(type);
         }
+
+        if (_use == ContractUse.Read)
+        {
+            shape.StructDefaults.ApplyTo(type);
+        }
+
+        if (_use != ContractUse.Write && !isTolerant)
+        {
+            // Without that member, the exact reader fails. The tolerant one then looks whether a getter has its data.
+            foreach (var (_, shown) in shape.Layout.Views.Concat(shape.Layout.Aliases))
+            {
+                var property = editor.Find(shown)!;
+                property.Set ??= static (_, _) => { };
+                property.IsRequired = true;
+            }
+        }
     }
+
+    private bool IsOneWay(Member member) => _use == ContractUse.Level10 ? member.WasOneWay : member.IsOneWay;
+
+    private static bool MayBeOmitted(JsonPropertyInfo property) =>
+        (property.ShouldSerialize is not null ? JsonIgnoreCondition.WhenWritingDefault : property.Options.DefaultIgnoreCondition) switch
+        {
+            JsonIgnoreCondition.WhenWritingNull => property.IsGetNullable,
+            JsonIgnoreCondition.WhenWritingDefault => property.IsGetNullable || property.PropertyType.IsValueType,
+            _ => false,
+        };
 
     private static Type? SurrogateOf(Shape shape, Member member) => member.HasConverter ? null : Items.SurrogateOf(shape.Of(member.Type));
 

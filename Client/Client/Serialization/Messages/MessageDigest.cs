@@ -24,7 +24,8 @@ internal sealed class MessageDigest
         // attempt. With the same schema, it would be a conflict.
         Schema += (ulong)all.Sum(static shape => shape.Members.Count(MayHaveBeenPrivate));
         Flags = EnumNames.Describe(EnumNames.Among(all, areFlags: true)) is [_, ..] flags ? JsonDigest.Hash(flags) : 0;
-        Format = _rootId;
+        // Release 0.9 has also written some members that the attribute of their class skips.
+        Format = _rootId + (ulong)all.Sum(static shape => shape.Members.Count(static one => one.IsOneWay != one.WasOneWay));
         foreach (var slot in all.Where(static one => one.Kind == ShapeKind.Object).SelectMany(static one => one.Layout.Slots))
         {
             Schema += slot.Initial is null ? 0 : slot.Id;

@@ -24,7 +24,6 @@ internal sealed class MessageJson
     private readonly JsonTypeInfo _writer;
     private readonly bool _hasFloatsOrConverters;
     private readonly bool _isReadBack;
-    private readonly bool _hasViews;
 
     // For the type object, the types of the replies.
     private readonly ConcurrentDictionary<Type, MessageJson>? _actual;
@@ -54,7 +53,8 @@ internal sealed class MessageJson
         HasUnseenConstructors =
             !RuntimeFeature.IsDynamicCodeSupported
             && _parts.Exists(static one => one.IsApplicationObject && one.Construction.Arguments.Length > 0);
-        _hasViews = _parts.Exists(static one => one.Kind == ShapeKind.Object && one.Layout.Views.Length > 0);
+
+        IsAlikeAtLevel10 = _parts.TrueForAll(static part => Array.TrueForAll(part.Members, static one => one.IsOneWay == one.WasOneWay));
         Enums = new(Shape, isStrict: !_isLevel10);
     }
 
@@ -66,6 +66,9 @@ internal sealed class MessageJson
 
     /// <summary>Whether a constructor could change an argument unnoticed, because Native AOT has no IL.</summary>
     public bool HasUnseenConstructors { get; }
+
+    /// <summary>Whether each value that both cluster levels accept has the same bytes at both.</summary>
+    public bool IsAlikeAtLevel10 { get; }
 
     public MessageDigest Digest => field ??= new(Shape);
 
@@ -140,7 +143,7 @@ internal sealed class MessageJson
         {
             _tolerantReadsLeft--;
         }
-        else if (!_hasViews && (Enums.Ending.Length == 0 || !json.EndsWith(Enums.Ending)))
+        else if (Enums.Ending.Length == 0 || !json.EndsWith(Enums.Ending))
         {
             try
             {

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 
 namespace Wetware.Client.Serialization.Messages;
@@ -52,19 +53,22 @@ internal static class Renames
             }
         }
 
-        return FindMovedView(json, shape);
+        return FindMovedView(json, shape) ?? FindShown(json, shape, layout.Aliases);
     }
 
     /// <summary>
     /// Release 0.9 has sent <c>Items =&gt; _list</c> as "Items". If the field has got <c>[JsonInclude]</c> since, but not that name, its
     /// data would be skipped as that of a computed property.
     /// </summary>
-    public static Rename? FindMovedView(ReadOnlySpan<byte> json, Shape shape)
+    public static Rename? FindMovedView(ReadOnlySpan<byte> json, Shape shape) =>
+        shape.Kind == ShapeKind.Object ? FindShown(json, shape, shape.Layout.Views) : null;
+
+    /// <summary>Finds a computed property that has data, although the member that it shows is missing.</summary>
+    private static Rename? FindShown(ReadOnlySpan<byte> json, Shape shape, (Member View, Member Field)[] pairs)
     {
-        foreach (var (view, field) in shape.Kind == ShapeKind.Object ? shape.Layout.Views : [])
+        foreach (var (view, field) in pairs)
         {
-            var names = NamesOf(json);
-            if (names.Contains(view.Name) && !names.Contains(field.Name))
+            if (ValueOf(json, field.Name).IsEmpty && !IsDefault(ValueOf(json, view.Name)))
             {
                 return new(shape, view.Name, field);
             }
@@ -72,6 +76,29 @@ internal static class Renames
 
         return null;
     }
+
+    /// <summary>The JSON of an object's member; empty if it has none of that name.</summary>
+    private static ReadOnlySpan<byte> ValueOf(ReadOnlySpan<byte> json, string name)
+    {
+        var reader = Layout.Open(json);
+        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+        {
+            var isFound = name.Equals(reader.GetString(), StringComparison.OrdinalIgnoreCase);
+            reader.Read();
+            var start = (int)reader.TokenStartIndex;
+            reader.Skip();
+            if (isFound)
+            {
+                return json[start..(int)reader.BytesConsumed];
+            }
+        }
+
+        return [];
+    }
+
+    /// <summary>Whether a getter may show this for a member that its writer has left out because it was empty.</summary>
+    private static bool IsDefault(ReadOnlySpan<byte> json) =>
+        json.IsEmpty || Encoding.UTF8.GetString(json) is "null" or "false" or "0" or "[]" or "{}";
 
     private static Rename? FindInCase(ReadOnlySpan<byte> json, Shape shape, FSharpUnion union)
     {

@@ -207,6 +207,17 @@ internal sealed class TypeRule
             );
         }
 
+        if (
+            shape.Type.IsDefined(typeof(InlineArrayAttribute), inherit: false)
+            || shape.Type.IsDefined(typeof(UnsafeValueTypeAttribute), inherit: false)
+        )
+        {
+            _findings.Add(
+                $"{shape.Spelling} is a buffer, of which JSON has only the first item; declare an array, or {Loss.AddConverter} for it"
+            );
+            return;
+        }
+
         var fields = new FieldRule(shape);
         _findings.AddRange(fields.Findings);
         foreach (var (name, type) in fields.Stored)

@@ -8,8 +8,8 @@ namespace Wetware.Client.Serialization.Snapshots;
 /// So a state can be compared with its loaded snapshot after it has changed.
 /// </summary>
 /// <remarks>
-/// Equal hashes prove that nothing is lost. Different hashes prove nothing: a cache may be empty after the load, or a list may have taken
-/// the place of an array. Only the comparison can judge that.
+/// Equal hashes prove that nothing is lost. Different hashes prove nothing: a list may have taken the place of an array. Only the
+/// comparison can judge that.
 /// </remarks>
 internal sealed class FieldHash
 {
@@ -103,7 +103,6 @@ internal sealed class FieldHash
 
         if (type.IsTool)
         {
-            AddTool(value);
             return;
         }
 
@@ -128,22 +127,6 @@ internal sealed class FieldHash
         if (type.HasItems && !Items.IsQuery(value) && !Items.IsUnassigned(value))
         {
             AddItems(type, value);
-        }
-    }
-
-    private void AddTool(object tool)
-    {
-        if (tool is Delegate handler)
-        {
-            Mix(handler.Method.GetHashCode());
-        }
-        else if (tool is StringComparer)
-        {
-            Mix(tool.GetHashCode());
-        }
-        else if (Code.Declarations.Is(tool.GetType(), typeof(Lazy<>)) && Items.PartOf(tool, nameof(Lazy<>.IsValueCreated)) is true)
-        {
-            Add(Items.PartOf(tool, nameof(Lazy<>.Value)));
         }
     }
 

@@ -237,7 +237,11 @@ internal sealed class SnapshotMigration(EnumNames enums, JsonSerializerOptions o
             && read?.Contains(member.Field!) != false
             && (read is not null || CanHold(shape.Of(member.StoredType), gone.Value))
         );
-        if (added is not null && !isEmpty && (known is null || added.Role == MemberRole.Hidden || added.IsIncluded))
+        if (
+            added is not null
+            && !isEmpty
+            && (known is null || added.Role == MemberRole.Hidden || added.IsIncluded || HandWrittenMembers.IsAliasOf(known, added))
+        )
         {
             throw new Rename(shape, gone.Name, added).ToException();
         }

@@ -1,0 +1,265 @@
+using System.Text.RegularExpressions;
+using Wetware.Types.Driver;
+
+namespace Wetware.Types.Tests;
+
+/// <summary>A type that is written by hand, because the grammar lacks its form.</summary>
+/// <param name="Case">Its name.</param>
+/// <param name="Declarations">Its C#, with a type <c>M</c>. In <c>‹old¦new›</c>, a later build has the second text.</param>
+/// <param name="Make">An expression of the type <c>M</c>.</param>
+internal sealed partial record Example(string Case, string Declarations, string Make)
+{
+    /// <summary>Types that one build sends and receives.</summary>
+    public static Example[] Unchanged { get; } =
+    [
+        new(
+            "Inherited",
+            "public abstract class B(int id) { protected int _count; public int Count => _count; public int Id { get; private set; } = id; }"
+                + "public sealed class M(int id, string name) : B(id + 1) { public string Name => name; public M Up() { _count++; return this; } }",
+            "new M(3, \"a\").Up()"
+        ),
+        new("Null", "public sealed record M;", "null!") { Refusal = "M is null" },
+        new("NegatedForTheBase", "public record B(int X); public sealed record M(int X) : B(-X);", "new M(3)"),
+        new(
+            "OverrideOverBase",
+            "public class B { public virtual int X { get; set; } } public sealed class M : B { public override int X { get => base.X; set => base.X = value; } }",
+            "new M { X = 3 }"
+        ),
+        new(
+            "OverrideThatAdds",
+            "public class B { public virtual int X { get; set; } } public sealed class M : B { public override int X { get => base.X; set => base.X += value + 1; } }",
+            "new M { X = 3 }"
+        )
+        {
+            Refusal = "M.X",
+        },
+        new(
+            "GenericClosed",
+            "public closed record R<T>; public sealed record Ok<T>(T Value) : R<T>; public sealed record No<T>(string Why) : R<T>; public sealed record M(R<int> A, R<string> B);",
+            "new M(new Ok<int>(3), new No<string>(\"a\"))"
+        ),
+        new(
+            "StructBehindInterface",
+            "public interface I; public readonly record struct P(int X) : I; public sealed record M(I Shape, List<I> All);",
+            "new M(new P(3), [new P(4)])"
+        ),
+        new(
+            "StructWithConstructor",
+            "public readonly struct M { [JsonConstructor] public M(int a, int b) { A = b; B = a; } public int A { get; } public int B { get; } }",
+            "new M(3, 4)"
+        ),
+        new(
+            "StructWithDefaults",
+            "public readonly record struct P(int X, int Y = 5, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] int Z = 6)"
+                + "{ public HashSet<string> Tags { get; init; } = new(StringComparer.OrdinalIgnoreCase); public List<int> All { get; } = Helper.None; }"
+                + "public sealed record M(P A, int Shared);",
+            "new M(new P(1, 0, 0) { Tags = [\"a\"] }, 0)"
+        ),
+        new(
+            "FieldKeyword",
+            "public sealed class M { public string A { get; init => field = value.Trim(); } = \"\"; public string B => field ??= A + \"!\"; }",
+            "new M { A = \" a \" }"
+        ),
+        new("FieldThatDoubles", "public sealed class M { public int A { get; init => field = 2 * value; } }", "new M { A = 3 }")
+        {
+            Refusal = "M.A",
+        },
+        new(
+            "ConstructorThatAdds",
+            "public sealed class M { public M(List<int> lines) { lines.Add(9); Lines = lines; } public List<int> Lines { get; set; } }",
+            "new M([1])"
+        )
+        {
+            Refusal = ".Lines",
+        },
+        new(
+            "ConstructorThatChecks",
+            "public sealed class M { public M(int count) { ArgumentOutOfRangeException.ThrowIfZero(count); Count = count; } public int Count { get; set; } }",
+            "new M(1) { Count = 0 }"
+        )
+        {
+            Refusal = "count",
+        },
+        new(
+            "RequiredAndOmitted",
+            "public sealed class M { [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] public required string? Note { get; init; } }",
+            "new M { Note = null }"
+        ),
+        new(
+            "OmittedBehindGetter",
+            "public sealed class M { [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] private string? _text = null; public string? Note => _text; }",
+            "new M()"
+        ),
+        new(
+            "OmittedByTheClass",
+            "[JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public sealed class M { public int A { get; set; } = 3; public string? B { get; set; } = \"b\"; }",
+            "new M { A = 0, B = null }"
+        ),
+        new(
+            "SkippedByTheClass",
+            "[JsonIgnore(Condition = JsonIgnoreCondition.WhenWriting)] public sealed class M { [field: NoData] public string Secret { get; set; } = \"a\";"
+                + "[JsonIgnore(Condition = JsonIgnoreCondition.Never)] public int N { get; set; } }",
+            "new M { Secret = \"b\", N = 3 }"
+        ),
+        new(
+            "UnreadByTheClass",
+            "[JsonIgnore(Condition = JsonIgnoreCondition.WhenReading)] public sealed class M { [field: NoData] public bool IsAdmin { get; set; }"
+                + "[JsonIgnore(Condition = JsonIgnoreCondition.Never)] public int N { get; set; } }",
+            "new M { IsAdmin = true, N = 3 }"
+        ),
+        new(
+            "WithAlias",
+            "public sealed record M(string Id, int Total) { public string Key => Id; public int Amount => Total; }",
+            "new M(\"a\", 3)"
+        ),
+        new(
+            "NestedComparers",
+            "public sealed record M(Dictionary<string, List<HashSet<string>>> All, SortedDictionary<string, int> Sorted, ImmutableDictionary<string, int> Fixed);",
+            "new M(new(StringComparer.OrdinalIgnoreCase) { [\"a\"] = [[\"b\"]] }, new(StringComparer.Ordinal) { [\"a\"] = 1, [\"B\"] = 2 }, ImmutableDictionary.Create<string, int>(StringComparer.OrdinalIgnoreCase).Add(\"a\", 1))"
+        ),
+        new(
+            "DeepComparer",
+            "public sealed record M(List<List<HashSet<string>>> All);",
+            "new M([[new(StringComparer.OrdinalIgnoreCase) { \"b\" }]])"
+        )
+        {
+            Refusal = ".All",
+        },
+        new(
+            "MixedComparers",
+            "public sealed record M(List<HashSet<string>> All);",
+            "new M([[\"a\"], new(StringComparer.OrdinalIgnoreCase) { \"b\" }])"
+        )
+        {
+            Refusal = ".All",
+        },
+        new(
+            "ComparerInQueue",
+            "public sealed record M(Queue<(int, HashSet<string>)> All);",
+            "new M(new([(1, new(StringComparer.OrdinalIgnoreCase) { \"b\" })]))"
+        )
+        {
+            Refusal = "comparer",
+        },
+        new(
+            "NestedStacks",
+            "public sealed record M(Dictionary<int, Stack<int>> All, Stack<Stack<int>> Deep, IEnumerable<int> Shown);",
+            "new M(new() { [1] = new([1, 2]) }, new([new([1, 2]), new([3])]), new Stack<int>([1, 2]))"
+        ),
+        new(
+            "InlineArray",
+            "[System.Runtime.CompilerServices.InlineArray(2)] public struct B { public int Item; } public sealed record M(B Buffer);",
+            "new M(default)"
+        )
+        {
+            Refusal = "B is a buffer",
+        },
+        new(
+            "HashWithoutConstructor",
+            "public sealed class M(string raw, int cut) { [JsonIgnore] private readonly int _hash = 1 + raw.Length - cut; public string Text { get; } = raw[cut..];"
+                + "public override bool Equals(object? other) => other is M same && same.Text == Text; public override int GetHashCode() => _hash; }",
+            "new M(\"abc\", 1)"
+        )
+        {
+            Refusal = "._hash is its hash code",
+        },
+        new(
+            "UnionOfHierarchy",
+            "public closed record B; public sealed record A(int X) : B; public union U(B, string, List<int>); public sealed record M(U One, U Two, U? Three);",
+            "new M(new(new A(3)), new(new List<int> { 1 }), null)"
+        ),
+    ];
+
+    /// <summary>Types that a later build has changed.</summary>
+    public static Example[] Changed { get; } =
+    [
+        new(
+            "RenamedInStruct",
+            "public readonly record struct P(int ‹Old¦New›); public sealed record M(Dictionary<int, P?[]> All);",
+            "new M(new() { [1] = [new P(3)] })"
+        )
+        {
+            Refusal = "P.Old",
+        },
+        new("RenamedWithAlias", "public sealed record M(int ‹Amount¦Total›) { ‹¦public int Amount => Total;› }", "new M(250)")
+        {
+            Refusal = "mark Total with [JsonPropertyName(\"Amount\")], and Amount with [JsonIgnore]",
+        },
+        new(
+            "RenamedWithAliasAndRemedy",
+            "public sealed record M(‹int Amount¦[property: JsonPropertyName(\"Amount\")] int Total›) { ‹¦[JsonIgnore] public int Amount => Total;› }",
+            "new M(250)"
+        )
+        {
+            Shown = "M { Total = 250, Amount = 250 }",
+        },
+        new(
+            "RenamedInGeneric",
+            "public sealed record P(int X); public sealed record E<T>(T ‹Body¦Content›); public sealed record M(E<P> One);",
+            "new M(new(new(3)))"
+        )
+        {
+            Refusal = "E.Body",
+        },
+        new(
+            "RenamedInBase",
+            "public abstract class B { public int ‹Old¦New› { get; protected set; } = 0; } public sealed class A : B { public A Up() { ‹Old¦New›++; return this; } } public sealed record M(B One);",
+            "new M(new A().Up())"
+        )
+        {
+            Refusal = "A.Old",
+        },
+        new(
+            "RenamedField",
+            "public sealed class M(int ‹cents¦balance›) { [JsonInclude] private readonly int ‹_cents = cents¦_balance = balance›; }",
+            "new M(595)"
+        )
+        {
+            Refusal = "M._cents",
+        },
+        new(
+            "IncludedBesideSum",
+            "public sealed record M(int A) { ‹public int Next => 1;¦[JsonInclude] private int _edits = 0; public int Next => _edits + 1;› }",
+            "new M(3)"
+        )
+        {
+            Shown = "M { A = 3, Next = 1 }",
+        },
+        new(
+            "FlagsMoved",
+            "[Flags] public enum F : byte { None, ‹Read = 1, Write = 2¦Admin = 1, Read = 2, Write = 128› } public closed record B; public sealed record A((F, int) Pair, F? One) : B; public sealed record M(B Case);",
+            "new M(new A((F.Read | F.Write, 1), F.Write))"
+        )
+        {
+            Shown = "M { Case = A { Pair = (Read, Write, 1), One = Write } }",
+        },
+        new("FlagDropped", "[Flags] public enum F { Read = 1, ‹Write¦Admin› = 2 } public sealed record M(F Rights);", "new M((F)3)")
+        {
+            Refusal = "F.Write",
+        },
+    ];
+
+    /// <summary>A part of each refusal; null if it must arrive.</summary>
+    public string? Refusal { get; init; }
+
+    /// <summary>Its text in the later build.</summary>
+    public string? Shown { get; init; }
+
+    public IEnumerable<Passage> Passages => Enum.GetValues<Entrance>().Select(entrance => new Passage(Case, 0, "", entrance));
+
+    public string Write(bool isLater = false) =>
+        $$"""
+            namespace Generated.Of{{Case}};
+            {{Edit().Replace(Declarations, isLater ? "${new}" : "${old}")}}
+            public static class {{Case}}
+            {
+                public static M Make(int n, string s) => {{Make}};
+                public static (string, Func<object?>)[] Probe(M v, int n, string s) => [{{(
+                Shown is null ? "" : "(\"text\", () => v.ToString())"
+            )}}];
+            }
+            """;
+
+    [GeneratedRegex("‹(?<old>.*?)¦(?<new>.*?)›", RegexOptions.ExplicitCapture, 10_000)]
+    private static partial Regex Edit();
+}
