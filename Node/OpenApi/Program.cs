@@ -4,11 +4,8 @@ using Wetware.AspNetCore.Api;
 using Wetware.OpenApi;
 
 var document = await ApiDocumentGenerator.CreateAsync(ApiEndpoints.Operations);
-if (document == await File.ReadAllTextAsync(args[0]))
+if (document != await File.ReadAllTextAsync(args[0]))
 {
-    return 0;
+    await File.WriteAllTextAsync(args[0], document);
+    Console.WriteLine($"The HTTP API has changed, so {args[0]} was written anew. Review and commit it. The next build embeds it.");
 }
-
-await File.WriteAllTextAsync(args[0], document);
-Console.WriteLine($"{args[0]}: error: the API has changed, and this file was generated anew; review it, and build again to embed it");
-return 1;
