@@ -20,7 +20,7 @@ internal sealed partial record MissingUrl(string Url, int Status, MissingKind Ki
     public bool IsLost => Kind >= MissingKind.Outage;
 
     /// <summary>Whether the page gives less than expected, and its title says what status 404 would say.</summary>
-    public bool IsWithdrawn => Kind is MissingKind.Changed or MissingKind.Wall && Notice.IsMatch(Title);
+    public bool SaysGone => Kind is MissingKind.Changed or MissingKind.Wall && Notice.IsMatch(Title);
 
     [GeneratedRegex(
         @"\b(no longer (available|sold)|discontinued|sold out|not found)\b",

@@ -149,7 +149,7 @@ internal sealed class RowAudit
             .. _walls.Finish(),
         ];
         var held = all.GroupBy(static one => one.Url, StringComparer.Ordinal).Select(same => Merge([.. same])).ToList();
-        held = held.ConvertAll(one => one.IsWithdrawn && _fields.Count > 0 && !_rules.IsStrict ? Excuse(one) : one);
+        held = held.ConvertAll(one => IsWithdrawn(one) && !_rules.IsStrict ? Excuse(one) : one);
         _lost.AddRange(held.Where(static one => one.IsLost));
         _expected = Math.Max(_expected, Lost);
         return held;
@@ -207,6 +207,13 @@ internal sealed class RowAudit
             one.Kind != MissingKind.Changed && (one.Kind != MissingKind.Wall || !_rules.AcceptsAnyDrop || replacesRow)
         ) ?? Excuse(suspects[0]);
     }
+
+    /// <summary>Whether a page says that it is gone, and can hide no rows but its own, as a list could.</summary>
+    private bool IsWithdrawn(MissingUrl page) =>
+        page.SaysGone
+        && _fields.Count > 0
+        && _earlier?.Indexes?.Contains(page.Url) != true
+        && (_missing.IsNamed(page.Url) || (_earlier?.Indexes is not null && _missing.Extracts(page.Url)));
 
     private MissingUrl Excuse(MissingUrl suspect)
     {

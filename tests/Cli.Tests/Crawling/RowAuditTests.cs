@@ -199,6 +199,7 @@ public sealed class RowAuditTests : IDisposable
 
     [Theory]
     [InlineData("Slow down", 20, 30, 1)]
+    [InlineData("Not found", 20, 30, 1)]
     [InlineData("Slow down", 20, 40, 0)]
     [InlineData("Teas (0)", 20, 30, 0)]
     [InlineData("Fine teas", 29, 39, 0)]
