@@ -66,6 +66,25 @@ public sealed class BadEffectTests
         );
     }
 
+    [Fact]
+    public async Task A_message_group_has_the_same_partition_for_a_machine_and_a_client()
+    {
+        var limit = TestContext.Current.CancellationToken;
+        await using var cluster = await TestCluster.StartAsync(1, static (options, _) => options with { Machines = [s_sum] }, null, limit);
+        var session = cluster.Nodes[0].Session;
+        var queue = await session.Queues.OpenPartitionedAsync("wide", 4, default, limit);
+        string[] groups = ["a", "b", "c", "x", "y", "z"];
+        foreach (var group in groups)
+        {
+            await session.DoAsync($"group wide {group}");
+        }
+
+        foreach (var same in groups.GroupBy(group => queue.Choose(new() { Group = group })))
+        {
+            await Eventually.TrueAsync(async () => (await same.Key.StatsAsync(limit)).Accepted == (ulong)same.Count());
+        }
+    }
+
     [Theory]
     [InlineData("timer ", ClusterLevel.Seventh)]
     [InlineData("poison", ClusterLevel.Tenth)]

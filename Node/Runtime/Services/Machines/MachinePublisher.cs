@@ -53,16 +53,22 @@ internal sealed class MachinePublisher(IGroupRouter groups, IQueueCommands comma
             messages = [];
         }
 
-        var queues = new Dictionary<string, QueueInfo>(StringComparer.Ordinal);
+        var queues = new Dictionary<string, QueueInfo[]>(StringComparer.Ordinal);
         List<QueueOperation> operations = [QueueOperation.Expect(Cursor, cursor.Revision).In(group)];
         foreach (var message in messages.Where(message => message.Number >= moved.Next))
         {
             var (number, name, payload) = message;
-            var queue = queues.TryGetValue(name, out var known) ? known : queues[name] = await OpenAsync(name, stop).ConfigureAwait(false);
+            var all = queues.TryGetValue(name, out var known) ? known : queues[name] = await OpenAsync(name, stop).ConfigureAwait(false);
+            var options = MessageOptions.Decode(message.Options);
+
+            // The number of a message group starts with the hash by which clients choose its partition. Messages without a group go to
+            // the first one, which keeps them in order.
+            var queue = all[renumbers ? (uint)options.Group % all.Length : 0];
+
             // The dedupe key includes the group: a new machine with the name of a removed one counts from 0 again, but in another group.
             var key = queue.Options.Dedupe ? Encoding.UTF8.GetBytes($"{machine}/{group}/{number}") : null;
             operations.Add(
-                MessageOptions.Decode(message.Options).Enqueue(queue.Id, key, payload) with
+                options.Enqueue(queue.Id, key, payload) with
                 {
                     IsRequired = true,
                     IsDelivery = renumbers && queue.Id.Group == group,
@@ -81,7 +87,7 @@ internal sealed class MachinePublisher(IGroupRouter groups, IQueueCommands comma
             }
 
             if (
-                queues.Values.Select(queue => Subscriptions.TryExplainFull(queue, reply)).FirstOrDefault(static one => one is not null) is
+                queues.Values.SelectMany(static all => all).Select(queue => Subscriptions.TryExplainFull(queue, reply)).FirstOrDefault(static one => one is not null) is
                 { } full
             )
             {
@@ -95,15 +101,16 @@ internal sealed class MachinePublisher(IGroupRouter groups, IQueueCommands comma
         _ = GroupCalls.ReplyOf(group, await groups.SendAsync(new(group, RequestKind.Command, published), stop).ConfigureAwait(false));
     }
 
-    private async Task<QueueInfo> OpenAsync(string name, CancellationToken stop)
+    /// <summary>Returns the partitions of a queue. It creates a missing one.</summary>
+    private async Task<QueueInfo[]> OpenAsync(string name, CancellationToken stop)
     {
         if (await homes.FindAsync(name, stop).ConfigureAwait(false) is not { } home)
         {
             var all = await homes.ListAllAsync(stop).ConfigureAwait(false);
             if (PartitionNames.Count(name, all.Select(static one => one.Name)) is > 1 and var count)
             {
-                // Publish to the first partition only, which keeps the messages in order.
-                return await OpenAsync(PartitionNames.Of(name, count)[0], stop).ConfigureAwait(false);
+                var partitions = await Task.WhenAll(PartitionNames.Of(name, count).Select(one => OpenAsync(one, stop))).ConfigureAwait(false);
+                return [.. partitions.SelectMany(static one => one)];
             }
 
             var create = QueueCommand.CreateQueue(name, QueueOptions.Default) with { IsProvisional = true };
@@ -115,10 +122,7 @@ internal sealed class MachinePublisher(IGroupRouter groups, IQueueCommands comma
         var answer = await groups.AskAsync(QueueQuery.Find(name).In(home), stop).ConfigureAwait(false);
         QueueFailures.ThrowUnlessOk(answer.Status, name);
         return answer.Queue is { } queue
-            ? queue with
-            {
-                Id = queue.Id with { Group = home },
-            }
+            ? [queue with { Id = queue.Id with { Group = home } }]
             : throw new WetwareException($"queue '{name}' is gone");
     }
 }
