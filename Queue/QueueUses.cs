@@ -64,6 +64,9 @@ internal sealed record QueueUses
         return false;
     }
 
+    /// <summary>Whether a known application other than this one consumes the queue.</summary>
+    public bool HasOther(uint tag) => Array.Exists(Consumers, one => one.Tag > ApplicationTag.Earlier && one.Tag != tag);
+
     /// <summary>Adds a consumer, or gives one its name. It takes the place of <see cref="ApplicationTag.Earlier"/>.</summary>
     public QueueUses WithConsumer(Consumer added)
     {

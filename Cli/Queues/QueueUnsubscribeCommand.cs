@@ -23,11 +23,14 @@ internal static class QueueUnsubscribeCommand
         return QueuesCommand.WithPartitions(command, queue, async (parsed, _, found, _, stop) =>
         {
             var name = parsed.GetValue(subscriber)!;
+            var all = await Subscriptions.CountLeftAsync(found.Partitions, stop).ConfigureAwait(false);
+            var kept = all.Where(one => one.Key == name || PartitionNames.QueueOf(one.Key) == name).Sum(static one => one.Value);
             await Subscriptions.RemoveAsync(found, name, stop).ConfigureAwait(false);
             result.Print(
                 parsed,
                 new { queue = found.Name, unsubscribed = name },
                 $"queue '{Printable.Of(name)}' no longer subscribes to '{Printable.Of(found.Name)}'"
+                    + (kept > 0 ? $"; it keeps the messages that it has not handled ({kept}), and no other queue gets them" : "")
             );
         });
     }

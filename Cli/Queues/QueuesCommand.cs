@@ -7,6 +7,7 @@ using Wetware.Cli.Parsing;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Text;
+using Wetware.Protocol.Changes;
 
 namespace Wetware.Cli.Queues;
 
@@ -226,7 +227,7 @@ internal static class QueuesCommand
         var change = new ChangeOptions(command, result, Yes());
         return WithPartitions(command, queue, async (parsed, _, found, timeout, stop) =>
         {
-            if (await ConfirmAsync(parsed, change, found, timeout, stop) is not { } messages)
+            if (await ConfirmAsync(parsed, change, found, [], timeout, stop) is not { } messages)
             {
                 return;
             }
@@ -273,7 +274,8 @@ internal static class QueuesCommand
             var found = await RequestTimeout
                 .WithinAsync(timeout, limit => queues.FindRemainsAsync(name, limit), stop)
                 .ConfigureAwait(false);
-            if (await ConfirmAsync(parsed, change, found, timeout, stop) is not { } messages)
+            var subscriptions = await RequestTimeout.WithinAsync(timeout, limit => DryRunClient.OfSubscriptionsAsync(found, limit), stop);
+            if (await ConfirmAsync(parsed, change, found, subscriptions, timeout, stop) is not { } messages)
             {
                 return;
             }
@@ -296,12 +298,13 @@ internal static class QueuesCommand
         ParseResult parsed,
         ChangeOptions change,
         PartitionedQueue queue,
+        Effect[] others,
         TimeSpan timeout,
         CancellationToken stop
     )
     {
         var counts = await Task.WhenAll(queue.Partitions.Select(part => RequestTimeout.WithinAsync(timeout, part.StatsAsync, stop)));
-        return change.Require(parsed, DryRunClient.OfPurge(queue.Name, counts))
+        return change.Require(parsed, new([.. DryRunClient.OfPurge(queue.Name, counts).Effects, .. others]))
             ? counts.Sum(static one => (long)(one.Open + one.Dead))
             : null;
     }

@@ -16,4 +16,7 @@ internal enum DeclaredUse : byte
 
     /// <summary>Its consumers have gone for good.</summary>
     NoConsumers = 4,
+
+    /// <summary>It is the queue of a subscriber, whose handler the application has, if one is named.</summary>
+    Subscriber = 5,
 }

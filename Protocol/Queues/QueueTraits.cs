@@ -16,4 +16,7 @@ internal enum QueueTraits : byte
 
     /// <summary>It was created without options, and no owner has declared any. So it can still get deduplication.</summary>
     Provisional = 4,
+
+    /// <summary>It was declared as the queue of a subscriber. So its messages are copies for one application.</summary>
+    Subscriber = 8,
 }

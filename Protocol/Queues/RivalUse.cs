@@ -17,4 +17,7 @@ internal enum RivalUse
 
     /// <summary>It is paused, or limits its leases.</summary>
     Control = 7,
+
+    /// <summary>It has messages that no subscription has brought.</summary>
+    Messages = 8,
 }

@@ -285,7 +285,7 @@ struct Declaration {
   queue @0 :UInt32;
 
   use @1 :UInt8;
-  # 1: the application consumes the queue; 2: the queue is a log; 3: its options have an owner; 4: it has no consumers any more.
+  # 1: the application consumes the queue; 2: it is a log; 3: its options have an owner; 4: its consumers have gone; 5: it subscribes.
 
   application @2 :Text;
 }

@@ -8,7 +8,8 @@ namespace Wetware.Queue.Machine;
 
 /// <summary>
 /// Keeps apart the uses of a queue that would take messages from each other, from cluster level 11 on. Whichever comes later is refused.
-/// Subscribers get all messages, so they exclude every other use. A consumer deletes messages, so it excludes a log.
+/// Subscribers get all messages, so they exclude every other use. A consumer deletes messages, so it excludes a log. The queue of a
+/// subscriber has no other use, and only one application consumes it.
 /// </summary>
 internal static class UseRules
 {
@@ -22,6 +23,12 @@ internal static class UseRules
 
         if (state.Level >= FeatureLevel.QueueUses && !queue.Uses.HasConsumer(application) && queue.IsOfClients)
         {
+            // An operator or an HTTP client has no application.
+            if (application != ApplicationTag.Anonymous && queue.Uses.Has(QueueTraits.Subscriber) && queue.Uses.HasOther(application))
+            {
+                return QueueStatus.QueueInUse;
+            }
+
             Set(state, queue, queue.Uses.WithConsumer(new(application, [])));
         }
 
@@ -37,8 +44,8 @@ internal static class UseRules
         : HasReader(state, queue) ? RivalUse.Reader
         : Retains(queue.Options) ? RivalUse.Retention
         : queue.Dead > 0 || queue.Letters.Count > 0 ? RivalUse.DeadLetters
-        : state.Queues.All.Any(other => other.DeadLetters.AsSpan().SequenceEqual(queue.Name)) ? RivalUse.DeadLetterQueue
-        : Array.Exists(queue.Uses.Consumers, one => one.Tag != application || one.Tag == ApplicationTag.Anonymous) ? RivalUse.Consumer
+        : IsDeadLetterQueue(state, queue) ? RivalUse.DeadLetterQueue
+        : HasStrangers(queue, application) ? RivalUse.Consumer
         : queue.IsPaused || queue.Options.HasLeaseLimits ? RivalUse.Control
         : RivalUse.None;
 
@@ -80,6 +87,8 @@ internal static class UseRules
                 }
 
                 return status;
+            case DeclaredUse.Subscriber:
+                return Claim(state, queue, application, out rival);
             case DeclaredUse.Log when queue.HasSubscribers:
                 return QueueStatus.QueueHasSubscribers;
             case DeclaredUse.Log when Array.Exists(uses.Consumers, static one => one.Tag != ApplicationTag.Earlier):
@@ -95,6 +104,38 @@ internal static class UseRules
                 return QueueStatus.Malformed;
         }
     }
+
+    /// <summary>
+    /// Gives a queue to a subscriber. Its name may be that of a queue with another purpose: a subscriber "failed" of "orders" would
+    /// consume the dead letters in "orders.failed".
+    /// </summary>
+    private static QueueStatus Claim(QueueState state, LiveQueue queue, byte[] application, out RivalUse rival)
+    {
+        var (uses, tag) = (queue.Uses, ApplicationTag.Of(application));
+        var hasHandler = application.Length > 0;
+        rival =
+            uses.Has(QueueTraits.Subscriber) ? (hasHandler && uses.HasOther(tag) ? RivalUse.Consumer : RivalUse.None)
+            : uses.Has(QueueTraits.Log) ? RivalUse.Log
+            : queue.Letters.Count > 0 || IsDeadLetterQueue(state, queue) ? RivalUse.DeadLetterQueue
+            : !hasHandler ? RivalUse.None
+            : HasReader(state, queue) ? RivalUse.Reader
+            : HasStrangers(queue, tag) ? RivalUse.Consumer
+            : queue.Live > 0 && !uses.HasConsumer(tag) ? RivalUse.Messages
+            : RivalUse.None;
+        if (rival != RivalUse.None)
+        {
+            return QueueStatus.QueueInUse;
+        }
+
+        uses = uses with { Traits = uses.Traits | QueueTraits.Subscriber };
+        return Set(state, queue, hasHandler ? uses.WithConsumer(new(tag, application)) : uses);
+    }
+
+    private static bool HasStrangers(LiveQueue queue, uint application) =>
+        Array.Exists(queue.Uses.Consumers, one => one.Tag != application || one.Tag == ApplicationTag.Anonymous);
+
+    private static bool IsDeadLetterQueue(QueueState state, LiveQueue queue) =>
+        state.Queues.All.Any(other => other.DeadLetters.AsSpan().SequenceEqual(queue.Name));
 
     private static (QueueId Queue, DeclaredUse Use, byte[] Application)? Read(Wire.Command.Reader command)
     {

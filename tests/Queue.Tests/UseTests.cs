@@ -16,7 +16,7 @@ public class UseTests
 
     private UseTests(int level) => Begin(level);
 
-    public static TheoryData<string> Rivals => [.. Enum.GetNames<RivalUse>().Skip(1)];
+    public static TheoryData<string> Rivals => [.. Enum.GetNames<RivalUse>().Except([nameof(RivalUse.None), nameof(RivalUse.Messages)])];
 
     [Theory]
     [MemberData(nameof(Rivals))]

@@ -31,6 +31,13 @@ internal sealed class Inheritance(string name, QueueClient queues, KeyClient key
         _known.TrySetResult();
     }
 
+    /// <summary>Describes the first partition of the source, once <see cref="Follow"/> has named it.</summary>
+    public async Task<QueueInfo> DescribeSourceAsync(CancellationToken stop)
+    {
+        await _known.Task.WaitAsync(stop).ConfigureAwait(false);
+        return await queues.DescribeAsync(_source!.Partitions[0].Name, stop).ConfigureAwait(false);
+    }
+
     /// <summary>Creates the subscriber's queue with as many partitions as its source, and beside it if it can choose.</summary>
     /// <exception cref="WetwareException">The cluster has refused or not answered.</exception>
     public async Task CreateAsync(QueueOptions own, CancellationToken stop)
@@ -87,12 +94,6 @@ internal sealed class Inheritance(string name, QueueClient queues, KeyClient key
     /// <summary>The options to inherit. There are none from a queue that has had subscribers since before cluster level 11.</summary>
     private static string[] NamesBeside(Dictionary<string, string> own, QueueInfo source) =>
         source.Subscribers.Length > 0 && !source.Traits.HasFlag(QueueTraits.Source) ? [] : [.. s_inherited.Except(own.Keys)];
-
-    private async Task<QueueInfo> DescribeSourceAsync(CancellationToken stop)
-    {
-        await _known.Task.WaitAsync(stop).ConfigureAwait(false);
-        return await queues.DescribeAsync(_source!.Partitions[0].Name, stop).ConfigureAwait(false);
-    }
 
     private async Task UpdateAsync(Func<QueueOptions, QueueOptions> change, QueueInfo source, CancellationToken stop)
     {

@@ -152,7 +152,7 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
                 PartitionedQueue? found = null;
                 try
                 {
-                    found = await FindAsync(stop).ConfigureAwait(false);
+                    found = await ClaimAsync(await FindAsync(stop).ConfigureAwait(false), stop).ConfigureAwait(false);
                     if (_declaration is not null && await _declaration.ReconcileAsync(found, stop).ConfigureAwait(false))
                     {
                         found = await _queues.FindPartitionedAsync(_name, stop).ConfigureAwait(false);
@@ -237,6 +237,29 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
             await creating.ConfigureAwait(false);
             return await _queues.FindPartitionedAsync(_name, stop).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Takes a queue for a subscriber. That comes before any change or use of it, because it may belong to somebody else.</summary>
+    /// <exception cref="WetwareException">The queue has another use, or the cluster has not answered.</exception>
+    private async Task<PartitionedQueue> ClaimAsync(PartitionedQueue queue, CancellationToken stop)
+    {
+        if (Inheritance is null)
+        {
+            return queue;
+        }
+
+        try
+        {
+            var source = await Inheritance.DescribeSourceAsync(stop).ConfigureAwait(false);
+            var application = _hasHandler ? _queues.Commands.Application : "";
+            await QueueUsers.ClaimAsync(_queues.Commands.Current, source, queue, application, stop).ConfigureAwait(false);
+        }
+        catch (WetwareException failure) when (failure.Reason == FailureReason.Denied)
+        {
+            // The consumer or the subscription needs the same right, and reports it.
+        }
+
+        return queue;
     }
 
     /// <summary>Tells the cluster that the queue has an owner and a handler. Its first partition stands for all.</summary>

@@ -114,10 +114,12 @@ public sealed class DryRunClient
         return OfPurge(queue.Name, counts);
     }
 
-    /// <summary>Assesses the deletion of a queue: its messages, and the recurring publishes that would lose their target queue.</summary>
+    /// <summary>Assesses the deletion of a queue: its messages, its subscriptions, and the recurring publishes that need it.</summary>
     public async Task<Assessment> DeleteQueueAsync(string name, CancellationToken cancellationToken = default)
     {
         var purge = await PurgeQueueAsync(name, cancellationToken).ConfigureAwait(false);
+        var queue = await new QueueClient(_source).FindRemainsAsync(name, cancellationToken).ConfigureAwait(false);
+        var subscriptions = await OfSubscriptionsAsync(queue, cancellationToken).ConfigureAwait(false);
         var all = await ListRecurringAsync(cancellationToken).ConfigureAwait(false);
         var waiting =
             from status in all
@@ -132,7 +134,7 @@ public sealed class DryRunClient
             {
                 Remedy = $"'ww recurring rm {recurring}' ends it",
             };
-        return new([.. purge.Effects, .. waiting]);
+        return new([.. purge.Effects, .. subscriptions, .. waiting]);
     }
 
     /// <summary>Assesses <see cref="ProgramClient.RemoveAsync"/>: the private folders that it deletes.</summary>
@@ -226,6 +228,18 @@ public sealed class DryRunClient
         );
 
     /// <summary>Reports the loss of an item that the caller asked to delete. That loss is intended, so its severity is only Info.</summary>
+    /// <summary>The effects of deleting a queue on its subscribers.</summary>
+    internal static async Task<Effect[]> OfSubscriptionsAsync(PartitionedQueue queue, CancellationToken stop) =>
+        [
+            .. from name in (await Subscriptions.CountLeftAsync(queue.Partitions, stop).ConfigureAwait(false)).Keys
+            select new Effect(
+                EffectKind.Dependent,
+                ConditionSeverity.Critical,
+                $"queue {name}",
+                $"subscriber '{name}' would miss the messages of a new queue '{queue.Name}', until it has subscribed again"
+            ),
+        ];
+
     private static Effect Loss(string subject, string message) => new(EffectKind.DataLost, ConditionSeverity.Info, subject, message);
 
     private static async Task<Effect[]> OfMessageAsync(MessageQueue queue, ulong offset, CancellationToken stop)

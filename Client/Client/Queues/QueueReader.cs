@@ -96,6 +96,13 @@ public sealed class QueueReader
                     .ConfigureAwait(false);
                 return reader;
             }
+            catch (WetwareException refused) when (refused.Reason == FailureReason.Invalid)
+            {
+                // The refusal names the key, and not the queue.
+                var info = await binding.Commands.DescribeAsync(queue.Name, cancellationToken).ConfigureAwait(false);
+                QueueFailures.ThrowUnlessOk(info.Subscribers.Length > 0 ? QueueStatus.QueueHasSubscribers : QueueStatus.Ok, queue.Name);
+                throw;
+            }
             catch (WetwareException changed) when (changed is { Reason: FailureReason.Conflict } and not IncarnationException)
             {
                 // Another reader was opened or has committed in the meantime.

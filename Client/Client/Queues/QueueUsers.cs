@@ -21,7 +21,8 @@ internal static class QueueUsers
             throw new WetwareException(
                 FailureReason.Invalid,
                 $"its subscribers ({Quote(Subscriptions.NamesOf(queue))}) get all its messages, and its handler none; declare the handler "
-                    + $"with AddSubscriber, or end each subscription with 'ww queue unsubscribe {WholeName(queue)} SUBSCRIBER'"
+                    + $"with AddSubscriber, or end each subscription with 'ww queue unsubscribe {WholeName(queue)} SUBSCRIBER' once its "
+                    + "queue is empty"
             );
         }
 
@@ -29,6 +30,44 @@ internal static class QueueUsers
             ? Task.CompletedTask
             : DeclareAsync(commands, queue, QueueCommand.Declare(queue.Id, DeclaredUse.Consumer) with { Application = application }, stop);
     }
+
+    /// <summary>Records that a queue is that of a subscriber. Its first partition comes last, and so stands for all.</summary>
+    /// <param name="commands">The client's commands.</param>
+    /// <param name="source">The first partition of the subscriber's source.</param>
+    /// <param name="queue">The subscriber's queue.</param>
+    /// <param name="application">The application that has its handler; empty if this one has none.</param>
+    /// <param name="stop">Cancels the call.</param>
+    /// <exception cref="WetwareException">The queue has another use, a right is missing, or no quorum answered.</exception>
+    public static async Task ClaimAsync(
+        PinnedCommands commands,
+        QueueInfo source,
+        PartitionedQueue queue,
+        string application,
+        CancellationToken stop
+    )
+    {
+        var first = await commands.DescribeAsync(queue.Partitions[0].Name, stop).ConfigureAwait(false);
+
+        // A subscription from before cluster level 11 has no mark, and goes on as it is.
+        var isDone = first.Traits.HasFlag(QueueTraits.Subscriber)
+            ? application.Length == 0 || first.Consumers.Contains(application, StringComparer.Ordinal)
+            : Subscriptions.NamesOf(source).Contains(first.Name);
+        for (var i = queue.Partitions.Count - 1; i >= 0 && !isDone; i--)
+        {
+            var partition = i == 0 ? first : await commands.DescribeAsync(queue.Partitions[i].Name, stop).ConfigureAwait(false);
+            var claim = QueueCommand.Declare(partition.Id, DeclaredUse.Subscriber) with { Application = application };
+            await DeclareAsync(commands, partition, claim, stop).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Says that another application has the queue of a subscriber.</summary>
+    public static WetwareException Taken(string queue) =>
+        new(
+            FailureReason.Invalid,
+            $"queue '{queue}' belongs to a subscriber of another application, and each would get only some of the events; subscribe with "
+                + "another name, or give both the same ApplicationName to share them; if the other has gone for good, run "
+                + $"'ww queue release {PartitionNames.QueueOf(queue) ?? queue}'"
+        );
 
     /// <summary>Makes all partitions of a queue forget their consumers.</summary>
     /// <exception cref="WetwareException">The right to manage the queue is missing, or no quorum answered.</exception>
@@ -88,18 +127,38 @@ internal static class QueueUsers
             return;
         }
 
-        var status = (await commands.ExecuteAsync(command, stop).ConfigureAwait(false)).Status;
-        if (status == QueueStatus.QueueInUse)
+        var reply = await commands.ExecuteAsync(command, stop).ConfigureAwait(false);
+        if (reply.Status != QueueStatus.QueueInUse)
         {
-            throw new WetwareException(
+            QueueFailures.ThrowUnlessOk(reply.Status, queue.Name);
+            return;
+        }
+
+        throw command.Use switch
+        {
+            DeclaredUse.Log => new(
                 FailureReason.Invalid,
                 $"queue '{queue.Name}' cannot be a log, because {DescribeConsumers(queue, "")} deletes its entries; choose another name, "
                     + $"or if that consumer has gone for good, run 'ww queue release {queue.Name}'"
-            );
-        }
-
-        QueueFailures.ThrowUnlessOk(status, queue.Name);
+            ),
+            DeclaredUse.Subscriber when !queue.Traits.HasFlag(QueueTraits.Subscriber) => new(
+                FailureReason.Invalid,
+                $"a subscriber needs a queue of its own, but {DescribeUse(queue, (RivalUse)reply.Failed, command.Application)}; "
+                    + "give the subscriber another name"
+            ),
+            _ => Taken(queue.Name),
+        };
     }
+
+    private static string DescribeUse(QueueInfo queue, RivalUse rival, string application) =>
+        rival switch
+        {
+            RivalUse.Log => "this one is a log",
+            RivalUse.DeadLetterQueue => "this one is the dead-letter queue of another",
+            RivalUse.Reader => "this one has a reader",
+            RivalUse.Messages => "this one has messages that no subscription has brought",
+            _ => $"{DescribeConsumers(queue, application)} consumes this one ('ww queue release {WholeName(queue)}' forgets that)",
+        };
 
     private static string WholeName(QueueInfo queue) => PartitionNames.QueueOf(queue.Name) ?? queue.Name;
 

@@ -78,7 +78,7 @@ internal static class Subscriptions
         var counts = left.Select(static one =>
             $"'{one.Key}' has {one.Value?.ToString(CultureInfo.InvariantCulture) ?? "an unknown number"}"
         );
-        return $"its subscribers keep their copies: {string.Join(", ", counts)}; purge their queues to remove those";
+        return $"its subscribers keep their copies: {string.Join(", ", counts)}; purge their queues until they stay empty";
     }
 
     /// <summary>The number of messages in each subscriber of a queue; null for one that this client cannot see. Does not fail.</summary>

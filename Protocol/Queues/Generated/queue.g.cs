@@ -2564,7 +2564,7 @@ internal static class Declaration
         /// <summary>The field queue.</summary>
         public uint Queue => _raw.GetUInt32(0);
 
-        /// <summary>1: the application consumes the queue; 2: the queue is a log; 3: its options have an owner; 4: it has no consumers any more.</summary>
+        /// <summary>1: the application consumes the queue; 2: it is a log; 3: its options have an owner; 4: its consumers have gone; 5: it subscribes.</summary>
         public byte Use => _raw.GetUInt8(4);
 
         /// <summary>Whether application is set.</summary>
@@ -2606,7 +2606,7 @@ internal static class Declaration
             set => _raw.SetUInt32(0, value);
         }
 
-        /// <summary>1: the application consumes the queue; 2: the queue is a log; 3: its options have an owner; 4: it has no consumers any more.</summary>
+        /// <summary>1: the application consumes the queue; 2: it is a log; 3: its options have an owner; 4: its consumers have gone; 5: it subscribes.</summary>
         public byte Use
         {
             get => _raw.GetUInt8(4);

@@ -58,8 +58,11 @@ public sealed class QueueOperationTests(LiveNode live) : IClassFixture<LiveNode>
             StringComparison.Ordinal
         );
         (await RunAsync("queue", "sub", "placed", "--count", "1")).Refused(1, "subscribers");
+        Assert.Contains("'placed.mail' would miss", (await RunAsync("queue", "rm", "placed")).Error, StringComparison.Ordinal);
         Assert.Equal(
-            ["queue 'placed.mail' no longer subscribes to 'placed'"],
+            [
+                "queue 'placed.mail' no longer subscribes to 'placed'; it keeps the messages that it has not handled (1), and no other queue gets them",
+            ],
             (await RunAsync("queue", "unsubscribe", "placed", "placed.mail")).Succeeded().OutputLines
         );
         (await RunAsync("queue", "pub", "placed", "milk")).Succeeded();
@@ -95,18 +98,21 @@ public sealed class QueueOperationTests(LiveNode live) : IClassFixture<LiveNode>
     {
         (await RunAsync("queue", "create", "stream")).Succeeded();
         (await RunAsync("queue", "pub", "stream", "read")).Succeeded();
-        Assert.Equal(["read"], (await RunAsync("queue", "peek", "stream", "--reader", "billing")).Succeeded().OutputLines);
+        Assert.Equal(["read"], (await RunAsync("queue", "peek", "stream", "--reader", "billing", "--all")).Succeeded().OutputLines);
         (await RunAsync("queue", "pub", "stream", "missed")).Succeeded();
         (await RunAsync("queue", "purge", "stream", "--yes")).Succeeded();
-        (await RunAsync("queue", "peek", "stream", "--reader", "billing")).Refused(4, "--skip-removed");
+        (await RunAsync("queue", "peek", "stream", "--reader", "billing", "--all")).Refused(4, "--skip-removed");
 
         (await RunAsync("queue", "pub", "stream", "next")).Succeeded();
-        (await RunAsync("queue", "peek", "stream", "--reader", "billing")).Refused(4, "were removed before reader 'billing' got them");
+        (await RunAsync("queue", "peek", "stream", "--reader", "billing", "--all")).Refused(
+            4,
+            "were removed before reader 'billing' got them"
+        );
         Assert.Equal(
             ["next"],
-            (await RunAsync("queue", "peek", "stream", "--reader", "billing", "--skip-removed")).Succeeded().OutputLines
+            (await RunAsync("queue", "peek", "stream", "--reader", "billing", "--all", "--skip-removed")).Succeeded().OutputLines
         );
-        Assert.Empty((await RunAsync("queue", "peek", "stream", "--reader", "billing")).Succeeded().OutputLines);
+        Assert.Empty((await RunAsync("queue", "peek", "stream", "--reader", "billing", "--all")).Succeeded().OutputLines);
     }
 
     [Fact]

@@ -42,6 +42,70 @@ public sealed class QueueUseTests : IAsyncDisposable
         await UntilAsync(audit, HealthStatus.Healthy);
     }
 
+    [Theory]
+    [InlineData("messages that no subscription")]
+    [InlineData("is a log")]
+    [InlineData("has a reader")]
+    [InlineData("dead-letter queue")]
+    [InlineData("application 'shop'")]
+    public async Task A_subscriber_does_not_take_a_queue_that_has_its_name_and_another_use(string refusal)
+    {
+        const string Name = "orders.mail";
+        await _copies.StartReadyAsync();
+        var queue = await Queues.OpenAsync(Name, default, Stop);
+        await (
+            refusal switch
+            {
+                "is a log" => Queues.OpenLogAsync(Name, default, Stop),
+                "has a reader" => Queues.OpenReaderAsync(queue, "billing", default, Stop),
+                "dead-letter queue" => Queues.OpenAsync("jobs", new() { DeadLetters = Name }, Stop),
+                "application 'shop'" => _copies.StopAsync(await HandleAsync("shop", Name, HealthStatus.Healthy)),
+                _ => Task.CompletedTask,
+            }
+        );
+        await queue.PublishAsync("7"u8.ToArray(), default, Stop);
+
+        var audit = await StartAsync("audit", static queue => queue.AddSubscriber<Note>("mail", null, new(AttemptsMax: 3)));
+        await UntilAsync(audit, HealthStatus.Unhealthy, refusal);
+        await Task.Delay(s_round, Stop);
+        var info = await Queues.DescribeAsync(Name, Stop);
+        Assert.Equal((1UL, 0U), (info.Stats.Ready, info.Options.AttemptsMax));
+        Assert.Empty((await Queues.DescribeAsync("orders", Stop)).Subscribers);
+        await ReadyAsync("audit", static queue => queue.AddSubscriber<Note>("other"));
+    }
+
+    [Fact]
+    public async Task Only_one_application_consumes_a_subscribers_queue_until_it_is_released()
+    {
+        await _copies.StartReadyAsync();
+        var shop = await ReadyAsync("shop", static queue => queue.AddSubscriber<Note>("audit"));
+        await _copies.StopAsync(await ReadyAsync("shop", static queue => queue.AddSubscriber<Note>("audit")));
+        await PublishAsync(shop, 1);
+        await HandlesAsync(("orders.audit", 1));
+        await _copies.StopAsync(shop);
+
+        await (await Queues.FindAsync("orders", Stop)).PublishAsync("2"u8.ToArray(), default, Stop);
+        var crm = await StartAsync("crm", static queue => queue.AddSubscriber<Note>("audit"));
+        await UntilAsync(crm, HealthStatus.Unhealthy, "ww queue release orders.audit");
+        var direct = await HandleAsync("direct", "orders.audit", HealthStatus.Unhealthy, "another application");
+        await Task.Delay(s_round, Stop);
+        Assert.Single(_handled);
+
+        await _copies.StopAsync(direct);
+        await QueueUsers.ReleaseAsync(await Queues.FindPartitionedAsync("orders.audit", Stop), Stop);
+        await UntilAsync(crm, HealthStatus.Healthy);
+        await HandlesAsync(("orders.audit", 1), ("orders.audit", 2));
+    }
+
+    [Fact]
+    public async Task The_refusal_of_a_reader_and_the_deletion_of_a_source_name_its_subscriptions()
+    {
+        await ReadyAsync("shop", static queue => queue.AddSubscriber<Note>("mail"));
+        await RefusesAsync("unsubscribe orders ", Queues.OpenReaderAsync(await Queues.FindAsync("orders", Stop), "r", default, Stop));
+        Assert.True((await _copies.Node.Session.DryRun.DeleteQueueAsync("orders", Stop)).IsDangerous);
+        Assert.False((await _copies.Node.Session.DryRun.DeleteQueueAsync("orders.mail", Stop)).IsDangerous);
+    }
+
     [Fact]
     public async Task An_application_replaces_its_handler_and_a_rollback_is_not_ready_until_the_subscriptions_end()
     {
@@ -250,6 +314,20 @@ public sealed class QueueUseTests : IAsyncDisposable
     {
         var host = await StartAsync(application, declare, options);
         await UntilAsync(host, HealthStatus.Healthy);
+        return host;
+    }
+
+    private async Task<IHost> HandleAsync(string application, string queue, HealthStatus status, string text = "")
+    {
+        var host = await _copies.StartAsync(
+            wetware =>
+            {
+                wetware.Services.AddSingleton(_handled);
+                wetware.AddQueue<int>(queue).AddHandler<Note>();
+            },
+            application
+        );
+        await UntilAsync(host, status, text);
         return host;
     }
 

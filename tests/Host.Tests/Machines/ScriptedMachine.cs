@@ -43,7 +43,12 @@ internal sealed class ScriptedMachine : IReplicatedMachine
                 context.Publish(queue, Encoding.UTF8.GetBytes(text));
                 break;
             case ["group", var queue, var group]:
-                Client.MachinePublishing.Publish(context, queue, Encoding.UTF8.GetBytes(group), new Client.PublishOptions { Group = group });
+                Client.MachinePublishing.Publish(
+                    context,
+                    queue,
+                    Encoding.UTF8.GetBytes(group),
+                    new Client.PublishOptions { Group = group }
+                );
                 break;
             case ["inflate", var bytes]:
                 context.Publish("large", new byte[int.Parse(bytes, System.Globalization.CultureInfo.InvariantCulture)]);

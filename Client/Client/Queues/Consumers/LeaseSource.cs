@@ -58,6 +58,11 @@ internal sealed class LeaseSource(MessageQueue queue, TimeSpan visibility) : IDi
                 var command = PooledCommand.Of(lease);
                 command.Rides = rides;
                 var status = await Binding.Commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
+                if (status == QueueStatus.QueueInUse)
+                {
+                    throw QueueUsers.Taken(queue.Name);
+                }
+
                 QueueFailures.ThrowUnlessOk(status, queue.Name, queue.Options);
                 if (!_batch.Read(command))
                 {

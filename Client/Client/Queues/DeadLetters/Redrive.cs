@@ -55,7 +55,7 @@ internal sealed class Redrive(QueueBinding binding)
             var reply = await binding.Commands.ExecuteAsync(Revival(offsets), stop).ConfigureAwait(false);
             if (reply.Status != QueueStatus.NotDead)
             {
-                QueueFailures.ThrowUnlessOk(reply.Status, binding.Queue.Name);
+                QueueFailures.ThrowUnlessOk(reply.Status, binding.Queue.Name, binding.Queue.Options);
                 Result = Result with { Retried = Result.Retried + offsets.Count };
                 return;
             }

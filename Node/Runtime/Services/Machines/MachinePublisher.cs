@@ -87,7 +87,10 @@ internal sealed class MachinePublisher(IGroupRouter groups, IQueueCommands comma
             }
 
             if (
-                queues.Values.SelectMany(static all => all).Select(queue => Subscriptions.TryExplainFull(queue, reply)).FirstOrDefault(static one => one is not null) is
+                queues
+                    .Values.SelectMany(static all => all)
+                    .Select(queue => Subscriptions.TryExplainFull(queue, reply))
+                    .FirstOrDefault(static one => one is not null) is
                 { } full
             )
             {
@@ -109,7 +112,8 @@ internal sealed class MachinePublisher(IGroupRouter groups, IQueueCommands comma
             var all = await homes.ListAllAsync(stop).ConfigureAwait(false);
             if (PartitionNames.Count(name, all.Select(static one => one.Name)) is > 1 and var count)
             {
-                var partitions = await Task.WhenAll(PartitionNames.Of(name, count).Select(one => OpenAsync(one, stop))).ConfigureAwait(false);
+                var partitions = await Task.WhenAll(PartitionNames.Of(name, count).Select(one => OpenAsync(one, stop)))
+                    .ConfigureAwait(false);
                 return [.. partitions.SelectMany(static one => one)];
             }
 

@@ -308,8 +308,13 @@ internal sealed class QueueGate(QueueNames names, QueueNames placed, SessionRigh
                 uses.Add((new QueueId(wire.PassOn) { Group = group }, GrantText.Consume));
                 break;
             case Wire.Command.Which.Declare:
-                var isConsumer = (DeclaredUse)wire.Declare.Use == DeclaredUse.Consumer;
-                uses.Add((new QueueId(wire.Declare.Queue) { Group = group }, isConsumer ? GrantText.Consume : GrantText.Manage));
+                var right = (DeclaredUse)wire.Declare.Use switch
+                {
+                    DeclaredUse.Subscriber when wire.Declare.Application.Utf8.IsEmpty => GrantText.Publish,
+                    DeclaredUse.Consumer or DeclaredUse.Subscriber => GrantText.Consume,
+                    _ => GrantText.Manage,
+                };
+                uses.Add((new QueueId(wire.Declare.Queue) { Group = group }, right));
                 break;
             case Wire.Command.Which.UpdateQueue:
                 uses.Add((new QueueId(wire.UpdateQueue.Queue) { Group = group }, GrantText.Manage));
