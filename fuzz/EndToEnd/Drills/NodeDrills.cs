@@ -241,7 +241,13 @@ internal static class NodeDrills
         await drill.StartAsync(1, groups: 2);
         var queues = drill.Session.Queues;
         var far = await queues.Placed(QueuePlacement.In(new(2))).OpenAsync("far", new() { BytesMax = 10 });
-        await queues.Transaction().Put("key", default).Publish(far, new byte[11]).CommitAsync();
+        var source = await queues.OpenAsync("source");
+        await Subscriptions.AddAsync(
+            queues.Commands,
+            [(await queues.DescribeAsync("source"), [await queues.DescribeAsync("far")])],
+            default
+        );
+        await source.PublishAsync(new byte[11]);
         await drill.Nodes[0].ShowsAsync(ConditionKind.MessageUndeliverable);
 
         await queues.UpdateAsync("far", static options => options with { BytesMax = 11 });
