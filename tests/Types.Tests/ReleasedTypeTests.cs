@@ -54,7 +54,6 @@ public sealed class ReleasedTypeTests
     }
 
     [Theory]
-    [InlineData("0.8.0", 9)]
     [InlineData("0.9.0", 10)]
     public void Replicas_of_both_releases_agree_at_the_level_of_the_older(string release, int level)
     {

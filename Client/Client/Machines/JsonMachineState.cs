@@ -12,7 +12,7 @@ namespace Wetware.Client;
 
 /// <summary>
 /// Saves, loads and hashes the state of a <see cref="JsonMachine{TState, TCommand, TQuery, TReply}"/>. Below
-/// <see cref="FeatureLevel.WholeValues"/>, it does so exactly like release 0.7, even where that loses data, so that replicas of both agree.
+/// <see cref="FeatureLevel.WholeValues"/>, it does so exactly like release 0.7, even where that loses data, so that a replay agrees with its log.
 /// </summary>
 internal sealed class JsonMachineState<TState>
     where TState : new()
@@ -62,10 +62,6 @@ internal sealed class JsonMachineState<TState>
 
     private StateJson Level10 => field ??= new(_types.Lossless.Whole!.Snapshots, typeof(TState), isClosed: false);
 
-    private StateJson Level9 => field ??= new(_types.Lossless.Whole!.Level9Snapshots, typeof(TState), isClosed: false);
-
-    private StateJson Writer => IsWhole && !JudgesFields ? Level9 : Whole;
-
     public ulong? DigestOf(TState state) =>
         IsWhole ? WholeHashOf(state) - (_wholeInitial ??= WholeHashOf(new()) ?? 0) : EarlierHashOf(state) - _earlierInitial.Value;
 
@@ -82,7 +78,7 @@ internal sealed class JsonMachineState<TState>
         // A node saves no state with a refusal below the level. A test that calls Save gets the only format that has it whole.
         if (IsWhole || _earlierRefusal.Value is not null)
         {
-            Writer.Save(output, state);
+            Whole.Save(output, state);
         }
         else
         {
@@ -141,12 +137,12 @@ internal sealed class JsonMachineState<TState>
     {
         if (IsWhole)
         {
-            return Whole.TryVerify(Writer, JudgesFields ? null : _types.Lossless.Whole!.Level9Reader, state, bytesMax, out loss);
+            return Whole.TryVerify(state, bytesMax, out loss);
         }
 
         loss = _earlierRefusal.Value is null
             ? null
-            : $"below cluster level {FeatureLevel.WholeValues}, {_earlierRefusal.Value}. Or run 'ww upgrade finalize'";
+            : $"below cluster level {FeatureLevel.WholeValues}, {_earlierRefusal.Value}";
         return true;
     }
 

@@ -35,18 +35,12 @@ internal sealed class WholeContracts
         _writing = new(Shapes, _validated, settings.NumberHandling, ContractUse.Write);
         _reading = new(Shapes, _validated, settings.NumberHandling, ContractUse.Read);
         _level10 = new(Shapes, _validated, settings.NumberHandling, ContractUse.Level10);
-        Snapshots = new(Shapes, types, StoredMembers.Of);
-        Level9Snapshots = new(Shapes, types, shape => Level9States.MembersOf(Level9.ShapeOf(shape.Type)));
+        Snapshots = new(Shapes, types);
     }
 
     public Shapes Shapes { get; }
 
     public SnapshotContracts Snapshots { get; }
-
-    /// <summary>Writes the snapshots that a replica of release 0.8 may load.</summary>
-    public SnapshotContracts Level9Snapshots { get; }
-
-    public Level9Reader Level9Reader => field ??= new(Snapshots, Level9);
 
     public Level9Messages Level9 => field ??= new(Shapes, _validated);
 

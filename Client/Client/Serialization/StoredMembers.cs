@@ -1,6 +1,6 @@
 namespace Wetware.Client.Serialization;
 
-/// <summary>What the snapshots of one cluster level have of an object.</summary>
+/// <summary>What a snapshot has of an object.</summary>
 /// <param name="Members">Its members, with their stored names.</param>
 /// <param name="Shadowed">Those whose fields are stored too.</param>
 internal sealed record StoredMembers((Member Member, string Name)[] Members, Member[] Shadowed)

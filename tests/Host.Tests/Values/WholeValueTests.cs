@@ -165,21 +165,12 @@ public sealed class WholeValueTests
         Assert.Contains("NEW", loaded[0].Named!);
         Assert.All([loaded[0].Initial, loaded[1].Named, loaded[1].Initial, loaded[1].Within[0]], one => Assert.Same(loaded[0].Named, one));
 
-        // A replica of release 0.8 would load it as copies.
-        Assert.Contains("in a replica of release 0.8", Holding(both, ClusterLevel.Ninth).Loss, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_state_that_release_0_8_would_load_with_other_values_gets_its_snapshot_after_the_upgrade()
+    public void A_setter_that_counts_its_calls_is_loaded_with_its_stored_count()
     {
-        var counted = new CountedChanges { Value = 7 };
-        Assert.Equal(
-            "Box.Value.Changes would have another value in a replica of release 0.8; run 'ww upgrade finalize'",
-            Storing(counted, ClusterLevel.Ninth).Loss
-        );
-        Assert.Null(Holding(new List<int> { 7 }, ClusterLevel.Ninth).Loss);
-
-        var replica = Storing(counted);
+        var replica = Storing(new CountedChanges { Value = 7 });
         Assert.Null(replica.Loss);
         Assert.Equal(1, ReloadAs<CountedChanges>(replica).Changes);
     }

@@ -5,18 +5,15 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Wetware.Client.Serialization.Released;
 
-/// <summary>Changes the contract of one type as release 0.8 does, for a message or a snapshot. This must never change.</summary>
-internal sealed class Level9Contract(JsonTypeInfo type, Level9Shape shape, bool isSnapshot)
+/// <summary>Changes the contract of one type as release 0.8 does for a message. This must never change.</summary>
+internal sealed class Level9Contract(JsonTypeInfo type, Level9Shape shape)
 {
     private readonly ContractEditor _editor = new(type, shape.Base, mayBeObserved: false, Conversions.Separate);
     private readonly Member[] _arguments = Array.FindAll(shape.Members, static one => one.Property?.AssociatedParameter is not null);
 
-    private Member[] Restored => isSnapshot ? shape.Stored : shape.Sent;
+    private Member[] Restored => shape.Sent;
 
     private bool HasOtherFields => shape.Base.HasFieldsBeside(Restored);
-
-    private bool HasIdsWithin =>
-        type.Options.ReferenceHandler is not null && isSnapshot && shape.StoredParts().Any(static one => one.Kind != ShapeKind.Leaf);
 
     public void Apply()
     {
@@ -28,15 +25,7 @@ internal sealed class Level9Contract(JsonTypeInfo type, Level9Shape shape, bool 
             {
                 AddFactory();
                 Array.ForEach(Restored, Restore);
-                foreach (var computed in isSnapshot ? shape.Members.Except(Restored).Select(_editor.Find).OfType<JsonPropertyInfo>() : [])
-                {
-                    type.Properties.Remove(computed);
-                }
             }
-        }
-        else if (shape.Base.Kind == ShapeKind.Object && HasIdsWithin)
-        {
-            ContractEditor.SetFieldsOfTuple(type);
         }
 
         if (shape.Base is { Kind: ShapeKind.Object, Type.IsSealed: false, Info.PolymorphismOptions: null })
@@ -87,15 +76,12 @@ internal sealed class Level9Contract(JsonTypeInfo type, Level9Shape shape, bool 
         return !hidesIgnored
             && Array.TrueForAll(_arguments, static one => one.FindSetter() is not null)
             && (
-                HasIdsWithin
-                || Array.Exists(_arguments, one => SurrogateOf(one, one.Type) is not null)
+                Array.Exists(_arguments, one => SurrogateOf(one) is not null)
                 || (!HasOtherFields && Array.Exists(_arguments, MayChange))
             );
 
         bool MayChange(Member argument) =>
-            argument.Property!.AssociatedParameter!.IsMemberInitializer
-                ? shape.HasInitialValue(argument)
-                : isSnapshot && (argument.Setter is not { IsPublic: true } || shape.ChangesArguments());
+            argument.Property!.AssociatedParameter!.IsMemberInitializer && shape.HasInitialValue(argument);
     }
 
     private void RunAgain(ConstructorInfo constructor, object value)
@@ -114,31 +100,17 @@ internal sealed class Level9Contract(JsonTypeInfo type, Level9Shape shape, bool 
         }
     }
 
-    private Type? SurrogateOf(Member member, Type declared)
-    {
-        if (member.HasConverter)
-        {
-            return null;
-        }
-
-        return isSnapshot ? Items.StoredSurrogateOf(shape.Base.Of(declared)) : Items.SurrogateOf(shape.Base.Of(declared));
-    }
+    private Type? SurrogateOf(Member member) => member.HasConverter ? null : Items.SurrogateOf(shape.Base.Of(member.Type));
 
     private void Restore(Member member)
     {
         var property = _editor.Find(member);
         var isArgument = _editor.IsArgument(member);
-        var declared = isSnapshot ? member.StoredType : member.Type;
-        var written = SurrogateOf(member, declared) ?? declared;
+        var written = SurrogateOf(member) ?? member.Type;
         if (property is null || (!isArgument && written != property.PropertyType))
         {
             property = _editor.Replace(property, written, member.Name);
             property.Get = member.Get;
-        }
-
-        if (isSnapshot)
-        {
-            property.Get = member.GetStored;
         }
 
         if (property.IsExtensionData)
@@ -146,7 +118,6 @@ internal sealed class Level9Contract(JsonTypeInfo type, Level9Shape shape, bool 
             return;
         }
 
-        property.IsRequired &= !isSnapshot;
         if (shape.HasInitialValue(member))
         {
             _editor.AlwaysWrite(property);
@@ -171,16 +142,11 @@ internal sealed class Level9Contract(JsonTypeInfo type, Level9Shape shape, bool 
             return;
         }
 
-        if (isSnapshot)
-        {
-            property.ObjectCreationHandling = JsonObjectCreationHandling.Replace;
-        }
-
         if (hasItems && (member.Role != MemberRole.Settable || Comparers.CanHave(stored) || property.PropertyType != member.Type))
         {
             var mayBeObserved =
                 HasOtherFields
-                || (!isSnapshot && shape.Members.Length > shape.Sent.Length)
+                || shape.Members.Length > shape.Sent.Length
                 || stored.Type.Namespace != "System.Collections.Generic";
             var keepsInitial = set is null || (member.Field is { IsInitOnly: true } && member.Setter is null && mayBeObserved);
             property.Set = (owner, items) => SetItems(member, owner, items, set, keepsInitial);
@@ -230,7 +196,7 @@ internal sealed class Level9Contract(JsonTypeInfo type, Level9Shape shape, bool 
         var stored = shape.Base.Of(member.StoredType);
         if (
             member.HasConverter
-            || !(isSnapshot || shape.SkipsUnknownMembers)
+            || !shape.SkipsUnknownMembers
             || !(Comparers.CanHave(stored) || (stored.HasItems && Comparers.CanHave(stored.Item)))
             || shape.Base.Of(typeof(string)).Info is null
             || member.FindSetter() is not { } set

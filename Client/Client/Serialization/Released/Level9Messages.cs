@@ -83,7 +83,7 @@ internal sealed class Level9Messages
     {
         if (Nullable.GetUnderlyingType(type.Type) is null)
         {
-            new Level9Contract(type, ShapeOf(type.Type), isSnapshot: false).Apply();
+            new Level9Contract(type, ShapeOf(type.Type)).Apply();
         }
     }
 

@@ -17,8 +17,6 @@ internal sealed class Level9Shape(Shape shape, Level9Messages all)
 
     public Member[] Sent => field ??= Array.FindAll(Members, IsSent);
 
-    public Member[] Stored => field ??= shape.Kind == ShapeKind.Object ? Array.FindAll(Members, IsStored) : [];
-
     public JsonDerivedType[] Derived => field ??= FindDerived();
 
     public Func<object> Create => field ??= shape.Info!.CreateObject ?? EmptyArguments.FactoryOf(shape.Type);
@@ -47,13 +45,6 @@ internal sealed class Level9Shape(Shape shape, Level9Messages all)
 
     /// <summary>Whether its values are not read back.</summary>
     public bool IsPlain() => shape.Reach(one => Of(one.Type).Parts()).TrueForAll(one => Of(one.Type).IsPlainPart());
-
-    public IEnumerable<Shape> StoredParts() =>
-        Stored
-            .Where(static one => !one.HasConverter)
-            .Select(static one => one.StoredType)
-            .Concat(Derived.Select(static one => one.DerivedType))
-            .Select(shape.Of);
 
     public bool ChangesArguments()
     {
@@ -123,20 +114,12 @@ internal sealed class Level9Shape(Shape shape, Level9Messages all)
             _ => [],
         };
 
-    private bool IsSent(Member member) => member.Role != MemberRole.Hidden && CanRestore(member, member.Type);
-
-    private bool IsStored(Member member) => CanRestore(member, member.StoredType);
-
-    private bool IsStorable() =>
-        IsReadable && shape.Kind != ShapeKind.Opaque && (!shape.HasItems || shape.Item == shape || Of(shape.Item.Type).IsStorable());
-
-    private bool CanRestore(Member member, Type type) =>
+    private bool IsSent(Member member) =>
         member.Role switch
         {
-            MemberRole.Computed => false,
-            MemberRole.Hidden => !shape.Type.IsAssignableTo(typeof(IJsonOnDeserialized)) && Of(type).IsStorable(),
+            MemberRole.Computed or MemberRole.Hidden => false,
             MemberRole.Settable when member.Property is { Set: not null } or { AssociatedParameter: not null } => true,
-            _ => member.HasConverter || Of(type).IsReadable,
+            _ => member.HasConverter || Of(member.Type).IsReadable,
         };
 
     private Member[] FindMembers()

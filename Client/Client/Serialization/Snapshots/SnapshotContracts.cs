@@ -17,8 +17,7 @@ namespace Wetware.Client.Serialization.Snapshots;
 /// </remarks>
 /// <param name="shapes">The types, under the application's settings.</param>
 /// <param name="types">Makes the contracts.</param>
-/// <param name="membersOf">What is stored of a type.</param>
-internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver types, Func<Shape, StoredMembers> membersOf)
+internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver types)
 {
     /// <summary>The deepest nesting of a state. It leaves room on a stack of 1 MiB.</summary>
     public const int DepthMax = 512;
@@ -36,7 +35,7 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
     /// <summary>For a state with shared references.</summary>
     public JsonSerializerOptions Graphs => field ??= OptionsWith(ReferenceHandler.Preserve, Modify);
 
-    public StoredMembers MembersOf(Shape shape) => _members.GetOrAdd(shape, membersOf);
+    public StoredMembers MembersOf(Shape shape) => _members.GetOrAdd(shape, StoredMembers.Of);
 
     /// <summary>
     /// The names and types that decide how a snapshot is read. A subclass counts if it is not stored under the name of its class, because

@@ -66,32 +66,26 @@ internal sealed class StateJson
         Migrate(json, _contracts.Trees, new(new("", _parts, isStrict: false), _contracts.Trees, hasComputed: true), log);
 
     /// <summary>Saves and loads a state, and compares the two.</summary>
-    /// <param name="writer">Saves it, as this or as an earlier cluster level does.</param>
-    /// <param name="earlier">An earlier release that may load it too; null if there is none.</param>
     /// <param name="state">The state.</param>
     /// <param name="bytesMax">The size of the largest snapshot that is tried.</param>
     /// <param name="loss">What a snapshot would lose, and the remedy; null if nothing.</param>
     /// <returns>False if the state is too large, so that nothing is known.</returns>
-    public bool TryVerify(StateJson writer, IEarlierReader? earlier, object? state, int bytesMax, out string? loss)
+    public bool TryVerify(object? state, int bytesMax, out string? loss)
     {
         using var saved = new BoundedStream(bytesMax);
         Loss? found;
         try
         {
-            if (!writer.TrySave(saved, state, bytesMax))
+            if (!TrySave(saved, state, bytesMax))
             {
                 loss = null;
                 return false;
             }
 
-            using var input = OpenAfterMark(saved);
+            using var input = saved.OpenRead();
+            _ = input.ReadByte();
             found = new FieldComparison(isState: true, _isClosed).Compare(Shape, state, Load(input, log: null))
                 ?? FindStoredHashes().FirstOrDefault();
-            if (earlier is not null && found is null)
-            {
-                using var again = OpenAfterMark(saved);
-                found = earlier.FindLoss(Shape, state, again, isGraph: ReadFirstLine(again).Layout == Graph);
-            }
         }
         catch (LossException refused)
         {
@@ -108,13 +102,6 @@ internal sealed class StateJson
 
         loss = found?.In(Shape).ToString();
         return !saved.HasOverflowed;
-    }
-
-    private static MemoryStream OpenAfterMark(BoundedStream saved)
-    {
-        var input = saved.OpenRead();
-        _ = input.ReadByte();
-        return input;
     }
 
     private static (string Layout, string Schema, string Enums) ReadFirstLine(Stream input)
