@@ -125,7 +125,7 @@ internal sealed class Mirror(string folder, UrlNormalization normalization)
 
         var encoding = Charset.Detect(body.Span, charset, type == "text/html");
         var rewriter = new LinkRewriter(url, encoding, target => LinkTo(target, Paths[key]));
-        var text = encoding.Decode(body.Span).TrimStart('\uFEFF');
+        var text = encoding.Decode(body.Span);
         text =
             type == "text/css" ? rewriter.RewriteStyle(text) : rewriter.RewritePage(text, type == "text/html" ? Markup.Html : Markup.Xml);
 

@@ -62,7 +62,7 @@ internal sealed class Scanner(TextReader text, int firstLine = 1, int bufferChar
     /// </summary>
     public bool BeginEvent()
     {
-        for (_eventChars = 0; Peek() is var next and not End && (char.IsWhiteSpace((char)next) || next == '\ufeff'); _eventChars = 0)
+        for (_eventChars = 0; Peek() is var next and not End && char.IsWhiteSpace((char)next); _eventChars = 0)
         {
             Next();
         }

@@ -20,6 +20,16 @@ public sealed class ItemSchemaTests
     }
 
     [Theory]
+    [InlineData("{'dependencies':{'a':['b']}}", "{'a':1,'b':2}", "{'a':1}")]
+    [InlineData("{'items':[{'type':'string'}]}", "['a']", "[1]")]
+    [InlineData("{'prefixItems':[{'type':'string'}]}", "['a']", "[1]")]
+    public void A_schema_that_names_no_draft_can_have_the_keywords_of_any(string text, string fitting, string other)
+    {
+        Assert.Null(Read(text).Reject(fitting.Replace('\'', '"')));
+        Assert.NotNull(Read(text).Reject(other.Replace('\'', '"')));
+    }
+
+    [Theory]
     [InlineData("{'$ref':'#'}")]
     [InlineData("{'$ref':'http://127.0.0.1:1/other'}")]
     [InlineData("{'$ref':'#/$defs/a ','$defs':{'a':true,'a ':true}}")]
