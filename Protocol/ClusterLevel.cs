@@ -6,7 +6,7 @@ namespace Wetware.Protocol;
 /// </summary>
 internal static class ClusterLevel
 {
-    /// <summary>The level of release 0.1.0, which does not report a level.</summary>
+    /// <summary>The level of release 0.1.0, and that of an empty state.</summary>
     internal const int First = 1;
 
     /// <summary>The level of release 0.2.0: commands do their work in bounded steps, and the data folder has format 4.</summary>
@@ -51,8 +51,11 @@ internal static class ClusterLevel
     /// </summary>
     internal const int Implemented = Eleventh;
 
-    /// <summary>The lowest level at which this release can run.</summary>
-    public static int Min => First;
+    /// <summary>
+    /// The lowest level at which this release serves clients: that of release 0.9.0. The entries of lower levels are only replayed, and a
+    /// group that opens at such a level is raised to this one.
+    /// </summary>
+    public static int Min => Tenth;
 
     /// <summary>The highest level at which this release can run. A new cluster starts at it.</summary>
     public static int Max => Implemented;

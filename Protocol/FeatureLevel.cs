@@ -2,7 +2,7 @@ namespace Wetware.Protocol;
 
 /// <summary>
 /// The <see cref="ClusterLevel"/> (the version of the replicated behaviour) from which each feature applies. Code compares a level only
-/// with these constants, as in <c>state.Level >= FeatureLevel.Runs</c>. A released value never changes: old logs would replay differently.
+/// with these constants, as in <c>state.Level >= FeatureLevel.GroupRuns</c>. A released value never changes: old logs would replay differently.
 /// </summary>
 internal static class FeatureLevel
 {

@@ -59,14 +59,9 @@ public sealed record GroupStatus
 
     /// <summary>
     /// The health conditions of this group, in an answer of <c>StatusAsync</c>. Group 1 also carries the conditions of the node, and of
-    /// groups that are not listed. Nodes up to release 0.3.3 report none.
+    /// groups that are not listed.
     /// </summary>
     public ImmutableArray<HealthCondition> Conditions { get; init; } = [];
-
-    /// <summary>
-    /// Whether the node runs an old release that reports no health conditions, and does not hand over its votes when it stops.
-    /// </summary>
-    internal bool IsLegacy { get; init; }
 
     /// <summary>
     /// Whether the group is in joint consensus: during a change of members, a majority of the former voters is needed too.
@@ -125,7 +120,6 @@ public sealed record GroupStatus
                     FreeBytes = Math.Max(0, wire.FreeBytes),
                     Note = wire.Note.ToString(),
                     Conditions = ConditionCodec.Read(wire.Conditions),
-                    IsLegacy = !wire.HasConditions,
                     IsJoint = wire.IsJoint,
                     History = wire.History,
                     Departure = (Departure)wire.Departure,

@@ -17,19 +17,6 @@ public sealed record Release(string Version, string Commit, int LevelMin, int Le
     /// <summary>The build of this library.</summary>
     public static Release Current { get; } = new(WetwareTelemetry.Version, WetwareTelemetry.Commit, ClusterLevel.Min, ClusterLevel.Max);
 
-    /// <summary>Release 0.1.0, which does not report its version.</summary>
-    internal static Release First { get; } = new("0.1.0", "", ClusterLevel.First, ClusterLevel.First);
-
-    /// <summary>
-    /// The error text for a peer that was built from commit 11057b5, before release 0.1.0. Its sessions have another layout, so its calls
-    /// would be misread.
-    /// </summary>
-    internal string RefusalOfCommit11057b5 =>
-        $"Wetware {this} cannot talk to commit 11057b5; upgrade that side, see docs/operate/upgrade.md";
-
-    /// <summary>Whether the parameters or results of a login are those of commit 11057b5, which had one pointer and nothing else.</summary>
-    internal static bool IsLoginOfCommit11057b5(Capnp.StructReader login) => login.StructSize == new Capnp.StructSize(0, 1);
-
     /// <summary>The range as "1" or "1-2".</summary>
     public string Levels => LevelMin == LevelMax ? $"{LevelMin}" : $"{LevelMin}-{LevelMax}";
 
@@ -37,8 +24,11 @@ public sealed record Release(string Version, string Commit, int LevelMin, int Le
     public override string ToString() =>
         Commit.Length == 0 ? Version : $"{Version}+{Commit[..Math.Min(Commit.Length, ShortCommitCharacters)]}";
 
+    /// <summary>Release 0.1.0 and the builds before it send no release, and neither do clients in other languages.</summary>
     internal static Release Read(Wire.Release.Reader wire) =>
-        wire.LevelMax == 0 ? First : new(Plain(wire.Version.Utf8), Plain(wire.Commit.Utf8), wire.LevelMin, wire.LevelMax);
+        wire.LevelMax == 0
+            ? new("0.1.0", "", ClusterLevel.First, ClusterLevel.First)
+            : new(Plain(wire.Version.Utf8), Plain(wire.Commit.Utf8), wire.LevelMin, wire.LevelMax);
 
     internal void Write(Wire.Release.Builder wire)
     {

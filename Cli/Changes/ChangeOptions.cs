@@ -4,10 +4,8 @@ using Wetware.Cli.Connections;
 using Wetware.Cli.ConsoleIO;
 using Wetware.Cli.Parsing;
 using Wetware.Client;
-using Wetware.Core;
 using Wetware.Protocol.Changes;
 using Wetware.Protocol.Health;
-using Wetware.Rpc;
 
 namespace Wetware.Cli.Changes;
 
@@ -59,7 +57,7 @@ internal sealed class ChangeOptions
     /// <returns>Whether to send the change.</returns>
     public async Task<bool> ShowAsync(ParseResult parsed, Task<Assessment> assessing)
     {
-        var assessment = await AwaitAsync(parsed, assessing);
+        var assessment = await assessing;
         return IsUnconfirmed(parsed, assessment) || Show(parsed, assessment);
     }
 
@@ -85,8 +83,7 @@ internal sealed class ChangeOptions
     ) => !IsDry(parsed) || Show(parsed, await RequestTimeout.WithinAsync(timeout, assess, stop));
 
     /// <inheritdoc cref="Require"/>
-    public async Task<bool> RequireAsync(ParseResult parsed, Task<Assessment> assessing) =>
-        Require(parsed, await AwaitAsync(parsed, assessing));
+    public async Task<bool> RequireAsync(ParseResult parsed, Task<Assessment> assessing) => Require(parsed, await assessing);
 
     /// <summary>
     /// Shows the effects of a deletion, and requires the confirmation flag if an effect is critical. The node makes no such check for a
@@ -154,18 +151,5 @@ internal sealed class ChangeOptions
         }
 
         return assessment.IsDangerous && _confirmation is not null ? $"; the change is refused without {_confirmation.Name}" : "";
-    }
-
-    private async Task<Assessment> AwaitAsync(ParseResult parsed, Task<Assessment> assessing)
-    {
-        try
-        {
-            return await assessing;
-        }
-        catch (WetwareException failure) when (failure is RpcException { Type: RpcErrorType.Unimplemented } && !IsDry(parsed))
-        {
-            Console.Error.WriteLine("ww: the effects are unchecked, because the node runs an earlier release");
-            return new([]);
-        }
     }
 }

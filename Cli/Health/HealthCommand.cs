@@ -196,16 +196,16 @@ internal static class HealthCommand
             var body = await response.Content.ReadAsStringAsync(stop);
             var lines = body.Split('\n');
             var isOk = response.StatusCode == HttpStatusCode.OK && lines[0] == "ready";
-            if (!isOk && response.StatusCode != HttpStatusCode.ServiceUnavailable)
+            if (
+                (!isOk && response.StatusCode != HttpStatusCode.ServiceUnavailable)
+                || !response.Headers.TryGetValues(HealthReport.Header, out var values)
+            )
             {
                 return (ExitCode.Failure, $"{url} is not the HTTP port of a node (status {(int)response.StatusCode})");
             }
 
-            var state =
-                response.Headers.TryGetValues(HealthReport.Header, out var values)
-                && Enum.TryParse<HealthState>(values.First(), out var sent)
-                    ? sent
-                    : RemoteHealth.StateOf(isOk, body);
+            // A later release can have a state that this one does not know.
+            var state = Enum.TryParse<HealthState>(values.First(), out var sent) ? sent : HealthState.NotReady;
             warnings.AddRange(
                 response.Headers.TryGetValues(HealthReport.NoticeHeader, out var kinds)
                     ? kinds.Select(static kind => $"{kind}; see 'ww status'")

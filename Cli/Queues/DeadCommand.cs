@@ -68,7 +68,7 @@ internal static class DeadCommand
                 : "their dead-letter queue";
             if (sum == default && found.Partitions[0].Options.AttemptsMax == 0)
             {
-                // A message bus's dead letters have no record below cluster level 9, or in another placement group.
+                // A message bus's dead letters have no record in another placement group.
                 var open = (long)(await found.Partitions[0].StatsAsync(stop)).Open;
                 Warn(open, $"in queue '{Printable.Of(found.Name)}' are not recorded as dead letters, and stay; see 'ww queue peek'");
             }

@@ -271,10 +271,7 @@ public sealed class WetwareSession
             {
                 using var answer = _source.Current.Members.Backup(QueueGroup, id, cancellationToken);
                 var results = await answer.ConfigureAwait(false);
-                var warnings =
-                    Release == Protocol.Release.First
-                        ? [$"the backup contains no blobs, because the node runs Wetware {Release}"]
-                        : Protocol.TextList.Read(results.Warnings);
+                var warnings = Protocol.TextList.Read(results.Warnings);
                 return new RemoteBackup(results.Backup.AddRef(), results.Id, results.Index, (long)results.Size) { Warnings = warnings };
             },
             cancellationToken

@@ -35,13 +35,6 @@ internal static class LimitText
             ? DurationText.Format(TimeSpan.FromMilliseconds(limit.Value))
         : Number(limit.Value);
 
-    /// <summary>
-    /// Rewords an error message from a node of release 0.2.0 or earlier, which shows the internal name of a limit: "KeyNameBytesMax = 1024"
-    /// becomes "the limit of 1,024 bytes".
-    /// </summary>
-    public static string WithoutName(string message, ExceededLimit limit) =>
-        message.Replace(limit.ToString(), $"the limit of {Amount(limit)}", StringComparison.Ordinal);
-
     private static bool IsIn(ExceededLimit limit, string unit) => limit.Name?.Contains(unit, StringComparison.Ordinal) == true;
 
     private static string Number(long value) => value.ToString("N0", CultureInfo.InvariantCulture);

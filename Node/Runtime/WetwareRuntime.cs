@@ -123,7 +123,10 @@ public class WetwareRuntime : IAsyncDisposable
                 throw new ObjectDisposedException(null, _supervisor.Session.Reason);
             }
 
-            if (_supervisor.Running is { } run && run.Groups.All(static group => group.IsReady))
+            if (
+                _supervisor.Running is { Layers.Replication.First.Replica.AwaitsRaise: false } run
+                && run.Groups.All(static group => group.IsReady)
+            )
             {
                 await run.ReadCertificatesAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
                 return;

@@ -101,54 +101,35 @@ public sealed record CrawlRequest(IReadOnlyList<string> Seeds)
     /// <summary>The limits on programs that apply to the account that started the crawl, written as in an access policy.</summary>
     internal IReadOnlyList<string> ProgramLimits { get; init; } = [];
 
-    /// <summary>What is extracted from each page. Needs cluster level 2 (the version of the replicated behaviour).</summary>
+    /// <summary>What is extracted from each page.</summary>
     public ExtractSettings Extract { get; init; } = ExtractSettings.None;
 
     /// <summary>
     /// Whether the crawl is a link check: links and assets outside the scope are requested too, but their content is not read. Each page
-    /// then lists its <see cref="PageItem.Targets"/>. Needs cluster level 2.
+    /// then lists its <see cref="PageItem.Targets"/>.
     /// </summary>
     public bool CheckLinks { get; init; }
 
     /// <summary>
-    /// Whether each page of a link check also lists its <see cref="PageItem.Anchors"/> and <see cref="PageItem.FragmentTargets"/>. Needs
-    /// cluster level 4.
+    /// Whether each page of a link check also lists its <see cref="PageItem.Anchors"/> and <see cref="PageItem.FragmentTargets"/>.
     /// </summary>
     public bool CheckFragments { get; init; }
 
     /// <summary>
     /// Whether <see cref="Include"/> and <see cref="DepthMax"/> do not apply to the assets of pages, if the crawl follows
-    /// <see cref="LinkKinds.Assets"/>. Below cluster level 5, they apply to assets too.
+    /// <see cref="LinkKinds.Assets"/>.
     /// </summary>
     public bool PageRequisites { get; init; }
 
-    /// <summary>Error statuses that are final answers, so that they cause no retry and no wait. Needs cluster level 4.</summary>
+    /// <summary>Error statuses that are final answers, so that they cause no retry and no wait.</summary>
     public IReadOnlyList<ushort> AcceptedStatuses { get; init; } = [];
 
     /// <summary>
     /// The longest wait for a host that is down or sends Retry-After. Then its URLs fail. Null waits five minutes for a host that has
-    /// answered before, and obeys Retry-After for up to an hour. Needs cluster level 4.
+    /// answered before, and obeys Retry-After for up to an hour.
     /// </summary>
     public TimeSpan? HostWait { get; init; }
 
-    /// <summary>The cluster level when the crawl began; 0 if that was level 1.</summary>
+    /// <summary>The cluster level whose rules the crawl follows; 0 for level 1. A stored crawl keeps its level.</summary>
     internal int Level { get; init; }
-
-    /// <summary>
-    /// The option of the request that needs the highest cluster level; null if level 1 supports all options of the request.
-    /// </summary>
-    internal (string Name, int Level)? NewOption =>
-        Extract.Favor != ContentFavor.Balance ? ("a preference for precision or recall", FeatureLevel.CrawlQueries)
-        : Extract.HasQueries ? ("JSONPath or regular expressions in fields", FeatureLevel.CrawlQueries)
-        : CheckFragments ? ("a check of fragments", FeatureLevel.CrawlOutages)
-        : AcceptedStatuses.Count > 0 ? ("accepted statuses", FeatureLevel.CrawlOutages)
-        : HostWait is not null ? ("a wait for hosts", FeatureLevel.CrawlOutages)
-        : Extract.Pages.Count > 0 ? ("patterns for extraction", FeatureLevel.CrawlOutages)
-        : Extract is not { Fields.Count: 0, Each: "", Parts: PageParts.None, Handler: "", Utf8Body: false }
-            ? ("extraction", FeatureLevel.CrawlOptions)
-        : CheckLinks ? ("a link check", FeatureLevel.CrawlOptions)
-        : Fetch.HasSecrets ? ("headers, cookies or credentials", FeatureLevel.CrawlOptions)
-        : Fetch.UnverifiedHosts.Count > 0 ? ("unverified certificates", FeatureLevel.CrawlOptions)
-        : Fetch.IgnoreRobotsTags ? ("ignored robots tags", FeatureLevel.CrawlOptions)
-        : null;
 }

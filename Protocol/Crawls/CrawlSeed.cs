@@ -25,7 +25,6 @@ public sealed record CrawlSeed(string Url)
 
     /// <summary>
     /// Whether the caller already has the result for this URL from an earlier crawl. The URL then counts as known, and is not fetched.
-    /// Below cluster level 4 (the version of the replicated behaviour), it is fetched like any other.
     /// </summary>
     public bool IsDone { get; init; }
 }

@@ -5,8 +5,7 @@ namespace Wetware.Protocol.Crawls;
 /// <param name="Selector">
 /// A CSS selector. Alone, it gives the text of an element with white space collapsed. It can end with <c>::text</c>, <c>::attr(name)</c>,
 /// <c>::url(name)</c> or <c>::html</c>. A JSONPath, which starts with <c>$</c>, selects from the JSON of a page instead. Any number of
-/// <c>::json(path)</c> and <c>::re(expression)</c> can follow either. These and a JSONPath need cluster level 8 (the version of the
-/// replicated behaviour).
+/// <c>::json(path)</c> and <c>::re(expression)</c> can follow either.
 /// </param>
 public sealed record ExtractField(string Name, string Selector)
 {

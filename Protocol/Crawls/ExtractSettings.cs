@@ -17,7 +17,6 @@ public sealed record ExtractSettings
 
     /// <summary>
     /// If there are any, only pages whose final URL matches one of these patterns give items. The links of the others are still followed.
-    /// Needs cluster level 4 (the version of the replicated behaviour).
     /// </summary>
     public IReadOnlyList<string> Pages { get; init; } = [];
 
@@ -25,7 +24,7 @@ public sealed record ExtractSettings
     public PageParts Parts { get; init; }
 
     /// <summary>
-    /// Whether the extraction of the main content favours precision or recall. Any value but the default needs cluster level 8.
+    /// Whether the extraction of the main content favours precision or recall.
     /// </summary>
     public ContentFavor Favor { get; init; }
 
@@ -43,15 +42,4 @@ public sealed record ExtractSettings
             .. Fields.Select(static one => one.Name),
             .. Enum.GetValues<PageParts>().Where(part => (Parts & part) != 0).Select(static part => part.ToString().ToLowerInvariant()),
         ];
-
-    /// <summary>Whether a selector uses JSONPath or a regular expression, and not only CSS.</summary>
-    internal bool HasQueries =>
-        Fields
-            .Select(static one => one.Selector)
-            .Append(Each)
-            .Any(static text =>
-                text.TrimStart().StartsWith('$')
-                || text.Contains("::json(", StringComparison.Ordinal)
-                || text.Contains("::re(", StringComparison.Ordinal)
-            );
 }

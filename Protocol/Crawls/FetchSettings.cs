@@ -71,18 +71,17 @@ public sealed record FetchSettings
     public string TrustedRoots { get; init; } = "";
 
     /// <summary>
-    /// Headers and credentials, each for one site. The cluster keeps them until the crawl ends. Needs cluster level 2 (the version of the
-    /// replicated behaviour).
+    /// Headers and credentials, each for one site. The cluster keeps them until the crawl ends.
     /// </summary>
     public IReadOnlyList<SiteHeader> Headers { get; init; } = [];
 
-    /// <summary>The cookies with which the crawl begins. The cluster keeps them until the crawl ends. Needs cluster level 2.</summary>
+    /// <summary>The cookies with which the crawl begins. The cluster keeps them until the crawl ends.</summary>
     public IReadOnlyList<SiteCookie> GivenCookies { get; init; } = [];
 
-    /// <summary>Hosts whose certificates are not checked. Use it for your own sites only. Needs cluster level 2.</summary>
+    /// <summary>Hosts whose certificates are not checked. Use it for your own sites only.</summary>
     public IReadOnlyList<string> UnverifiedHosts { get; init; } = [];
 
-    /// <summary>Whether to ignore nofollow, noindex and noarchive. Use it for your own sites only. Needs cluster level 2.</summary>
+    /// <summary>Whether to ignore nofollow, noindex and noarchive. Use it for your own sites only.</summary>
     public bool IgnoreRobotsTags { get; init; }
 
     internal bool HasSecrets => Headers.Count + GivenCookies.Count > 0;

@@ -53,10 +53,7 @@ internal static class MachineCodec
             Bytes = (long)wire.Bytes,
             Trouble = wire.Trouble.ToString(),
             Build = wire.Build,
-            Condition = wire.Condition != 0 || HasOnlyText(wire) ? (ConditionKind)wire.Condition : null,
-            Severity = HasOnlyText(wire) ? ConditionSeverity.Error : (ConditionSeverity)wire.Severity,
+            Condition = wire.Condition != 0 ? (ConditionKind)wire.Condition : null,
+            Severity = (ConditionSeverity)wire.Severity,
         };
-
-    /// <summary>Whether a replica's trouble has a text but no kind of condition, as releases up to 0.3.3 send it.</summary>
-    private static bool HasOnlyText(MachineService.Replica.Reader wire) => wire.Condition == 0 && !wire.Trouble.Utf8.IsEmpty;
 }

@@ -94,8 +94,7 @@ internal static class QueueCodec
     /// </param>
     /// <param name="output">Receives the bytes.</param>
     /// <param name="key">Its idempotency key; null for none.</param>
-    /// <returns>Whether the bytes have a run or a range.</returns>
-    internal static bool EncodePooled(
+    internal static void EncodePooled(
         ReadOnlySpan<QueueOperation> operations,
         ulong session,
         ulong sequence,
@@ -113,7 +112,6 @@ internal static class QueueCodec
         wire = key is null ? wire : IdempotencyCodec.Write(wire, key);
         Encode(wire.InitTransact(count), 0, operations, hasRuns);
         message.WriteTo(output);
-        return hasRuns;
     }
 
     /// <summary>The number of list elements that some operations take. With <c>joins</c>, a run or a range takes one.</summary>

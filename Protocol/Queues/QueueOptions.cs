@@ -55,13 +55,13 @@ public readonly record struct QueueOptions(bool Dedupe = false, ulong AcceptedMa
     }
 
     /// <summary>
-    /// The maximum number of messages that are leased at the same time, by all consumers together; 0 for no limit. Needs cluster level 10.
+    /// The maximum number of messages that are leased at the same time, by all consumers together; 0 for no limit.
     /// </summary>
     public uint ConcurrencyMax { get; init; }
 
     /// <summary>
     /// The maximum number of leases, by all consumers together, that start within any <see cref="RatePeriodMilliseconds"/>; 0 for no limit.
-    /// They are spread over the period: about a tenth of them can start at once. Needs cluster level 10.
+    /// They are spread over the period: about a tenth of them can start at once.
     /// </summary>
     public uint RateMax { get; init; }
 

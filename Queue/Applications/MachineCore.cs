@@ -132,9 +132,6 @@ internal sealed class MachineCore
     /// <summary>The idempotency records. A node's snapshot has them beside the saved state, so that it can refer to their files.</summary>
     internal RecordLog Records { get; }
 
-    /// <summary>The bytes that count towards <see cref="MachineLimits.IdempotencyBytesMax"/>.</summary>
-    internal long TableBytes => _keys.Bytes;
-
     internal int TimerCount => _effects.TimerCount;
 
     /// <summary>

@@ -1,6 +1,5 @@
 using Wetware.Capnp;
 using Wetware.Core;
-using Wetware.Core.Text;
 
 namespace Wetware.Rpc;
 
@@ -101,7 +100,7 @@ public sealed class RpcException : WetwareException
     /// <summary>Creates the exception for an error that a peer sent.</summary>
     internal static RpcException FromWire(RpcErrorType type, string text, string? trace) =>
         FailureText.TryRead(text, out var reason, out var limit, out var message)
-            ? new RpcException(type, reason, limit, limit is { } some ? LimitText.WithoutName(message, some) : message, trace, null)
+            ? new RpcException(type, reason, limit, message, trace, null)
             : new RpcException(type, text, trace);
 
     /// <summary>A copy with the stack trace of this side, unless the exception has a remote one or was never thrown.</summary>

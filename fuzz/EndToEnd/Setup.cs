@@ -45,7 +45,7 @@ internal sealed record Setup(int Nodes, SimulatedFaults Faults, bool HasSteps)
         var isMix = faults.Length == 0;
         return new(isMix ? Pick(1, 2, 3, 3, 3, 3, 3, 3, 4, 5) : 3, isMix ? drawn : Enum.Parse<SimulatedFaults>(faults), isMix)
         {
-            Level = random.Chance(0.2) ? random.Between(ClusterLevel.Fourth, ClusterLevel.Max) : ClusterLevel.Max,
+            Level = random.Chance(0.2) ? random.Between(ClusterLevel.Min, ClusterLevel.Max) : ClusterLevel.Max,
             LeavesOnStop = isMix && random.Chance(0.2),
             SnapshotEntries = Pick(40UL, 200UL, 100_000UL),
             PaddingBytes = Pick(0, 0, 1 << 20),

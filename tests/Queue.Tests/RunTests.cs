@@ -165,7 +165,8 @@ public sealed class RunTests
     private static byte[] Join(QueueOperation[] operations, bool mustJoin = true)
     {
         var bytes = new PooledBuffer();
-        var hasJoined = QueueCodec.EncodePooled(operations, session: 0, sequence: 0, joins: true, bytes);
+        QueueCodec.EncodePooled(operations, session: 0, sequence: 0, joins: true, bytes);
+        var hasJoined = QueueCodec.CountEncoded(operations, joins: true) < operations.Length;
         Assert.True(hasJoined || !mustJoin, "the operations have formed neither a run nor a range");
         return bytes.Written.ToArray();
     }

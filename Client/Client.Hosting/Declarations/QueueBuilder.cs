@@ -116,7 +116,6 @@ public sealed class QueueBuilder<T>
     /// Lets the cluster publish a value on a schedule, each occurrence exactly once. If running builds of the application declare it
     /// differently, the later build's definition applies, as with the options of the queue. The recurring publish stays in the cluster
     /// until it is removed there, and is a health condition once no build declares it.
-    /// Needs cluster level 8 (the version of the replicated behaviour).
     /// </summary>
     /// <param name="name">Its name in the cluster.</param>
     /// <param name="cron">

@@ -93,8 +93,6 @@ internal sealed class QueueDeclaration(string name, QueueOptions options, QueueC
 
         async Task ApplyAsync(string[] names)
         {
-            // Update only if needed: at cluster level 1 (the oldest version of the replicated behaviour), even an update that changes
-            // nothing fails.
             if (!(await queues.FindPartitionedAsync(name, stop).ConfigureAwait(false)).Partitions.All(one => Has(one, names)))
             {
                 await queues.UpdateAsync(name, Change(names), stop).ConfigureAwait(false);

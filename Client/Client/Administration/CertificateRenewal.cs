@@ -228,14 +228,6 @@ internal sealed class CertificateRenewal(WetwareClient client, TimeSpan timeout)
             {
                 return await ask(remote.Session.Wire.Members, limit.Token).ConfigureAwait(false);
             }
-            catch (RpcException older) when (older.Type == RpcErrorType.Unimplemented)
-            {
-                throw new WetwareException(
-                    FailureReason.Unsupported,
-                    $"the release of the node at {address} cannot renew; upgrade it, or use 'ww auth issue' and copy the file",
-                    older
-                );
-            }
             catch (Exception failure) when (failure is OperationCanceledException or RpcException && limit.IsCancellationRequested)
             {
                 stop.ThrowIfCancellationRequested();

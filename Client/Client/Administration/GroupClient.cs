@@ -165,8 +165,7 @@ public sealed class GroupClient
 
     /// <summary>
     /// Recovers a group that has permanently lost its majority, from its best remaining replica, while the other groups keep serving.
-    /// Writes that this replica never received are lost, and their offsets are given out again. The lost members must be stopped. Needs
-    /// cluster level 5 (the version of the replicated behaviour).
+    /// Writes that this replica never received are lost, and their offsets are given out again. The lost members must be stopped.
     /// </summary>
     /// <param name="group">Any group except group 1.</param>
     /// <param name="timeout">The longest time to wait.</param>

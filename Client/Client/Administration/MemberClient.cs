@@ -85,7 +85,7 @@ public sealed class MemberClient
 
     /// <summary>
     /// Moves the votes, replicas, detached programs and blobs of a member to others, and gives it no new ones until <see cref="AddAsync"/>.
-    /// It keeps serving clients. Needs cluster level 8 (the version of the replicated behaviour).
+    /// It keeps serving clients.
     /// </summary>
     /// <param name="member">The member.</param>
     /// <param name="timeout">The longest time to wait. After it, repeat the call.</param>
@@ -197,10 +197,7 @@ public sealed class MemberClient
             cancellationToken
         );
 
-    /// <returns>
-    /// False if nothing was changed, because this client is not forced or the node's release has no Force call. The caller then makes the
-    /// ordinary call.
-    /// </returns>
+    /// <returns>False if nothing was changed, because this client is not forced. The caller then makes the ordinary call.</returns>
     private async Task<bool> TryForceAsync(MemberAdmin.Client members, Action<AdminChange.Builder> write, CancellationToken stop)
     {
         if (!_isForced)
@@ -208,18 +205,11 @@ public sealed class MemberClient
             return false;
         }
 
-        try
-        {
-            var request = members.ForceRequest();
-            write(request.Params.InitChange());
-            using var answer = request.Send(stop);
-            await answer.ConfigureAwait(false);
-            return true;
-        }
-        catch (Rpc.RpcException older) when (older.Type == Rpc.RpcErrorType.Unimplemented)
-        {
-            return false;
-        }
+        var request = members.ForceRequest();
+        write(request.Params.InitChange());
+        using var answer = request.Send(stop);
+        await answer.ConfigureAwait(false);
+        return true;
     }
 
     private async Task OrderAsync(MemberOrder order, TimeSpan timeout, CancellationToken cancellationToken)

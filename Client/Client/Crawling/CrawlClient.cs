@@ -240,24 +240,13 @@ public sealed class CrawlClient
                 }
 
                 using var answer = call.Send(cancellationToken);
-                var (id, level) = Started(await answer.ConfigureAwait(false));
+                var id = (await answer.ConfigureAwait(false)).Id;
                 _known.Learn(id, node.Incarnation);
-                if (request.NewOption is { } option && level < option.Level)
-                {
-                    // A node of an older release has ignored the options that it does not know.
-                    await DeleteAsync(id, cancellationToken).ConfigureAwait(false);
-                    throw new WetwareException(
-                        FailureReason.Unsupported,
-                        $"a crawl with {option.Name} needs cluster level {option.Level}; upgrade the nodes, and run 'ww upgrade finalize'"
-                    );
-                }
 
                 return id;
             },
             cancellationToken
         );
-
-    private static (ulong Id, int Level) Started(CrawlService.StartResults.Reader results) => (results.Id, results.Level);
 
     private Task<bool> AddAsync(ulong id, CrawlSeed[] seeds, CancellationToken cancellationToken) =>
         AskAsync(

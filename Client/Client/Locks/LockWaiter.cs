@@ -78,31 +78,6 @@ internal sealed class LockWaiter(TicketStore store, TimeProvider time)
     }
 
     /// <summary>
-    /// Continues to wait with an existing ticket, which other callers may be using too. The ticket is not removed, whatever the result.
-    /// </summary>
-    /// <returns>The renewed ticket, or null if it is gone; and whether it has got the lock in time.</returns>
-    public async Task<(Ticket? Ticket, bool IsHeld)> ResumeAsync(string id, TimeSpan wait, CancellationToken cancellationToken)
-    {
-        using var timeout = new CancellationTokenSource(wait, time);
-        var (sent, found) = (time.GetTimestamp(), await store.FindAsync(id, cancellationToken).ConfigureAwait(false));
-        if (await store.RenewAsync(found, cancellationToken).ConfigureAwait(false) is not { } ticket)
-        {
-            return default;
-        }
-
-        var keeper = new TicketKeeper(store, ticket, sent, time);
-        try
-        {
-            var isHeld = await AwaitGrantAsync(keeper, timeout.Token, cancellationToken).ConfigureAwait(false);
-            return keeper.IsAlive ? (await store.RenewAsync(keeper.Ticket, cancellationToken).ConfigureAwait(false), isHeld) : default;
-        }
-        finally
-        {
-            await keeper.StopAsync().ConfigureAwait(false);
-        }
-    }
-
-    /// <summary>
     /// Removes a ticket, but waits only briefly for the answer. The removal continues in the background, at most until the ticket has
     /// expired.
     /// </summary>

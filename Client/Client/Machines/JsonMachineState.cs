@@ -140,9 +140,7 @@ internal sealed class JsonMachineState<TState>
             return Whole.TryVerify(state, bytesMax, out loss);
         }
 
-        loss = _earlierRefusal.Value is null
-            ? null
-            : $"below cluster level {FeatureLevel.WholeValues}, {_earlierRefusal.Value}";
+        loss = _earlierRefusal.Value is null ? null : $"below cluster level {FeatureLevel.WholeValues}, {_earlierRefusal.Value}";
         return true;
     }
 

@@ -14,7 +14,7 @@ public static class MachinePublishing
     private const int WaitDaysMax = 18_250;
 
     /// <summary>
-    /// Publishes a message exactly once. Options other than the defaults need cluster level 8 (the version of the replicated behaviour).
+    /// Publishes a message exactly once.
     /// </summary>
     /// <param name="context">The context of the machine.</param>
     /// <param name="queue">The name of the queue.</param>
@@ -52,7 +52,7 @@ public static class MachinePublishing
         context.PublishWith(queue, payload, new(date, Milliseconds(options.TimeToLive), group, (byte)options.Priority, headers));
     }
 
-    /// <summary>Publishes a value exactly once. Options other than the defaults need cluster level 8.</summary>
+    /// <summary>Publishes a value exactly once.</summary>
     /// <param name="context">The context of the machine.</param>
     /// <param name="queue">The name of the queue.</param>
     /// <param name="value">The value.</param>

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Buffers.Binary;
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Wetware.Client.Serialization;
@@ -139,8 +138,7 @@ public sealed class RemoteMachine : IRemoteMachine
         call.IsIdempotent ? (isStale ? _staleLink : _link).SendAsync(call, cancellationToken) : SubmitAsync(call, cancellationToken);
 
     /// <summary>
-    /// Executes a command once for the hash of its idempotency key, and reports whether the reply is a replay. Needs cluster level 5 (the
-    /// version of the replicated behaviour).
+    /// Executes a command once for the hash of its idempotency key, and reports whether the reply is a replay.
     /// </summary>
     internal async Task<(MachineStatus Status, byte[] Reply, bool IsReplayed)> ExecuteOnceAsync(
         ReadOnlyMemory<byte> command,
@@ -154,38 +152,6 @@ public sealed class RemoteMachine : IRemoteMachine
         var reply = Untyped(call.Reply.Span).ToArray();
         call.Return();
         return ((MachineStatus)(status & ~CommandTag.ReplayMark), reply, status >= CommandTag.ReplayMark);
-    }
-
-    /// <summary>
-    /// Opens a command session (the state by which the cluster recognizes retries) for <see cref="ExecuteAtAsync"/>, and returns its
-    /// number.
-    /// </summary>
-    internal async Task<ulong> OpenSessionAsync(ulong secret, CancellationToken cancellationToken)
-    {
-        var call = MachineCall.Of(MachineRequests.OpenSession(secret));
-        return BinaryPrimitives.ReadUInt64LittleEndian(await AskAsync(_link, call, cancellationToken).ConfigureAwait(false));
-    }
-
-    /// <summary>
-    /// Executes a command under a given session and number. A repeat with the same session and number gets the original reply.
-    /// </summary>
-    internal async Task<(MachineStatus Status, byte[] Reply)> ExecuteAtAsync(
-        ulong session,
-        ulong number,
-        ReadOnlyMemory<byte> command,
-        int version,
-        CancellationToken cancellationToken
-    )
-    {
-        var item = Begin(command.Span, new(version, Needed: version), cancellationToken);
-        var batch = MachineCall.Of(new(item.BatchKind, Session: session, Number: number));
-        batch.Add(item);
-        item.Return();
-        var status = await _link.SendAsync(batch, cancellationToken).ConfigureAwait(false);
-        var results = batch.Reply.Span;
-        var result = MachineRequest.TryReadItem(ref results, out var reply, out var own) ? (own, Untyped(reply).ToArray()) : (status, []);
-        batch.Return();
-        return result;
     }
 
     /// <summary>Returns a reply without what only a typed client reads.</summary>

@@ -311,16 +311,14 @@ internal sealed class RemoteNode : IAsyncDisposable
         {
             using var answer = LogIn(connection, dialer, signer, dialer.IsPeer, dialer.Request, cancellationToken);
             var results = await answer.ConfigureAwait(false);
-            if (Protocol.Release.IsLoginOfCommit11057b5(results.Raw))
-            {
-                throw new WetwareException(FailureReason.Unsupported, $"{address}: {dialer.Gate.Own.RefusalOfCommit11057b5}");
-            }
 
-            RequireOwnCluster(dialer, address, secured, results);
-            if (dialer.IsPeer && dialer.Gate.Refuse(Protocol.Release.Read(results.Session.Local.Release)) is { } refusal)
+            var release = Protocol.Release.Read(results.Session.Local.Release);
+            if ((dialer.IsPeer ? dialer.Gate.Refuse(release) : dialer.Gate.RefuseServer(release)) is { } refusal)
             {
                 throw new WetwareException(FailureReason.Unsupported, $"cannot connect to {address}: {refusal}");
             }
+
+            RequireOwnCluster(dialer, address, secured, results);
 
             var remote = new RemoteNode(connection, dialer, secured, address, results);
             if (!secured.Peer.IsNone && remote.Peer != secured.Peer)

@@ -40,8 +40,8 @@ public interface IMessageQueue<T>
     /// <returns>True if no consumer has had it, and none will. False if it was too late, or the message is gone.</returns>
     /// <exception cref="ArgumentException">The publish has added no message, such as a duplicate, or the result is incomplete.</exception>
     /// <exception cref="Core.WetwareException">
-    /// The message was lost in a restore, or its queue was deleted (a conflict). Or the queue has subscribers, the cluster is below level
-    /// 10, the session lacks the right to manage the queue, or no quorum answered.
+    /// The message was lost in a restore, or its queue was deleted (a conflict). Or the queue has subscribers, the session
+    /// lacks the right to manage the queue, or no quorum answered.
     /// </exception>
     /// <remarks>The default implementation throws. A wrapper of a real queue must pass the call on.</remarks>
     Task<bool> CancelAsync(PublishResult published, PublishOptions options = default, CancellationToken cancellationToken = default) =>

@@ -82,7 +82,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
 
     /// <summary>
     /// How often the message was leased, including this lease, and including leases that were given back without counting as an attempt.
-    /// From cluster level 10 on, a prefetched message that its consumer has returned unseen does not count.
+    /// A prefetched message that its consumer has returned unseen does not count.
     /// </summary>
     public uint Deliveries => _token.Lease;
 
@@ -220,12 +220,12 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     /// <summary>Makes the message a dead letter now, whatever attempts it has left. The next message of its group is delivered.</summary>
     /// <param name="reason">Why no attempt can succeed. Its <see cref="DeadLetter"/> keeps the first 512 bytes.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <exception cref="WetwareException">The cluster is below level 10, or the call has failed as <see cref="AckAsync"/> can.</exception>
+    /// <exception cref="WetwareException">The call has failed as <see cref="AckAsync"/> can.</exception>
     /// <exception cref="InvalidOperationException">The lease was already acked, nacked or disposed.</exception>
     public ValueTask RejectAsync(string reason, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(reason);
-        return JudgeAsync(Verdicts.Reject(_binding?.Id ?? default, _token, reason), nameof(RejectAsync), cancellationToken);
+        return JudgeAsync(Verdicts.Reject(_binding?.Id ?? default, _token, reason), cancellationToken);
     }
 
     /// <summary>Delivers the message again after a delay, without counting the attempt. Its message group waits meanwhile.</summary>
@@ -233,7 +233,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <inheritdoc cref="RejectAsync" path="/exception"/>
     public ValueTask PostponeAsync(TimeSpan delay, CancellationToken cancellationToken = default) =>
-        JudgeAsync(Verdicts.Postpone(_binding?.Id ?? default, _token, delay), nameof(PostponeAsync), cancellationToken);
+        JudgeAsync(Verdicts.Postpone(_binding?.Id ?? default, _token, delay), cancellationToken);
 
     /// <summary>Asks in which queue and why the message used up its attempts. This is for the consumer of a dead-letter queue.</summary>
     /// <returns>Null if the message has not come from another queue, or has been removed.</returns>
@@ -310,8 +310,7 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
         await SettleAsync(Nack(delay) with { Error = error, Stack = stack, ReportsFate = true, IsFinal = isFinal }, CancellationToken.None)
             .ConfigureAwait(false);
 
-        // Below cluster level 9, only the handle's options tell, which miss an update since it was opened.
-        return _fate == NackFate.Unknown ? Attempts == Queue.Options.AttemptsMax : _fate == NackFate.Dead;
+        return _fate == NackFate.Dead;
     }
 
     internal QueueOperation Ack() => QueueOperation.Ack(_binding?.Id ?? default, _token);
@@ -392,14 +391,9 @@ public sealed class Lease : IAsyncDisposable, ILeaseHolder
             _ => LeaseState.Nacked,
         };
 
-    private async ValueTask JudgeAsync(QueueOperation verdict, string name, CancellationToken cancellationToken)
+    private async ValueTask JudgeAsync(QueueOperation verdict, CancellationToken cancellationToken)
     {
         RequireHeld();
-        if (_binding is not null)
-        {
-            await Verdicts.RequireAsync(_binding, name, cancellationToken).ConfigureAwait(false);
-        }
-
         await SettleAsync(verdict, cancellationToken).ConfigureAwait(false);
     }
 

@@ -195,30 +195,13 @@ public sealed class MessageQueue : IMessageQueue
 
     /// <summary>Removes one message in any state, without reading it. So it also removes a damaged one.</summary>
     /// <returns>Whether the message existed.</returns>
-    /// <exception cref="WetwareException">
-    /// The queue was deleted, no quorum answered, or the cluster is at level 1 (the oldest version of the replicated behaviour) and the
-    /// message is not the oldest in the queue.
-    /// </exception>
+    /// <exception cref="WetwareException">The queue was deleted, or no quorum answered.</exception>
     public async Task<bool> RemoveAsync(ulong offset, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfEqual(offset, ulong.MaxValue);
         var binding = await BindAsync(cancellationToken).ConfigureAwait(false);
         var (commands, id) = (binding.Commands, binding.Id);
         var reply = await commands.ExecuteAsync(QueueCommand.Discard(id, offset), cancellationToken).ConfigureAwait(false);
-        if (reply.Status == QueueStatus.Malformed)
-        {
-            // At cluster level 1, only a purge removes a message that is neither leased nor dead.
-            var oldest = await commands.QueryAsync(QueueQuery.Scan(id, from: 0, count: 0), cancellationToken).ConfigureAwait(false);
-            QueueFailures.ThrowUnlessOk(oldest.Status, Name);
-            reply =
-                oldest.Next >= offset
-                    ? await commands.ExecuteAsync(QueueCommand.Purge(id, offset + 1), cancellationToken).ConfigureAwait(false)
-                    : throw new WetwareException(
-                        FailureReason.Unsupported,
-                        $"removing a message that is not the oldest of queue '{Name}' needs cluster level {FeatureLevel.DamageTolerance}; "
-                            + "consume the older ones first, or run 'ww upgrade finalize'"
-                    );
-        }
 
         QueueFailures.ThrowUnlessOk(reply.Status, Name);
         if (reply.Purged > 0 && offset == 0 && _hasResultWithoutOffset)

@@ -43,8 +43,7 @@ public readonly record struct PublishOptions
 
     /// <summary>
     /// An idempotency key: a unique text of 1 to 255 characters; null for none. For an hour, a repeat of the request with this key, from
-    /// any process, has no effect and gets the first result. A different request with the same key fails as a conflict. Needs cluster level
-    /// 5 (the version of the replicated behaviour).
+    /// any process, has no effect and gets the first result. A different request with the same key fails as a conflict.
     /// </summary>
     public string? IdempotencyKey { get; init; }
 

@@ -50,11 +50,7 @@ internal static class Publishing
             EnumHeader.MakeRoom(command.Operations);
         }
 
-        var last = await queue.SubmitAsync(binding, command, owner: null, results, cancellationToken).ConfigureAwait(false);
-        if (results.IsEmpty && last.Outcome == PublishOutcome.LimitReached)
-        {
-            throw QueueFailures.LeftOut(queue.Name);
-        }
+        await queue.SubmitAsync(binding, command, owner: null, results, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Whether a publish failed without any effect because the id of its queue is outdated.</summary>

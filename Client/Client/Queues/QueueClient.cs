@@ -171,7 +171,7 @@ public sealed class QueueClient : IQueueClient
     /// <returns>The new options.</returns>
     /// <exception cref="WetwareException">
     /// There is no such queue, the options are invalid or change <see cref="QueueOptions.Dedupe"/>, a new dead-letter queue cannot take
-    /// messages, the cluster is at level 1 (the oldest version of the replicated behaviour), or no quorum answered.
+    /// messages, or no quorum answered.
     /// </exception>
     public async Task<QueueOptions> UpdateAsync(
         string name,
@@ -186,7 +186,7 @@ public sealed class QueueClient : IQueueClient
 
     /// <summary>
     /// Pauses a queue in all its partitions, until <see cref="ResumeAsync"/>. It accepts messages, and delivers none. Handlers finish the
-    /// messages that they hold, and a failure of those is no attempt. Needs the right to manage the queue, and cluster level 9.
+    /// messages that they hold, and a failure of those is no attempt. Needs the right to manage the queue.
     /// </summary>
     /// <exception cref="WetwareException">There is no such queue, the cluster's level is too low, or no quorum answered.</exception>
     public Task PauseAsync(string name, CancellationToken cancellationToken = default) =>
@@ -488,8 +488,13 @@ public sealed class QueueClient : IQueueClient
             throw new WetwareException(FailureReason.Invalid, $"cannot create queue '{name}': {why}");
         }
 
-        QueueUpdate.ThrowIfLimitsAreRefused(reply.Status, name, options);
         QueueFailures.ThrowUnlessOk(reply.Status, name);
+        if (commands.SenderOf(reply.Queue.Group).Level < Protocol.ClusterLevel.Min)
+        {
+            // The level of a reply can be out of date. The lookup asks the group, and refuses a level that is too low.
+            await commands.DescribeAsync(name, cancellationToken).ConfigureAwait(false);
+        }
+
         return await CheckAsync(commands, name, reply.Queue, options, cancellationToken).ConfigureAwait(false);
     }
 

@@ -1,5 +1,4 @@
 using Wetware.Core;
-using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -22,7 +21,7 @@ internal static class QueuePause
         QueueFailures.ThrowUnlessOk(reply.Status, partition.Name);
     }
 
-    /// <exception cref="WetwareException">The cluster's level is too low.</exception>
+    /// <exception cref="WetwareException">The queue has subscribers, and is to be paused.</exception>
     public static async Task<QueueCommand> PlanAsync(MessageQueue partition, bool isPaused, CancellationToken stop)
     {
         var queue = await partition.Binding.Commands.DescribeAsync(partition.Name, stop).ConfigureAwait(false);
@@ -31,11 +30,6 @@ internal static class QueuePause
             throw new WetwareException(FailureReason.Invalid, $"cannot pause queue '{queue.Name}': {Subscriptions.DeliversNothing(queue)}");
         }
 
-        return queue.Level >= FeatureLevel.Pauses
-            ? QueueCommand.Pause(queue.Id, isPaused)
-            : throw new WetwareException(
-                FailureReason.Unsupported,
-                $"pausing queue '{queue.Name}' needs cluster level {FeatureLevel.Pauses}; see 'ww upgrade finalize'"
-            );
+        return QueueCommand.Pause(queue.Id, isPaused);
     }
 }

@@ -53,9 +53,6 @@ public sealed class QueueTransaction : IQueueTransaction
 
     internal QueueTransaction(QueueCommands commands, GroupId keys) => (_commands, _keys) = (commands, new() { Group = keys });
 
-    /// <summary>Sends the transaction's command instead of the session; null to send it through the session.</summary>
-    internal IQueueCommands? Sender { get; set; }
-
     /// <summary>The cluster's last reply to the transaction, even if it was a refusal; null if there has been none.</summary>
     internal QueueReply? Reply { get; private set; }
 
@@ -68,8 +65,7 @@ public sealed class QueueTransaction : IQueueTransaction
 
     /// <summary>
     /// Makes the commit safe to repeat. For an hour, the same transaction with this key, from any process, has no effect and gets the first
-    /// result, even if that was a failed condition. A different transaction with the same key fails as a conflict. Needs cluster level 5
-    /// (the version of the replicated behaviour).
+    /// result, even if that was a failed condition. A different transaction with the same key fails as a conflict.
     /// </summary>
     /// <param name="key">A unique text of 1 to 255 characters; null for none.</param>
     public QueueTransaction WithIdempotencyKey(string? key)
@@ -272,11 +268,6 @@ public sealed class QueueTransaction : IQueueTransaction
         var revision = 0UL;
         for (var i = 0; i < outcomes.Count; i++)
         {
-            if (_operations[i].IsRequired && outcomes[i].Outcome == OperationOutcome.LimitReached)
-            {
-                throw QueueFailures.LeftOut(_queues[i]!.Queue.Name);
-            }
-
             if (_operations[i].Kind == OperationKind.Enqueue)
             {
                 results.Add(
@@ -540,7 +531,7 @@ public sealed class QueueTransaction : IQueueTransaction
                 await BindAsync(commands.Session, cancellationToken).ConfigureAwait(false);
                 await RequireFitAsync(commands, cancellationToken).ConfigureAwait(false);
                 var command = QueueCommand.Transact(_operations, Identify());
-                var reply = Reply = await (Sender ?? commands).ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
+                var reply = Reply = await commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
                 if (_locks is null || !await _locks.TryUpdateAsync(reply, _operations, cancellationToken).ConfigureAwait(false))
                 {
                     return reply;

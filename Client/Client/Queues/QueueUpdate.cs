@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using Wetware.Core;
-using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -57,14 +56,6 @@ internal static class QueueUpdate
             var update = QueueCommand.UpdateQueue(queue.Id, queue.Options, options);
             var status = (await commands.ExecuteAsync(update, cancellationToken).ConfigureAwait(false)).Status;
             commands.Opened.Remove(name, isDeleted: false);
-            ThrowIfLimitsAreRefused(status, name, options);
-            if (status == QueueStatus.Malformed)
-            {
-                throw new WetwareException(
-                    FailureReason.Unsupported,
-                    $"changing the options of queue '{name}' needs cluster level {FeatureLevel.QueueUpdates}; run 'ww upgrade finalize'"
-                );
-            }
 
             if (status != QueueStatus.QueueDiffers)
             {
@@ -109,18 +100,6 @@ internal static class QueueUpdate
         return problem is null
             ? (queue, options)
             : throw new WetwareException(FailureReason.Invalid, $"cannot update queue '{name}': {problem}");
-    }
-
-    /// <summary>Explains the refusal of a command whose options have no <see cref="Problem"/>, if they limit leases.</summary>
-    public static void ThrowIfLimitsAreRefused(QueueStatus status, string name, in QueueOptions options)
-    {
-        if (status == QueueStatus.Malformed && options.HasLeaseLimits)
-        {
-            throw new WetwareException(
-                FailureReason.Unsupported,
-                $"a limit on the concurrency or the rate of queue '{name}' needs cluster level {FeatureLevel.LeaseLimits}; run 'ww upgrade finalize'"
-            );
-        }
     }
 
     /// <summary>Returns why a queue's options cannot change from <c>before</c> to <c>after</c>; null if they can.</summary>

@@ -26,8 +26,7 @@ public sealed class ReplicatedLog
     /// <param name="cancellationToken">Stops waiting. The entry may have been appended.</param>
     /// <returns>Its offset.</returns>
     /// <exception cref="WetwareException">
-    /// The log ends at another offset (a conflict), a limit is exceeded, no quorum answered, or there is a condition and the cluster is
-    /// below level 2 (the version of the replicated behaviour).
+    /// The log ends at another offset (a conflict), a limit is exceeded, or no quorum answered.
     /// </exception>
     public Task<ulong> AppendAsync(
         ReadOnlyMemory<byte> entry,
@@ -164,15 +163,10 @@ public sealed class ReplicatedLog
         var status = await binding.Commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
         var offset = status switch
         {
-            QueueStatus.Ok when command.Outcomes[^1].Outcome == OperationOutcome.LimitReached => throw QueueFailures.LeftOut(Queue.Name),
             QueueStatus.Ok => command.Outcomes[first].Offset,
             QueueStatus.OffsetDiffers => throw new WetwareException(
                 FailureReason.Conflict,
                 $"the next offset of log '{Queue.Name}' is not {expectedOffset}"
-            ),
-            QueueStatus.Malformed when command.CopyReply().Failed < first => throw new WetwareException(
-                FailureReason.Unsupported,
-                $"appending at an expected offset needs cluster level {FeatureLevel.ExpectedOffsets}; run 'ww upgrade finalize'"
             ),
             _ => throw QueueFailures.Explain(status, Queue.Name, Queue.Options),
         };

@@ -1,5 +1,4 @@
 using Wetware.Core;
-using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -25,31 +24,9 @@ internal static class Verdicts
         return QueueOperation.Nack(queue, token, milliseconds, givesBack: true) with { Error = "postponed by its consumer" };
     }
 
-    /// <exception cref="WetwareException">The queue's placement group is below the level of verdicts.</exception>
-    public static async ValueTask RequireAsync(QueueBinding binding, string what, CancellationToken stop)
-    {
-        // The level of the last reply can be out of date, so the group is asked before the call is refused.
-        if (binding.Sender.Level >= FeatureLevel.Verdicts)
-        {
-            return;
-        }
-
-        var queue = await binding.Commands.DescribeAsync(binding.Queue.Name, stop).ConfigureAwait(false);
-        if (queue.Level < FeatureLevel.Verdicts)
-        {
-            throw Unsupported(what);
-        }
-    }
-
     /// <summary>Sends an operation on a message that nobody has leased. Returns false if the message is not in the state that it needs.</summary>
-    public static async Task<bool> TryAsync(
-        QueueBinding binding,
-        Func<QueueId, QueueOperation> operation,
-        string what,
-        CancellationToken stop
-    )
+    public static async Task<bool> TryAsync(QueueBinding binding, Func<QueueId, QueueOperation> operation, CancellationToken stop)
     {
-        await RequireAsync(binding, what, stop).ConfigureAwait(false);
         var reply = await binding.Commands.ExecuteAsync(QueueCommand.Transact(operation(binding.Id)), stop).ConfigureAwait(false);
         if (reply.Status == QueueStatus.NotDead)
         {
@@ -81,7 +58,7 @@ internal static class Verdicts
 
         var binding = await FindAsync(partitions, published, stop).ConfigureAwait(false);
         var queue = binding.Queue;
-        if (await TryAsync(binding, Cancel, "cancelling a message", stop).ConfigureAwait(false))
+        if (await TryAsync(binding, Cancel, stop).ConfigureAwait(false))
         {
             return true;
         }
@@ -100,25 +77,6 @@ internal static class Verdicts
 
         QueueOperation Cancel(QueueId id) => QueueOperation.Drop(id, published.Offset) with { Cancels = true };
     }
-
-    /// <summary>The same check for a caller that knows no name of the queue, as the holder of an HTTP receipt.</summary>
-    /// <exception cref="WetwareException">The placement group is below the level of verdicts.</exception>
-    public static async ValueTask RequireAsync(PinnedCommands commands, GroupId group, string what, CancellationToken stop)
-    {
-        if (commands.SenderOf(group).Level >= FeatureLevel.Verdicts)
-        {
-            return;
-        }
-
-        var answer = await commands.QueryAsync(QueueQuery.Queues.In(group), stop).ConfigureAwait(false);
-        if (answer.Queues.Any(static queue => queue.Level < FeatureLevel.Verdicts))
-        {
-            throw Unsupported(what);
-        }
-    }
-
-    public static WetwareException Unsupported(string what) =>
-        new(FailureReason.Unsupported, $"{what} needs cluster level {FeatureLevel.Verdicts}; see 'ww upgrade finalize'");
 
     /// <summary>Finds the partition in which the offset of a result still means the message of that publish.</summary>
     /// <exception cref="WetwareException">There is none.</exception>

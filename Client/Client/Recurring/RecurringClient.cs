@@ -21,8 +21,8 @@ public sealed class RecurringClient
     /// call this at its start. A paused recurring publish stays paused. Needs the rights to manage the queue and to publish to it.
     /// </summary>
     /// <exception cref="WetwareException">
-    /// The definition is invalid, its queue does not exist, the cluster level (the version of the replicated behaviour) is below 8, or no
-    /// quorum answered. For an invalid cron expression, the exception's message names the position of the error.
+    /// The definition is invalid, its queue does not exist, or no quorum answered.
+    /// For an invalid cron expression, the exception's message names the position of the error.
     /// </exception>
     public async Task<RecurringStatus> SetAsync(RecurringPublish definition, CancellationToken cancellationToken = default)
     {
@@ -32,18 +32,6 @@ public sealed class RecurringClient
         // Build one message as a test, so that a message that could never be published is refused now.
         var queue = await _queues.FindPartitionedAsync(definition.Queue, cancellationToken).ConfigureAwait(false);
         RecurringMessages.AddOccurrence(_queues.Transaction(), queue, definition, DateTimeOffset.UnixEpoch);
-        if (
-            definition.SkipWhileUnfinished
-            && await _queues.DescribeAsync(queue.Partitions[0].Name, cancellationToken).ConfigureAwait(false)
-                is { Level: < Protocol.FeatureLevel.SkippedOccurrences }
-        )
-        {
-            // A node of an earlier release would ignore the option.
-            throw new WetwareException(
-                FailureReason.Unsupported,
-                $"skipping unfinished runs needs cluster level {Protocol.FeatureLevel.SkippedOccurrences}; see 'ww upgrade finalize'"
-            );
-        }
 
         return await ChangeAsync(definition.Name, wire => RecurringCodec.Write(wire.InitSet(), definition), cancellationToken)
             .ConfigureAwait(false)

@@ -46,7 +46,7 @@ public sealed record RecurringPublish
 
     /// <summary>
     /// Whether an occurrence is left out while an earlier message is neither acked nor dead, so that runs do not pile up in an outage. With
-    /// a <see cref="Group"/>, any message of that group counts. Needs cluster level 9.
+    /// a <see cref="Group"/>, any message of that group counts.
     /// </summary>
     public bool SkipWhileUnfinished { get; init; }
 }

@@ -68,13 +68,7 @@ internal sealed class GrantedServices(HeldSession held, Incarnation incarnation)
 
     public ProgramService.Client Programs => Require(_programs, ServiceNames.Detach);
 
-    public MachineService.Client Machines =>
-        _endReason is null
-        && _machines.Capability is null or { IsNull: true }
-        && IdempotentCalls.ReleaseOf(this) is var release
-        && release == Protocol.Release.First
-            ? throw new WetwareException(FailureReason.Unsupported, $"the node runs Wetware {release}, which has no state machines")
-            : Require(_machines, ServiceNames.Machines);
+    public MachineService.Client Machines => Require(_machines, ServiceNames.Machines);
 
     public MemberAdmin.Client Members => Require(_members, ServiceNames.MemberAdmin);
 

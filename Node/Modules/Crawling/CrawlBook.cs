@@ -35,9 +35,6 @@ internal sealed class CrawlBook(CrawlStore store)
 
     public CrawlStore Store => store;
 
-    /// <summary>Returns the cluster level (the version of the replicated behaviour), as far as this node knows it.</summary>
-    public Func<int> Level { get; init; } = static () => Protocol.ClusterLevel.Max;
-
     /// <summary>The page handlers of the application, by their names.</summary>
     public IReadOnlyDictionary<string, PageHandler> Handlers { get; init; } = new Dictionary<string, PageHandler>(StringComparer.Ordinal);
 

@@ -34,7 +34,7 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
             };
             var isLoading = call.Params.IsLoading;
             RequireBatch(request.Seeds.Count, isLoading ? 0 : 1);
-            request = AtLevel(request with { Fetch = request.Fetch.WithCredentialsOf(request.Seeds) });
+            request = request with { Fetch = request.Fetch.WithCredentialsOf(request.Seeds), Level = Protocol.ClusterLevel.Min };
             var roms = ReadRoms(call.Params);
             RequireRights(request, roms.Count);
             Refuse(roms.Count == 0 && request.ItemSchema.Length > 0 ? "a schema for items needs a program that makes them" : null);
@@ -166,25 +166,6 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
         // Wait until all results are delivered, because the return of this call tells the client that there are no more.
         await handler.Capability.WhenStreamIdleAsync().ConfigureAwait(false);
         call.Results.Next = next;
-    }
-
-    /// <summary>
-    /// Refuses options that need a higher cluster level (the version of the replicated behaviour), because older nodes would ignore them.
-    /// Records the level in the request.
-    /// </summary>
-    private CrawlRequest AtLevel(CrawlRequest request)
-    {
-        var level = book.Level();
-        return request.NewOption is { } option && level < option.Level
-            ? throw new WetwareException(
-                FailureReason.Unsupported,
-                $"a crawl with {option.Name} needs cluster level {option.Level}; run 'ww upgrade finalize'"
-            )
-            : request with
-            {
-                Level = level >= Protocol.FeatureLevel.CrawlOptions ? level : 0,
-                PageRequisites = request.PageRequisites && level >= Protocol.FeatureLevel.PageRequisites,
-            };
     }
 
     private string? RejectExtraction(CrawlRequest request, int programs) =>

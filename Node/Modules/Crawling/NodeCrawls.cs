@@ -60,7 +60,6 @@ internal sealed class NodeCrawls(CrawlingModule module, NodePrograms programs, M
         var router = node.Router;
         var book = new CrawlBook(new CrawlStore(router, new Outboxes(router, node.Logger)))
         {
-            Level = () => node.Status.Level,
             Handlers = module.PageHandlers,
             Renewal = module.Renewal,
         };

@@ -82,22 +82,15 @@ internal sealed class AdmissionCopy(
     {
         var source = (other.Peer, IsMember: admission.Refuse(other.Peer, default, asNode: true) is null);
         var from = _copied.GetValueOrDefault(source);
-        try
+        using var answer = other.Consensus.Admission(from, limit);
+        var count = Take(await answer.ConfigureAwait(false), source.IsMember);
+        if (_copied.Count >= SourcesMax)
         {
-            using var answer = other.Consensus.Admission(from, limit);
-            var count = Take(await answer.ConfigureAwait(false), source.IsMember);
-            if (_copied.Count >= SourcesMax)
-            {
-                _copied.Clear();
-            }
+            _copied.Clear();
+        }
 
-            _copied[source] = from + (uint)count;
-            return count == PageMax;
-        }
-        catch (RpcException older) when (older.Type == RpcErrorType.Unimplemented)
-        {
-            return false;
-        }
+        _copied[source] = from + (uint)count;
+        return count == PageMax;
     }
 
     /// <summary>

@@ -10,15 +10,8 @@ namespace Wetware.Host.Access;
 /// <param name="rules">Holds the policy that applies on this node.</param>
 /// <param name="watch">Parses and validates the text of a policy.</param>
 /// <param name="book">The policy of the cluster.</param>
-/// <param name="level">Returns the cluster level: the version of the replicated behaviour that all members use.</param>
 /// <param name="listedMembers">Returns the members that only the allow list admits; none if there is a single member.</param>
-internal sealed class PolicyHandler(
-    GrantRules rules,
-    PolicyWatch watch,
-    PolicyBook book,
-    Func<int> level,
-    Func<IEnumerable<PeerId>> listedMembers
-)
+internal sealed class PolicyHandler(GrantRules rules, PolicyWatch watch, PolicyBook book, Func<IEnumerable<PeerId>> listedMembers)
 {
     /// <summary>The policy that applies on this node.</summary>
     public ClusterPolicy? Current => rules.Policy;
@@ -90,7 +83,7 @@ internal sealed class PolicyHandler(
             );
         }
 
-        var policy = watch.Check(text, level());
+        var policy = watch.Check(text);
         foreach (var member in listedMembers())
         {
             // The other members would refuse it. Without a majority, nobody could correct the policy.

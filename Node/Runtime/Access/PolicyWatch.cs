@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Platform.Storage;
-using Wetware.Protocol;
 
 namespace Wetware.Host.Access;
 
@@ -29,7 +28,6 @@ internal sealed class PolicyWatch
     private readonly string? _file;
     private readonly string[] _services;
     private readonly ILogger _logger;
-    private readonly string[] _ownServices;
     private readonly Lock _gate = new();
 
     // With a policy file: its stamp at the last read, and whether the next check must read it even with the same stamp.
@@ -58,7 +56,6 @@ internal sealed class PolicyWatch
     {
         (_rules, _folder, _file, _logger) = (rules, folder, options.PolicyFile, logger);
         _services = [.. ServiceNames.All.Union(options.Services.Select(static service => service.Name), StringComparer.Ordinal)];
-        _ownServices = [.. options.Services.Select(static service => service.Name)];
         if (_file is not null)
         {
             _stamp = FileStamp.Of(_file);
@@ -158,52 +155,10 @@ internal sealed class PolicyWatch
     public void Reload() => Volatile.Write(ref _isReloadDue, true);
 
     /// <summary>Checks a policy before it is stored.</summary>
-    /// <param name="text">The policy.</param>
-    /// <param name="level">The cluster level: the version of the replicated behaviour that all members use.</param>
     /// <returns>Null if the text is empty: there is no policy.</returns>
-    /// <exception cref="WetwareException">
-    /// The policy is invalid, or uses a service or spelling that needs a higher cluster level.
-    /// </exception>
-    public ClusterPolicy? Check(string text, int level)
-    {
-        var grants = PolicyReader
-            .ReadGrants(text, "the new policy", _services, isStored: false)
-            .Values.SelectMany(static section => section)
-            .ToList();
-        var policy = text.Length == 0 ? null : PolicyReader.Read(text, "the new policy", _services);
-        foreach (
-            var (service, since) in new[]
-            {
-                (ServiceNames.Http, FeatureLevel.HttpGrants),
-                (ServiceNames.Detach, FeatureLevel.DetachedPrograms),
-            }
-        )
-        {
-            if (level < since && grants.Exists(grant => grant.Split('.', '=')[0] == service && !_ownServices.Contains(grant)))
-            {
-                throw new WetwareException(
-                    FailureReason.Unsupported,
-                    $"a policy with '{service}' needs cluster level {since}; run 'ww upgrade finalize'"
-                );
-            }
-        }
-
-        if (grants.Find(grant => LevelOf(grant) > level) is { } newer)
-        {
-            throw new WetwareException(
-                FailureReason.Unsupported,
-                $"the spelling '{newer}' needs cluster level {LevelOf(newer)}; write a value such as 64MiB or 90s, or run 'ww upgrade finalize'"
-            );
-        }
-
-        return policy is null ? null : PolicyReader.RequireContent(policy);
-    }
-
-    /// <summary>The lowest cluster level at which all nodes can parse a grant as it is written.</summary>
-    private static int LevelOf(string grant) =>
-        LimitsBeforeUnits.Read(grant) is not null ? ClusterLevel.First
-        : LimitsBeforeSpellings.CanRead(grant) ? FeatureLevel.PolicyUnits
-        : FeatureLevel.PolicySpellings;
+    /// <exception cref="WetwareException">The policy is invalid.</exception>
+    public ClusterPolicy? Check(string text) =>
+        text.Length == 0 ? null : PolicyReader.RequireContent(PolicyReader.Read(text, "the new policy", _services));
 
     /// <summary>Parses a policy that the cluster has stored.</summary>
     /// <returns>Null if it is empty: there is no policy.</returns>

@@ -4,7 +4,6 @@ using Wetware.Client.Net;
 using Wetware.Core;
 using Wetware.Core.Identity;
 using Wetware.Host.Platform.Storage;
-using Wetware.Rpc;
 
 namespace Wetware.Host.Access;
 
@@ -164,18 +163,8 @@ internal sealed class SecurityGuard
 
     private static async Task<bool> IsClosedAsync(RemoteNode member, CancellationToken limit)
     {
-        try
-        {
-            using var answer = member.Consensus.Admission(0, limit);
-            var results = await answer.ConfigureAwait(false);
-
-            // Release 0.1.0 does not report whether its cluster is closed, so infer that from stored revocations or a stored policy.
-            return results.KnowsAccess ? results.IsClosed : results.Statements.Count > 0 || results.PolicyVersion > 0;
-        }
-        catch (RpcException older) when (older.Type == RpcErrorType.Unimplemented)
-        {
-            return false;
-        }
+        using var answer = member.Consensus.Admission(0, limit);
+        return (await answer.ConfigureAwait(false)).IsClosed;
     }
 
     private static string PathIn(DataFolder folder) => Path.Combine(folder.FullPath, FileName);

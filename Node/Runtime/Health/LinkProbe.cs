@@ -6,7 +6,6 @@ using Wetware.Core;
 using Wetware.Core.Multiformats;
 using Wetware.Core.Threading;
 using Wetware.Host.Platform.Net;
-using Wetware.Rpc;
 
 namespace Wetware.Host.Health;
 
@@ -222,15 +221,8 @@ internal sealed class LinkProbe(PeerPool pool, NodeId member, PeerId peer)
 
         private static async Task PingAsync(RemoteNode remote, int sentBytes, int replyBytes, CancellationToken limit)
         {
-            try
-            {
-                using var answer = remote.Consensus.Ping(new byte[sentBytes], (uint)replyBytes, limit);
-                await answer.ConfigureAwait(false);
-            }
-            catch (RpcException older) when (older.Type == RpcErrorType.Unimplemented)
-            {
-                // An older release lacks Ping, but its error proves that the large request has arrived.
-            }
+            using var answer = remote.Consensus.Ping(new byte[sentBytes], (uint)replyBytes, limit);
+            await answer.ConfigureAwait(false);
         }
 
         private async Task<LinkHealth?> RunAsync(PeerPool pool, NodeId member, PeerId peer, Multiaddr address, CancellationToken limit)

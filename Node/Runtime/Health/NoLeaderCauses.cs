@@ -115,7 +115,7 @@ internal static class NoLeaderCauses
             { Kind: ConditionKind.NotJoined or ConditionKind.OtherCluster } => 2,
             { Kind: ConditionKind.Unreachable } => condition.Replica == NodeId.None ? null : 2,
 
-            // A node up to release 0.3.3 reports its conditions only as text, so they have the kind Unknown.
+            // A later release can report a kind that this one does not know.
             { Kind: ConditionKind.Unknown } => condition.Subject.Group == GroupInfo.First ? 2 : null,
             _ => null,
         };

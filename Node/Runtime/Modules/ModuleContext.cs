@@ -85,12 +85,6 @@ public sealed class ModuleContext
     public TInstance? Find<TInstance>()
         where TInstance : ModuleInstance => _earlier.OfType<TInstance>().FirstOrDefault();
 
-    /// <summary>
-    /// Returns the cluster level that this node's replica of the first group has applied. <see cref="Status"/> can lag behind
-    /// it for a moment.
-    /// </summary>
-    public Task<int> GetLevelAsync() => _node.First.Queues.LevelAsync();
-
     /// <summary>Returns replicated keys that no session can reach. Nodes without the module store and back them up too.</summary>
     /// <param name="space">Their namespace, with a dot and without a slash, such as "acme.greeter". Names without a dot are Wetware's.</param>
     public ReservedKeys OpenKeys(string space) => _node.First.Of(Checked(space));

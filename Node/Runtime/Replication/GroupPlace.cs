@@ -34,8 +34,7 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
     public ImmutableArray<NodeId> Coming { get; init; } = [];
 
     /// <summary>
-    /// The learners that stand by for a vote. Invariant: no spare is in <c>Wanted</c>, and there are no spares below cluster level 4 (an
-    /// older version of the replicated behaviour).
+    /// The learners that stand by for a vote. Invariant: no spare is in <c>Wanted</c>.
     /// </summary>
     public ImmutableArray<NodeId> Spares { get; init; } = [];
 
@@ -51,8 +50,7 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
     public LogIndex Settled { get; init; }
 
     /// <summary>
-    /// The group's epoch: how often an operator has recovered it after a lost majority; see <see cref="GroupEpoch"/>. Zero below
-    /// cluster level 5.
+    /// The group's epoch: how often an operator has recovered it after a lost majority; see <see cref="GroupEpoch"/>.
     /// </summary>
     public int Epoch { get; init; }
 
@@ -164,12 +162,7 @@ internal sealed record GroupPlace(GroupId Id, int Replicas, ImmutableArray<NodeI
     /// Returns a copy with <c>Hosts</c> set to the members that have the code of the group's state machine. <c>hosts</c> is null for a
     /// group that runs no state machine of the application.
     /// </summary>
-    public GroupPlace WithHosts(IReadOnlySet<NodeId>? hosts, int level) =>
-        this with
-        {
-            Hosts = hosts,
-            KeepsSpares = hosts is not null && !IsPinned && level >= FeatureLevel.MachineSpares,
-        };
+    public GroupPlace WithHosts(IReadOnlySet<NodeId>? hosts) => this with { Hosts = hosts, KeepsSpares = hosts is not null && !IsPinned };
 
     /// <summary>
     /// Changes the spares. A dropped spare counts as leaving, which starts a move, because a node deletes its replica only when a move has

@@ -47,7 +47,12 @@ internal sealed class GroupReplica : ICommandTarget, IDisposable
     /// <summary>Canceled when the replica has moved away, or the node stops.</summary>
     public CancellationToken Ended => _ended.Token;
 
-    private bool IsElecting => Group is { Topology.Leader.Value: 0, Refusal: null } && !Loop.IsStopping && Loop.DiskFault == DiskFault.None;
+    /// <summary>Whether the state is at a level that is only replayed, so that it serves nobody until that is raised.</summary>
+    public bool AwaitsRaise => Group.Topology.Level < ClusterLevel.Min;
+
+    private bool CanProgress => Group.Refusal is null && !Loop.IsStopping && Loop.DiskFault == DiskFault.None;
+
+    private bool IsElecting => Group.Topology.Leader == NodeId.None && CanProgress;
 
     /// <summary>Sends a command to the leader once. If there is none, it waits a moment for the election.</summary>
     /// <param name="command">The command. Must not change until the task ends.</param>
@@ -88,6 +93,34 @@ internal sealed class GroupReplica : ICommandTarget, IDisposable
         }
     }
 
+    /// <summary>Waits a limited time while the replica <see cref="AwaitsRaise"/>, and can still get it. Returns whether it has come.</summary>
+    public async Task<bool> AwaitRaiseAsync(bool isPatient, CancellationToken stop)
+    {
+        using var patience = new Deadline(isPatient ? Timeout : s_electionMax, Loop.Time, stop);
+        for (var changed = Group.Changed; AwaitsRaise && CanProgress && !patience.IsOver; changed = Group.Changed)
+        {
+            await changed.WaitAsync(patience.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        stop.ThrowIfCancellationRequested();
+        return !AwaitsRaise;
+    }
+
+    /// <summary>The outcome of a request while the replica <see cref="AwaitsRaise"/>.</summary>
+    public Outcome WithoutRaise() =>
+        FindObstacle(Group.Topology)
+        ?? Outcome.Dropped(
+            Group.Topology switch
+            {
+                { IsReady: false } => $"this node's replica of group {Group.Id} has not caught up",
+                var status when Group.Id == GroupInfo.First =>
+                    $"the cluster is at level {status.Level}, and serves from level {ClusterLevel.Min} on; if a node still runs 0.9.0, "
+                        + "send 'ww upgrade finalize' to that node",
+                var status =>
+                    $"group {Group.Id} stays at level {status.Level} until its machine has passed its replay; see 'ww machine ls'",
+            }
+        );
+
     public void Dispose() => _ = _ended.CancelAsync();
 
     /// <summary>
@@ -121,24 +154,29 @@ internal sealed class GroupReplica : ICommandTarget, IDisposable
     private ValueTask<Outcome> SendAsync(ReadOnlyMemory<byte> command, Recipient recipient)
     {
         var status = Group.Topology;
-        if (Loop.Failure is not null)
+        if (FindObstacle(status) is { } failed)
         {
-            return new(Outcome.Refused(Loop.WhyEnded));
-        }
-
-        if (Group.Refusal is { } refusal)
-        {
-            return new(Outcome.Refused(refusal.Message));
-        }
-
-        if (status.Leader == NodeId.None)
-        {
-            return new(WithoutLeader());
+            return new(failed);
         }
 
         return status.Leader == status.Node
             ? Loop.ProposeAsync(Group.Id, command, Timeout, recipient)
             : _forwarder.SendAsync(command, recipient);
+    }
+
+    private Outcome? FindObstacle(GroupStatus status)
+    {
+        if (Loop.Failure is not null)
+        {
+            return Outcome.Refused(Loop.WhyEnded);
+        }
+
+        if (Group.Refusal is { } refusal)
+        {
+            return Outcome.Refused(refusal.Message);
+        }
+
+        return status.Leader == NodeId.None ? WithoutLeader() : null;
     }
 
     private Outcome WithoutLeader()

@@ -21,8 +21,7 @@ internal readonly record struct GroupRequest(GroupId Group, RequestKind Kind, Re
 
     /// <summary>
     /// In a wait for a ready message: whether to wait for a message in a lane (a separately scheduled part of a queue, such as one host's
-    /// URLs in a crawl) that has no leased message. This flag is stored in <see cref="Offset"/>, which a member before version 0.3.1
-    /// ignores: that member waits for any message.
+    /// URLs in a crawl) that has no leased message. This flag is stored in <see cref="Offset"/>.
     /// </summary>
     public bool WantsIdleLane
     {

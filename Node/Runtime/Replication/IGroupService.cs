@@ -28,4 +28,9 @@ internal interface IGroupService
     /// Called before a backup of the replica. Writes a checksum of the state to the log, which a restore can compare with its own result.
     /// </summary>
     Task CheckpointAsync(CancellationToken stop) => Task.CompletedTask;
+
+    /// <summary>
+    /// Whether this replica may raise its group from a level that is only replayed. Without a running state machine, that is the leader's job.
+    /// </summary>
+    Task<bool> MayRaiseAsync(bool isLeader, CancellationToken stop) => Task.FromResult(isLeader);
 }

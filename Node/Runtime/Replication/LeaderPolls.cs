@@ -33,12 +33,7 @@ internal sealed class LeaderPolls(GroupPeers peers)
     {
         var leadership = local.Group.Leadership;
         var status = local.Group.Topology;
-        if (
-            status.Leader == NodeId.None
-            || status.Leader == peers.Self
-            || status.Level < FeatureLevel.PrefetchWindows
-            || local.Group.Refusal is not null
-        )
+        if (status.Leader == NodeId.None || status.Leader == peers.Self || local.Group.Refusal is not null)
         {
             return null;
         }

@@ -35,17 +35,12 @@ internal sealed class TerminalServer(
 
     public async ValueTask LoginAsync(CallContext<Terminal.LoginParams.Reader, Terminal.LoginResults.Builder> call)
     {
-        if (Protocol.Release.IsLoginOfCommit11057b5(call.Params.Raw))
-        {
-            throw new RpcException($"login refused: {services.Node.Gate.Own.RefusalOfCommit11057b5}");
-        }
-
         var challenge = AuthEnvelope.NewChallenge(services.Node.Peer, services.Node.Namespace, binding);
         var login = await AskAsync(call.Params.Account, challenge, call.Cancellation).ConfigureAwait(false);
         var isForClient = !call.Params.Client.IsEmpty;
         var account = isForClient ? ReadClient(login, call.Params.Client.Span) : login;
         var refusal = admission.Refuse(account, call.Params.Certificate.Span, call.Params.AsPeer);
-        refusal ??= call.Params.AsPeer ? services.Node.Gate.Refuse(Protocol.Release.Read(call.Params.Release)) : null;
+        refusal ??= RefuseRelease(call.Params);
         var grants = TextList.Read(call.Params.Grants, "the list of grants", ExceededLimit.Of(GrantsBytesMax));
         var isElection = call.Params.AsPeer && !isForClient && grants.SequenceEqual(SessionRequest.Founding.Grants, StringComparer.Ordinal);
         if (isElection && refusal is null && rightsBeforePolicy(account) is { } early)
@@ -75,6 +70,21 @@ internal sealed class TerminalServer(
         {
             welcome(call.Results);
         }
+    }
+
+    /// <summary>
+    /// A client in another language sends no release, and is served. The parameters of a build before 0.1.0 have one pointer and nothing
+    /// else, and its sessions have another layout.
+    /// </summary>
+    private string? RefuseRelease(Terminal.LoginParams.Reader login)
+    {
+        var release = Protocol.Release.Read(login.Release);
+        if (login.AsPeer)
+        {
+            return services.Node.Gate.Refuse(release);
+        }
+
+        return login.HasRelease || login.Raw.StructSize == new Capnp.StructSize(0, 1) ? services.Node.Gate.RefuseClient(release) : null;
     }
 
     private void AdmitToElection(SessionRights rights, Terminal.LoginResults.Builder results)

@@ -169,7 +169,7 @@ internal sealed record SimulationOptions
         var levels = copy.Fork();
         return new()
         {
-            Level = levels.Chance(0.7) ? ClusterLevel.Max : levels.Between(ClusterLevel.Min, ClusterLevel.Max - 1),
+            Level = levels.Chance(0.7) ? ClusterLevel.Max : levels.Between(ClusterLevel.First, ClusterLevel.Max - 1),
             UpgradeMicros = 1L << levels.Between(20, 28),
             Nodes = nodes,
             Voters = voters,

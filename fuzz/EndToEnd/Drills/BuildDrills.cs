@@ -1,5 +1,4 @@
 using System.Buffers;
-using Wetware.Client;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Machines;
 
@@ -56,23 +55,6 @@ internal static class BuildDrills
         await node.RestartAsync(node.Options with { Machines = drill.Options.Machines });
         await node.ShowsAsync(ConditionKind.MachineOutdated);
         await node.RestartAsync(node.Options with { Machines = next });
-        await drill.SettleAsync();
-    }
-
-    /// <summary>
-    /// A new build cannot deserialize commands that are already in the log. The drill runs at cluster level 3, because from level 4 on,
-    /// commands are validated before they enter the log.
-    /// </summary>
-    public static async Task StricterBuildAsync(Drill drill)
-    {
-        drill.Options = drill.Options with { Release = drill.Options.Release with { LevelMax = 3 }, Machines = Counter.Of(reads: true) };
-        var node = await drill.AddAsync();
-        await drill.StartAsync(1);
-        node.Host.Kill();
-        await node.RestartAsync(node.Options with { Machines = Counter.Of(reads: false) });
-        await node.ShowsAsync(ConditionKind.MachineUnreadableEntries);
-
-        await node.RestartAsync(node.Options with { Machines = Counter.Of(reads: true) });
         await drill.SettleAsync();
     }
 
@@ -152,36 +134,5 @@ internal static class BuildDrills
 
             _tally.Load(input, version);
         }
-    }
-
-    /// <summary>A typed machine that answers like a <see cref="Tally"/>.</summary>
-    private sealed class Counter(bool reads)
-        : ReplicatedMachine<long, long, long>(
-            new MachineContract<long, long, long>(Tally.Name, new Numbers(reads), new Numbers(true), new Numbers(true))
-        )
-    {
-        private long _count;
-
-        public static MachineRegistration[] Of(bool reads) => [new(Tally.Name, () => new Counter(reads))];
-
-        public override long Apply(MachineContext context, long command) => ++_count;
-
-        public override long Query(long query) => _count;
-
-        public override void Save(Stream output, int version) => output.Write(BitConverter.GetBytes(_count));
-
-        public override void Load(Stream input, int version)
-        {
-            using var reader = new BinaryReader(input);
-            _count = reader.ReadInt64();
-        }
-    }
-
-    private sealed class Numbers(bool reads) : IPayloadSerializer<long>
-    {
-        public void Serialize(long value, IBufferWriter<byte> output) => output.Write(BitConverter.GetBytes(value));
-
-        public long Deserialize(ReadOnlySpan<byte> payload) =>
-            reads ? BitConverter.ToInt64(payload) : throw new FormatException("this build needs another field");
     }
 }

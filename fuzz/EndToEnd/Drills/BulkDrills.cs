@@ -160,15 +160,12 @@ internal static class BulkDrills
         }
     }
 
-    /// <summary>
-    /// While messages and keys arrive, the cluster is upgraded to the level that encodes consecutive messages together (runs) and lets
-    /// snapshots share parts. Then a node loses power.
-    /// </summary>
+    /// <summary>While messages and keys arrive, the cluster is upgraded. Then a node loses power.</summary>
     public static async Task BacklogUpgradeAsync(Drill drill)
     {
         drill.HasTrouble = true;
         var current = drill.Options.Release;
-        drill.Options = drill.Options with { HasSmallChunks = true, Release = current with { LevelMax = FeatureLevel.Runs - 1 } };
+        drill.Options = drill.Options with { HasSmallChunks = true, Release = current with { LevelMax = ClusterLevel.Min } };
         await drill.StartAsync(3);
         var bulk = new BulkStream();
         var keys = new BulkKeys();

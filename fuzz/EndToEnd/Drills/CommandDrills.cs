@@ -1,5 +1,4 @@
 using Wetware.Core;
-using Wetware.Protocol;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
 
@@ -9,19 +8,9 @@ internal static class CommandDrills
     public static async Task DiscardAsync(Drill drill)
     {
         drill.HasTrouble = true;
-        var current = drill.Options.Release;
-        drill.Options = drill.Options with { Release = current with { LevelMax = FeatureLevel.DamageTolerance - 1 } };
         await drill.StartAsync(3);
         var queue = await drill.Session.Queues.OpenAsync("discarded");
         await queue.PublishBatchAsync([new byte[1], new byte[2], new byte[3]]);
-        await Expect.FailsAsync(FailureReason.Unsupported, queue.RemoveAsync(offset: 1));
-        foreach (var node in drill.Nodes)
-        {
-            await node.RestartAsync(node.Options with { Release = current });
-            await drill.SettleAsync();
-        }
-
-        await drill.Session.Upgrade.FinalizeAsync();
         var leader = drill.Leader;
         var follower = drill.PickFollower();
         await drill.ReconnectAsync(follower);
@@ -50,20 +39,9 @@ internal static class CommandDrills
     {
         const string Name = "paused";
         drill.HasTrouble = true;
-        var current = drill.Options.Release;
-        drill.Options = drill.Options with { Release = current with { LevelMax = FeatureLevel.Pauses - 1 } };
         await drill.StartAsync(3);
         await drill.Session.Queues.OpenAsync("failed");
         var queue = await drill.Session.Queues.OpenAsync(Name, new(AttemptsMax: 1) { DeadLetters = "failed" });
-        await Expect.FailsAsync(FailureReason.Unsupported, drill.Session.Queues.PauseAsync(Name));
-        drill.Options = drill.Options with { Release = current };
-        foreach (var node in drill.Nodes)
-        {
-            await node.RestartAsync(node.Options with { Release = current });
-            await drill.SettleAsync();
-        }
-
-        await drill.Session.Upgrade.FinalizeAsync();
         await queue.PublishBatchAsync([new byte[1], new byte[2]]);
         var held = await queue.ConsumeAsync(new() { Prefetch = 2 }).Take(2).ToArrayAsync();
         Expect.That(await held[0].FailAttemptAsync("dead", new IOException(), delay: default));

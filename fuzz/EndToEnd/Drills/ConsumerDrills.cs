@@ -175,7 +175,7 @@ internal static class ConsumerDrills
     {
         drill.HasTrouble = true;
         var current = drill.Options.Release;
-        drill.Options = drill.Options with { Release = current with { LevelMax = FeatureLevel.CommandBatches - 1 } };
+        drill.Options = drill.Options with { Release = current with { LevelMax = ClusterLevel.Min } };
         await drill.StartAsync(3);
         var queue = await drill.Session.Queues.OpenAsync("orders");
         var seen = new List<ulong>();

@@ -1,13 +1,9 @@
-using Wetware.Client;
-using Wetware.Protocol;
-
 namespace Wetware.Fuzz.EndToEnd.Drills;
 
 /// <summary>A backup of several groups must be a consistent cut: the state of the whole cluster at one moment.</summary>
 internal static class CutDrills
 {
     private const double PauseSecondsMax = 0.25;
-    private const int Orders = 60;
 
     public static Task ConsistentCutAsync(Drill drill) => RestoreAsync(drill, drill.Pick(1, 3, 4), async history =>
         {
@@ -60,48 +56,6 @@ internal static class CutDrills
         await Expect.UntilAsync(10, () => node.Host.Node is not null);
         await (drill.Coin() ? node : drill.Pick(drill.Nodes)).BackUpAsync();
         await drill.SettleAsync();
-    }
-
-    /// <summary>
-    /// Members of an earlier release cannot pause writes, so the backup is no consistent cut. Still, if a consumer writes a key to group 1
-    /// and then acks a message in group 2, the backup has the key or the message.
-    /// </summary>
-    public static async Task BackupWithoutCutAsync(Drill drill)
-    {
-        var current = drill.Options.Release;
-        drill.Options = drill.Options with { Release = current with { LevelMax = ClusterLevel.Seventh } };
-        await drill.StartAsync(3, groups: 2);
-        var orders = await drill.Session.Queues.Placed(QueuePlacement.In(new(2))).OpenAsync("orders");
-        await Task.WhenAll(Enumerable.Range(0, Orders).Select(order => orders.PublishAsync(BitConverter.GetBytes((long)order)).AsTask()));
-        var billing = BillAsync();
-
-        // Back up at a follower. A node that leads all groups could take a consistent cut alone, even with the earlier release.
-        var backup = await drill.PickFollower().BackUpAsync();
-        await billing;
-        await drill.ReconnectAsync(drill.PickFollower());
-        using (var opened = await drill.Session.OpenBackupAsync())
-        {
-            Expect.Says("copied at different moments", opened.Warnings.Single());
-        }
-
-        await drill.RestoreAsync(backup);
-        await drill.SettleAsync();
-        var billed = await drill.Session.Keys.ListAsync("bills/").Select(static key => BitConverter.ToInt64(key.Value.Span)).ToListAsync();
-        Expect.Same(Enumerable.Sequence(0L, Orders - 1, 1), billed.Union(await Effects.ReadAsync(drill.Session, orders.Name)));
-
-        await Task.WhenAll(drill.Nodes.Select(node => node.RestartAsync(node.Options with { Release = current })));
-        await drill.SettleAsync();
-        using var upgraded = await drill.Session.OpenBackupAsync();
-        Expect.Says("is at level 7", upgraded.Warnings.Single());
-
-        async Task BillAsync()
-        {
-            await foreach (var lease in orders.ConsumeAsync().Take(Orders))
-            {
-                await drill.Session.Keys.PutAsync($"bills/{lease.Offset}", lease.Payload);
-                await lease.AckAsync();
-            }
-        }
     }
 
     /// <summary>

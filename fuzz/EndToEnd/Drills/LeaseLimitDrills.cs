@@ -1,6 +1,5 @@
 using Wetware.Client;
 using Wetware.Core;
-using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Fuzz.EndToEnd.Drills;
@@ -21,7 +20,7 @@ internal static class LeaseLimitDrills
     /// </summary>
     public static async Task LeaseLimitsAsync(Drill drill)
     {
-        await StartAndUpgradeAsync(drill);
+        await StartAndLimitAsync(drill);
         var handled = await drill.Session.Queues.FindAsync("handled");
         var timed = await drill.Session.Queues.OpenAsync("timed", s_limits);
         await handled.PublishBatchAsync(new ReadOnlyMemory<byte>[Messages]);
@@ -122,23 +121,11 @@ internal static class LeaseLimitDrills
 
     private static bool FailsOnce(ulong offset) => offset % 10 == 3;
 
-    private static async Task StartAndUpgradeAsync(Drill drill)
+    private static async Task StartAndLimitAsync(Drill drill)
     {
         drill.HasTrouble = true;
-        var current = drill.Options.Release;
-        drill.Options = drill.Options with { Release = current with { LevelMax = FeatureLevel.LeaseLimits - 1 } };
         await drill.StartAsync(3);
         await drill.Session.Queues.OpenAsync("handled");
-        await Expect.FailsAsync(FailureReason.Unsupported, drill.Session.Queues.OpenAsync("timed", s_limits));
-        await Expect.FailsAsync(FailureReason.Unsupported, drill.Session.Queues.UpdateAsync("handled", static _ => s_limits));
-        drill.Options = drill.Options with { Release = current };
-        foreach (var node in drill.Nodes)
-        {
-            await node.RestartAsync(node.Options with { Release = current });
-            await drill.SettleAsync();
-        }
-
-        await drill.Session.Upgrade.FinalizeAsync();
         await drill.Session.Queues.UpdateAsync("handled", static _ => s_limits);
     }
 

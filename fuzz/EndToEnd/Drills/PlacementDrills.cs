@@ -188,7 +188,7 @@ internal static class PlacementDrills
     public static async Task FailedFinalizationAsync(Drill drill)
     {
         var current = drill.Options.Release;
-        drill.Options = drill.Options with { Release = current with { LevelMax = ClusterLevel.Third } };
+        drill.Options = drill.Options with { Release = current with { LevelMax = ClusterLevel.Min } };
         drill.AddMachine();
         await drill.StartAsync(4);
         await Task.WhenAll(drill.Nodes.Select(node => node.RestartAsync(node.Options with { Release = current })));
@@ -204,7 +204,7 @@ internal static class PlacementDrills
             failing.Host.DiskErrorChance = 0;
             await failing.RestartAsync();
             await drill.SettleAsync();
-            Expect.Equal(ClusterLevel.Third, drill.Leader.Groups[0].Level);
+            Expect.Equal(ClusterLevel.Min, drill.Leader.Groups[0].Level);
         }
 
         await drill.Session.Upgrade.FinalizeAsync();

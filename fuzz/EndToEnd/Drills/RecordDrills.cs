@@ -18,7 +18,7 @@ internal static class RecordDrills
     public static async Task LastingRecordsAsync(Drill drill)
     {
         var current = drill.Options.Release;
-        drill.Options = drill.Options with { Release = current with { LevelMax = FeatureLevel.RecordLog - 1 } };
+        drill.Options = drill.Options with { Release = current with { LevelMax = ClusterLevel.Min } };
         await StartAsync(drill, TimeSpan.FromHours(1));
         await SendAsync(drill, 3);
         drill.Options = drill.Options with { Release = current };

@@ -44,7 +44,6 @@ internal static class RemedyTable
         (ConditionKind.MachineBehind, "SlowBuild", "wait"),
         (ConditionKind.MachineSaveFailed, "BuildWithoutSave", "a build whose Save works"),
         (ConditionKind.MachineSnapshotInvalid, "BuildWithoutLoad", "a build whose Save and Load agree"),
-        (ConditionKind.MachineUnreadableEntries, "StricterBuild", "deploy a build that reads them"),
         (ConditionKind.MachineUnregistered, "BuildWithoutMachine", "register the machine"),
         (ConditionKind.MachineOutdated, "HeldVersion", "deploy a build with the current version"),
         (ConditionKind.MachineUpgradeHeld, "HeldVersion", "ww machine upgrade"),

@@ -1,5 +1,4 @@
 using Wetware.Core;
-using Wetware.Protocol;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Members;
 
@@ -83,9 +82,7 @@ internal sealed class SteadyState(Drill drill, int voters)
         Expect.Equal(group.Wanted[0], group.Leader);
         var hosts = _sites.FindAll(node => !hasMachine || node.Options.Machines.Count > 0);
         Expect.Same(
-            hasMachine && !group.IsPinned && replicas[0].Level >= FeatureLevel.MachineSpares
-                ? hosts.Select(static node => node.Id)
-                : group.Voters,
+            hasMachine && !group.IsPinned ? hosts.Select(static node => node.Id) : group.Voters,
             replicas.Select(static one => one.Node)
         );
         if (!group.IsPinned)

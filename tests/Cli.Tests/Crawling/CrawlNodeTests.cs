@@ -2,7 +2,6 @@ using Wetware.Cli.Connections;
 using Wetware.Cli.Crawling;
 using Wetware.Cli.Tests.Programs;
 using Wetware.Client;
-using Wetware.Core;
 using Wetware.Crawler.Fetch;
 using Wetware.Protocol.Crawls;
 using Wetware.Testing;
@@ -14,58 +13,6 @@ namespace Wetware.Cli.Tests.Crawling;
 public sealed class CrawlNodeTests
 {
     private static readonly FetchSettings s_local = new() { AllowedNetworks = ["loopback"] };
-
-    [Fact]
-    public async Task At_level_1_each_option_that_older_nodes_would_ignore_is_refused()
-    {
-        await using var cluster = await TestCluster.StartAsync(1, (options, _) => options with { Release = new("0.1.9", "", 1, 1) });
-        await using var site = await ScriptedSite.StartAsync((_, _) => "page");
-        var plain = new CrawlRequest([site.Root]) { Fetch = s_local };
-        CrawlRequest[] newer =
-        [
-            plain with
-            {
-                Extract = new() { Fields = [new("title", "h1")] },
-            },
-            plain with
-            {
-                Extract = new() { Parts = PageParts.Markdown },
-            },
-            plain with
-            {
-                CheckLinks = true,
-            },
-            plain with
-            {
-                Seeds = [$"http://user:password@{site.Authority}/"],
-            },
-            plain with
-            {
-                Fetch = s_local with { Headers = [SiteHeader.Bearer(site.Root, "token")] },
-            },
-            plain with
-            {
-                Fetch = s_local with { GivenCookies = [new("127.0.0.1", "id", "7")] },
-            },
-            plain with
-            {
-                Fetch = s_local with { UnverifiedHosts = ["127.0.0.1"] },
-            },
-            plain with
-            {
-                Fetch = s_local with { IgnoreRobotsTags = true },
-            },
-        ];
-        foreach (var request in newer)
-        {
-            var failure = await Assert.ThrowsAnyAsync<WetwareException>(() => cluster.Session.Crawls.StartAsync(request));
-            Assert.Equal(FailureReason.Unsupported, failure.Reason);
-            Assert.Contains("needs cluster level 2", failure.Message, StringComparison.Ordinal);
-        }
-
-        Assert.Empty(await cluster.Session.Crawls.ListAsync());
-        Assert.Equal(PageOutcome.Page, Assert.Single(await CrawlAsync(cluster.Session.Crawls, plain)).Outcome);
-    }
 
     [Fact]
     public async Task A_page_handler_makes_items_and_links()

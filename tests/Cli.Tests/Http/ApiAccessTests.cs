@@ -149,10 +149,8 @@ public sealed class ApiAccessTests
         await web.ExpectAsync(200, "GET /peers", login);
     }
 
-    [Theory]
-    [InlineData(3)]
-    [InlineData(5)]
-    public async Task A_worker_with_idempotency_keys_drains_a_queue_far_beyond_its_quota(int level)
+    [Fact]
+    public async Task A_worker_with_idempotency_keys_drains_a_queue_far_beyond_its_quota()
     {
         using var folder = new Folder();
         using var worker = PeerKey.Create();
@@ -161,7 +159,7 @@ public sealed class ApiAccessTests
             policy,
             $"[peer.{worker.Peer}]\nqueues = {{ publish = 'q', consume = 'q', write = 'k/*', bytes-max = '4KiB' }}"
         );
-        var options = Options(folder) with { Allow = [$"{worker.Peer}"], PolicyFile = policy, Release = new("0.3.9", "", 1, level) };
+        var options = Options(folder) with { Allow = [$"{worker.Peer}"], PolicyFile = policy };
         await using var web = await ApiApp.StartAsync(services => services.AddWetware(_ => options), static app => app.MapWetware());
         var node = web.Host.Services.GetRequiredService<WetwareNode>();
         await (await node.Session.Queues.OpenAsync("q")).PublishAsync(new byte[1]);

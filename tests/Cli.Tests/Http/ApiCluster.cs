@@ -9,7 +9,7 @@ using Wetware.Testing;
 namespace Wetware.Cli.Tests.Http;
 
 /// <summary>An open cluster with the queue "q" and the machine "length". Two of its nodes serve the API, one below a prefix.</summary>
-public class ApiCluster : IAsyncLifetime
+public sealed class ApiCluster : IAsyncLifetime
 {
     internal static MachineRegistration Machine { get; } = new("length", static () => new Length());
 
@@ -19,11 +19,9 @@ public class ApiCluster : IAsyncLifetime
 
     internal ApiApp B { get; private set; } = null!;
 
-    private protected virtual Protocol.Release Release => Protocol.Release.Current;
-
     public async ValueTask InitializeAsync()
     {
-        Nodes = await TestCluster.StartAsync(3, (options, _) => options with { Machines = [Machine], Release = Release });
+        Nodes = await TestCluster.StartAsync(3, (options, _) => options with { Machines = [Machine] });
         A = await ApiApp.StartAsync(
             services => services.AddSingleton(Nodes.Nodes[0]),
             static app => app.MapWetware(new() { AllowAnonymous = true })

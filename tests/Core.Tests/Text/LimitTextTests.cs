@@ -18,11 +18,4 @@ public sealed class LimitTextTests
 
     [Fact]
     public void A_name_becomes_words() => Assert.Equal("the limit on table elements is 1,000", LimitText.Named("TableElementsMax", 1_000));
-
-    [Fact]
-    public void The_message_of_an_older_node_loses_the_name() =>
-        Assert.Equal(
-            "a key is 1025, more than the limit of 1,024 bytes",
-            LimitText.WithoutName("a key is 1025, more than KeyNameBytesMax = 1024", new ExceededLimit("KeyNameBytesMax", 1_024))
-        );
 }

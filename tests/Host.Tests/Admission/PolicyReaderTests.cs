@@ -82,18 +82,6 @@ public sealed class PolicyReaderTests
     public void The_first_level_knows_fewer_spellings(string grant, bool isKnown) =>
         Assert.Equal(isKnown, LimitsBeforeUnits.Read(grant) is not null);
 
-    [Theory]
-    [InlineData("queues.publish=a and b", true)]
-    [InlineData("queues.bytes-max=10 GB", true)]
-    [InlineData("queues.bytes-max=1,024MiB", true)]
-    [InlineData("processes.wall-time-max=1h 30m", true)]
-    [InlineData("queues.bytes-max=1,024Mi", false)]
-    [InlineData("queues.bytes-max=10 Gigabytes", false)]
-    [InlineData("processes.count-max=1 000", false)]
-    [InlineData("processes.wall-time-max=1 hour and 5 minutes", false)]
-    public void The_second_level_knows_fewer_spellings(string grant, bool isKnown) =>
-        Assert.Equal(isKnown, LimitsBeforeSpellings.CanRead(grant));
-
     private static ClusterPolicy Read(string text) => PolicyReader.Read(text, "test.toml", ServiceNames.All);
 
     private static string[] Of(PeerId peer, string[] roles, ClusterPolicy policy) =>

@@ -7,7 +7,6 @@ using Wetware.Core.Identity;
 using Wetware.Host.Access;
 using Wetware.Host.Platform.Storage;
 using Wetware.Host.Sessions;
-using Wetware.Protocol;
 using Wetware.Protocol.Changes;
 using Wetware.Testing;
 using Property = Wetware.Testing.Property;
@@ -20,7 +19,6 @@ public sealed class PolicyTruncationTests : IAsyncDisposable
 {
     private const string Begin = "# wetware-begin\n";
     private const string End = "# wetware-end\n";
-    private const int Level = ClusterLevel.Implemented;
 
     private static readonly string[] s_lines =
     [
@@ -165,8 +163,8 @@ public sealed class PolicyTruncationTests : IAsyncDisposable
             Func<ClusterPolicy?>[] uses =
             [
                 Start,
-                () => node.Check(PolicyReader.RequireContent(PolicyReader.ReadFile(options.PolicyFile!, ServiceNames.All)).Text, Level),
-                () => node.Check(sent, Level),
+                () => node.Check(PolicyReader.RequireContent(PolicyReader.ReadFile(options.PolicyFile!, ServiceNames.All)).Text),
+                () => node.Check(sent),
             ];
             if (Array.Exists(uses, Widens))
             {

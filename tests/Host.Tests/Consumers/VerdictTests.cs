@@ -3,7 +3,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Tests.Declarations;
-using Wetware.Protocol;
 using Wetware.Testing;
 using static Wetware.Host.Tests.Declarations.Copies;
 
@@ -151,35 +150,6 @@ public sealed class VerdictTests
 
         Assert.True(await queue.RemoveAsync(published.Offset, Stop));
         Assert.Equal(isDuplicate, warnings.Exists(static text => text.Contains("duplicate", StringComparison.Ordinal)));
-    }
-
-    [Fact]
-    public async Task Below_their_level_each_is_refused_by_name_and_the_message_keeps_its_attempts()
-    {
-        await using var cluster = await TestCluster.StartAsync(
-            configure: static (options, _) => options with { Release = options.Release with { LevelMax = FeatureLevel.Verdicts - 1 } },
-            cancellationToken: Stop
-        );
-        var queue = await cluster.Session.Queues.OpenAsync("work", default, Stop);
-        var letters = cluster.Session.Queues.DeadLettersOf(queue);
-        var published = await queue.PublishAsync(new byte[1], default, Stop);
-        var options = new HandlerOptions { PermanentExceptions = [typeof(IOException)] };
-        await RefusesAsync("PermanentExceptions", () => queue.ProcessAsync(static (_, _) => default, options, Stop));
-
-        var lease = await queue.ConsumeAsync(null, Stop).FirstAsync(Stop);
-        await RefusesAsync("RejectAsync", () => lease.RejectAsync("never", Stop).AsTask());
-        await RefusesAsync("PostponeAsync", () => lease.PostponeAsync(TimeSpan.FromMinutes(1), Stop).AsTask());
-        await RefusesAsync("running a retry now", () => letters.RunRetryNowAsync(0, Stop));
-        await RefusesAsync("giving up a retry", () => letters.GiveUpRetryAsync(0, Stop));
-        await RefusesAsync("cancelling a message", () => Verdicts.CancelAsync([queue], published, Stop));
-        Assert.Equal((LeaseState.Held, 1U), (lease.State, lease.Attempts));
-
-        static async Task RefusesAsync(string name, Func<Task> call) =>
-            Assert.StartsWith(
-                $"{name} needs cluster level 10",
-                (await Assert.ThrowsAsync<WetwareException>(call)).Message,
-                StringComparison.Ordinal
-            );
     }
 
     [Fact]

@@ -44,7 +44,10 @@ public sealed class StrictHostTests
         var builder = WebApplication.CreateEmptyBuilder(new());
         builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
         builder.Services.AddRouting();
-        builder.Configuration.AddInMemoryCollection([new("Wetware:Join", $"{copies.Node.Addresses[0]}"), new("Wetware:Strict", $"{isStrict}")]);
+        builder.Configuration.AddInMemoryCollection([
+            new("Wetware:Join", $"{copies.Node.Addresses[0]}"),
+            new("Wetware:Strict", $"{isStrict}"),
+        ]);
         var wetware = builder.AddWetwareClient();
         wetware.AddQueue<Parcel>("in");
         wetware.AddQueue<Parcel>("out");

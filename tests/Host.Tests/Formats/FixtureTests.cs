@@ -42,7 +42,7 @@ public sealed class FixtureTests : IDisposable
         Assert.Empty(Verifier.Verify(fixture.Folder).Problems);
         Assert.Equal(fixture.Expected("folder-stored"), StoredItems.OfFolder(fixture.Folder));
         Assert.Equal(fixture.Expected("folder-served"), await ServeAsync(fixture.Folder, format, hasBlobs: true));
-        Assert.Equal(format, ItemText.FormatOf(fixture.Folder));
+        Assert.Equal(Math.Max(format, Protocol.ClusterLevel.Min + 2), ItemText.FormatOf(fixture.Folder));
     }
 
     [Theory]
@@ -111,7 +111,8 @@ public sealed class FixtureTests : IDisposable
             {
                 Clock = new FakeTimeProvider(),
                 KeepsDates = false,
-                Machines = [MachineItems.Registration(setsDateTimers: format > 6)],
+                // Format 3 has no machines, and a registration would start a new one.
+                Machines = format > 3 ? [MachineItems.Registration(setsDateTimers: format > 6)] : [],
             },
             hasBlobs,
             _limit.Token

@@ -64,7 +64,7 @@ public sealed class MigrationTests : IDisposable
             Fetch = new() { AllowedNetworks = ["loopback"] },
         };
         Assert.Equal(4UL, await crawls.StartAsync(next, Limit));
-        Assert.Equal(3, FormatOf(fixture.Folder));
+        Assert.Equal(Protocol.ClusterLevel.Min + 2, FormatOf(fixture.Folder));
     }
 
     /// <summary>Member 0 has an entry that was never committed, member 1 has all committed ones, and member 2 lacks many.</summary>

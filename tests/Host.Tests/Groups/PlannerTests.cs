@@ -30,7 +30,7 @@ public sealed class PlannerTests
     [Fact]
     public void A_node_gets_only_the_replicas_that_its_disk_can_take()
     {
-        List<Site> sites = [new(new(1), ""), new(new(2), "") { FreeBytes = 5L << 30 }, new(new(3), "") { FreeBytes = 0 }];
+        List<Site> sites = [new(new(1), ""), new(new(2), "") { FreeBytes = 3L << 30 }, new(new(3), "") { FreeBytes = 0 }];
         var places = Enumerable
             .Range(2, 6)
             .Select(static id => new GroupPlace(new((ulong)id), 3, [new(1)]) { Bytes = 1 << 30 }.SettleAt(new(1)));
@@ -39,13 +39,12 @@ public sealed class PlannerTests
     }
 
     [Theory]
-    [InlineData(768, true, false, true)]
-    [InlineData(900, true, false, false)]
-    [InlineData(768, false, false, false)]
-    [InlineData(768, true, true, false)]
-    public void Messages_that_arrive_as_parts_can_take_three_quarters_of_a_disk(int mebibytes, bool hasParts, bool isMachine, bool fits)
+    [InlineData(768, false, true)]
+    [InlineData(900, false, false)]
+    [InlineData(768, true, false)]
+    public void Messages_that_arrive_as_parts_can_take_three_quarters_of_a_disk(int mebibytes, bool isMachine, bool fits)
     {
-        var planner = new Planner([new(new(1), "") { FreeBytes = 1 << 30, ReceivesParts = hasParts }], []);
+        var planner = new Planner([new(new(1), "") { FreeBytes = 1 << 30 }], []);
         var hosts = isMachine ? new HashSet<NodeId> { new(1) } : null;
         Assert.Equal(fits, planner.Add(new(2), replicas: 1, (long)mebibytes << 20, hosts) is not null);
     }

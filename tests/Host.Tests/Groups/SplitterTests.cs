@@ -32,6 +32,34 @@ public sealed class SplitterTests
     public void Clients_see_no_difference(int level) =>
         Property.Check(FsCheck.Fluent.Gen.Choose(0, 9_999), moves => Run(moves, level), cases: 30, steps: 200);
 
+    /// <summary>A cluster of an earlier release can stop at any step of a split. Both groups are raised before the next one.</summary>
+    [Theory]
+    [InlineData(ClusterLevel.First)]
+    [InlineData(ClusterLevel.Seventh)]
+    [InlineData(ClusterLevel.Ninth)]
+    public void The_level_can_be_raised_between_any_two_steps(int level)
+    {
+        for (var (steps, hasEnded) = (0, false); !hasEnded; steps++)
+        {
+            using var world = new World(level);
+
+            // The message of move 720 expires during its delay, which changes the order of the timers from level 10 on.
+            Array.ForEach([0, 20, 40, 60, 4, 160, 720, 7, 4], world.Use);
+            var node = world.NewNode();
+            for (var i = 0; i < steps; i++)
+            {
+                node.Step(isLost: false);
+            }
+
+            hasEnded = world.Plan is null;
+            world.Groups.ForEach(static group => group.Execute(QueueCommand.RaiseLevel(ClusterLevel.Min)));
+            Array.ForEach([80, 4, 6], world.Use);
+            world.Finish();
+            Assert.Same(world.Groups[1], world.Home);
+            world.Compare();
+        }
+    }
+
     [Fact]
     public void An_update_during_the_copy_arrives_with_the_queue()
     {

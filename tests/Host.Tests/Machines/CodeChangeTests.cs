@@ -40,29 +40,6 @@ public sealed class CodeChangeTests : ShopCluster
     }
 
     [Fact]
-    public async Task Commands_from_below_level_4_replay_as_before_and_the_unreadable_ones_are_named()
-    {
-        await DeployAsync(new Shop(), release: new("0.3.3", "", 1, 3));
-        await SellAsync(2);
-        await FailsAsync(FailureReason.Unsupported, "needs cluster level 4", () =>
-            new Shop().At(Session).ExecuteAsync(new Buy(0), "key", Limit)
-        );
-        await DeployAsync(new Shop { RequiresCount = true });
-        var replica = await CheckedAsync();
-        Assert.Equal(ConditionKind.MachineUnreadableEntries, replica.Condition);
-        Assert.Matches("in the entries [0-9]+, [0-9]+$", replica.Trouble);
-
-        await DeployAsync(new Shop());
-        Assert.Null((await CheckedAsync()).Condition);
-        await Session.Upgrade.FinalizeAsync(Limit);
-        Assert.Equal(3, await new Shop().At(Session).ExecuteAsync(new Buy(0), "key", Limit));
-
-        // At cluster level 4, a snapshot soon replaces the entries that the stricter build cannot read.
-        await Session.BackUpAsync(BackupFile);
-        Assert.Equal(3, Testing.BackupReplay.Run(BackupFile, new Shop { RequiresCount = true }.Registration).Loaded);
-    }
-
-    [Fact]
     public async Task A_held_version_can_be_rolled_back_and_its_commands_wait_for_the_upgrade()
     {
         var second = new Shop(2) { Holds = true, DeclaresVersions = true };

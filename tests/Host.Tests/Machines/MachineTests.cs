@@ -89,15 +89,6 @@ public sealed class MachineTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task At_level_1_a_machine_waits_for_the_upgrade()
-    {
-        await StartAsync(Options with { Release = new("0.1.9", "", 1, 1) });
-        await StartAsync(Options.Hosting());
-        await FailsAsync(FailureReason.Unsupported, "needs cluster level 2", () => Session.DoAsync("add 1"));
-        Assert.Single(_cluster[0].Groups);
-    }
-
-    [Fact]
     public void A_name_is_registered_once()
     {
         var twice = Options with { Machines = [.. Options.Hosting().Machines, .. Options.Hosting().Machines] };

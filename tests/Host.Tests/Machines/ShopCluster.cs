@@ -1,6 +1,5 @@
 using Wetware.Client;
 using Wetware.Core;
-using Wetware.Protocol;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Machines;
 using Wetware.Testing;
@@ -24,20 +23,12 @@ public abstract class ShopCluster : IAsyncDisposable
         return Nodes.DisposeAsync();
     }
 
-    private protected Task DeployAsync(Shop? build, int node = 0, Release? release = null) =>
-        DeployAsync(build?.Registration, node, release);
+    private protected Task DeployAsync(Shop? build, int node = 0) => DeployAsync(build?.Registration, node);
 
-    private protected async Task DeployAsync(MachineRegistration? machine, int node = 0, Release? release = null)
+    private protected async Task DeployAsync(MachineRegistration? machine, int node = 0)
     {
         await Nodes.StopAsync(node);
-        await Nodes.StartNodeAsync(
-            node,
-            Nodes.Options(node) with
-            {
-                Machines = machine is null ? [] : [machine],
-                Release = release ?? Release.Current,
-            }
-        );
+        await Nodes.StartNodeAsync(node, Nodes.Options(node) with { Machines = machine is null ? [] : [machine] });
         await Nodes.UntilAsync(node, static status => status.IsReady);
     }
 

@@ -6,13 +6,11 @@ namespace Wetware.Host.Tests.Machines;
 [Simulated]
 public sealed class SnapshotCheckTests : ShopCluster
 {
-    [Theory]
-    [InlineData(3)]
-    [InlineData(4)]
-    public async Task A_snapshot_that_does_not_load_never_replaces_the_log(int level)
+    [Fact]
+    public async Task A_snapshot_that_does_not_load_never_replaces_the_log()
     {
         var broken = new Shop { HasDigest = true, ForgetsFlush = true };
-        await DeployAsync(broken, release: new("0.3.9", "", 1, level));
+        await DeployAsync(broken);
         await SellAsync(120);
         await UntilAsync(0, static one => one.Condition == ConditionKind.MachineSnapshotInvalid);
 

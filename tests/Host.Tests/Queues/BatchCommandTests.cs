@@ -65,21 +65,14 @@ public sealed class BatchCommandTests
             cases: 30
         );
 
-    [Theory]
-    [InlineData(FeatureLevel.CommandBatches - 1)]
-    [InlineData(FeatureLevel.CommandBatches)]
+    [Fact]
     [Simulated]
-    public async Task A_bad_command_fails_alone_and_a_repeat_gets_its_first_result(int level)
+    public async Task A_bad_command_fails_alone_and_a_repeat_gets_its_first_result()
     {
-        await using var cluster = await TestCluster.StartAsync(
-            configure: (options, _) => options with { Release = options.Release with { LevelMax = level } },
-            cancellationToken: Stop
-        );
+        await using var cluster = await TestCluster.StartAsync(cancellationToken: Stop);
         var (queues, keys) = (cluster.Session.Queues, cluster.Session.Keys);
         var queue = await queues.OpenAsync("orders", cancellationToken: Stop);
 
-        // At the lower level, the group refuses the batches that the client believes it can send.
-        RecordingRoute.Install(queue).Level = FeatureLevel.CommandBatches;
         foreach (var isKeptFromLog in (bool[])[false, true])
         {
             var once = Many(i => queue.PublishAsync(new byte[1], new() { IdempotencyKey = $"{isKeptFromLog}{i / 2}" }, Stop).AsTask());

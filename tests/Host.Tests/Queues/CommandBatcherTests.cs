@@ -29,6 +29,7 @@ public sealed class CommandBatcherTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
+        await _sender.ExecuteAsync(QueueCommand.RaiseLevel(ClusterLevel.Max), Stop);
         _queue = (await _sender.ExecuteAsync(QueueCommand.CreateQueue("q", default), Stop)).Queue;
         _open = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
@@ -49,11 +50,11 @@ public sealed class CommandBatcherTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Puts_are_joined_unless_they_have_the_same_key()
+    public async Task Puts_are_joined_even_if_they_have_the_same_key()
     {
         var puts = Enumerable.Range(0, Callers).Select(static i => QueueOperation.Put(new[] { (byte)(i % 10) }, new byte[1]));
         await OpenAsync(puts.Select(put => SendAsync(put)));
-        Assert.Equal([1, 1, 10, 10, 10, 8], _sizes);
+        Assert.Equal([1, 1, Callers - 2], _sizes);
     }
 
     [Theory]
@@ -198,17 +199,26 @@ public sealed class CommandBatcherTests : IAsyncLifetime
         {
             using var message = new MessageReader();
             message.Open(command);
-            if (message.GetRoot<Wire.Command.Reader>() is { Which: Wire.Command.Which.Transact } wire)
+            var size = 0;
+            foreach (var operation in BatchCodec.OperationsOf(message.GetRoot<Wire.Command.Reader>()))
             {
-                foreach (var operation in wire.Transact)
+                var payloads = operation.Which switch
                 {
-                    if (operation.Which == Wire.Operation.Which.Enqueue && operation.Enqueue.Payload.Span[0] == Forbidden)
-                    {
-                        throw new WetwareException(FailureReason.Denied, "not yours");
-                    }
+                    Wire.Operation.Which.Enqueue => operation.Enqueue.Payload.Span,
+                    Wire.Operation.Which.Run => operation.Run.Bytes.Span,
+                    _ => default,
+                };
+                if (payloads.Contains(Forbidden))
+                {
+                    throw new WetwareException(FailureReason.Denied, "not yours");
                 }
 
-                _sizes.Add(wire.Transact.Count);
+                size += operation.Which == Wire.Operation.Which.Run ? operation.Run.Count : 1;
+            }
+
+            if (size > 0)
+            {
+                _sizes.Add(size);
             }
 
             _machine.Apply(new LogIndex(++_index), time: 1, command.Span, reply);

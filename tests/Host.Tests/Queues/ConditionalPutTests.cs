@@ -13,15 +13,15 @@ public class ConditionalPutTests(QueueNode fixture) : IClassFixture<QueueNode>
     private WetwareSession Session => fixture.Node.Session;
 
     [Theory]
-    [InlineData("a b c d", 4, 2)]
-    [InlineData("a b c b", 3, 3)]
-    [InlineData("a b c a", 3, 3)]
-    [InlineData("a b absent c", 3, 3)]
-    public async Task Updates_share_a_revision_and_each_key_has_one_winner(string keys, int winners, int revisions)
+    [InlineData("a b c d", 4)]
+    [InlineData("a b c b", 3)]
+    [InlineData("a b c a", 3)]
+    [InlineData("a b absent c", 3)]
+    public async Task Each_key_has_one_winner_with_a_revision_of_its_own(string keys, int winners)
     {
         var all = Session.Queues.Transaction().Put("a", default).Put("b", default).Put("c", default).Put("d", default);
         var written = await PutAsync(keys, (await all.CommitWithRevisionAsync(Stop)).Revision);
-        Assert.Equal((winners, revisions), (written.Length, written.Distinct().Count()));
+        Assert.Equal((winners, winners), (written.Length, written.Distinct().Count()));
     }
 
     [Fact]

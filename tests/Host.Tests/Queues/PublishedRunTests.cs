@@ -3,7 +3,6 @@ using System.Text;
 using System.Text.Json.Serialization;
 using Wetware.Client;
 using Wetware.Core;
-using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 using Wetware.Testing;
 
@@ -82,29 +81,6 @@ public partial class PublishedRunTests
             Assert.Equal(hasHeaders ? "kept" : null, headers.GetValueOrDefault("own"));
             Assert.Equal(request?.TraceId ?? default, TraceHeaders.ContextOf(headers).TraceId);
         }
-    }
-
-    /// <summary>During an upgrade, a node without a replica of a group reports the level of the first group, which can be higher.</summary>
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_run_that_a_group_at_level_7_refuses_is_stored_once_as_single_messages(bool losesAnswers)
-    {
-        const string Refused = "Run of 2: Malformed";
-        const string Stored = "Enqueue, Enqueue: Ok";
-        await using var cluster = await TestCluster.StartAsync(
-            configure: static (options, _) => options with { Release = options.Release with { LevelMax = FeatureLevel.Runs - 1 } },
-            cancellationToken: Stop
-        );
-        var queue = await cluster.Session.Queues.OpenAsync("runs", cancellationToken: Stop);
-        var route = RecordingRoute.Install(queue);
-        route.Level = FeatureLevel.Runs;
-        route.LosesAnswers = losesAnswers;
-
-        await PublishToEmptyQueueAsync(queue);
-
-        List<string> expected = losesAnswers ? [Refused, Refused, Stored, Stored] : [Refused, Stored];
-        Assert.Equal(expected, route.Committed);
     }
 
     /// <summary>Checks that a queue has never accepted a message, and then that it stores a batch exactly once.</summary>

@@ -14,14 +14,8 @@ internal sealed class RecordingRoute(QueueRoute route) : ICommandTarget
     /// <summary>The encoded operations and the status of each committed attempt, such as "Run of 2, Enqueue: Ok".</summary>
     public List<string> Committed { get; } = [];
 
-    /// <summary>The cluster level that the client is told; null for the one that the node reports.</summary>
-    public int? Level { get; set; }
-
     /// <summary>Changes the encoded bytes of each transaction on their way to the node.</summary>
     public Action<byte[]>? Damage { get; set; }
-
-    /// <summary>Whether the answers to the first committed attempt, the third and so on are lost.</summary>
-    public bool LosesAnswers { get; set; }
 
     /// <summary>Makes the client of a queue send all further commands for its group through a new recording route.</summary>
     public static RecordingRoute Install(MessageQueue queue)
@@ -32,7 +26,7 @@ internal sealed class RecordingRoute(QueueRoute route) : ICommandTarget
         return recording;
     }
 
-    public int LevelOf(GroupId group) => Level ?? route.LevelOf(group);
+    public int LevelOf(GroupId group) => route.LevelOf(group);
 
     public async ValueTask<Outcome> ProposeAsync(
         GroupId group,
@@ -55,7 +49,7 @@ internal sealed class RecordingRoute(QueueRoute route) : ICommandTarget
         }
 
         Committed.Add($"{operations}: {QueueCodec.DecodeReply(outcome.Reply).Status}");
-        return LosesAnswers && int.IsOddInteger(Committed.Count) ? Outcome.Unknown("the answer is lost") : outcome;
+        return outcome;
     }
 
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_senders")]

@@ -1,7 +1,6 @@
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Sessions;
-using Wetware.Protocol;
 
 namespace Wetware.Host.Tests.Queues;
 
@@ -167,22 +166,15 @@ public sealed class RecurringTests : IDisposable
         Assert.Equal(2, (await tenant.Recurring.GetAsync("own", Limit))!.Published);
     }
 
-    [Fact]
-    public async Task A_cluster_that_can_roll_back_refuses_them()
-    {
-        await using var node = await StartAsync(ClusterLevel.Seventh);
-        await FailsAsync(FailureReason.Unsupported, node.Session.Recurring.SetAsync(s_tick, Limit));
-    }
-
     private static WetwareSession As(WetwareNode node, params string[] grants) =>
         new(node.Running!.Services.OpenSession(new(PeerId.None, SessionGrant.Parse(grants), "the test")));
 
     private static async Task FailsAsync(FailureReason reason, Task call) =>
         Assert.Equal(reason, (await Assert.ThrowsAnyAsync<WetwareException>(() => call)).Reason);
 
-    private async Task<WetwareNode> StartAsync(int level = ClusterLevel.Implemented)
+    private async Task<WetwareNode> StartAsync()
     {
-        var options = WetwareOptions.Default with { DataFolder = _folder, Release = Release.Current with { LevelMax = level } };
+        var options = WetwareOptions.Default with { DataFolder = _folder };
         var node = await WetwareNode.StartAsync(options, cancellationToken: Limit);
         await node.Session.Queues.OpenAsync("reports", cancellationToken: Limit);
         return node;

@@ -112,15 +112,6 @@ public sealed class LoginTests : IDisposable
         Assert.Contains("the answer belongs to another challenge", failure.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void Only_a_login_in_the_layout_of_the_first_release_is_taken_for_one()
-    {
-        using var message = new Wetware.Capnp.MessageBuilder();
-        Assert.False(Protocol.Release.IsLoginOfCommit11057b5(message.InitRoot<Terminal.LoginParams.Builder>().Raw.AsReader()));
-        Assert.False(Protocol.Release.IsLoginOfCommit11057b5(message.InitRoot<Terminal.LoginResults.Builder>().Raw.AsReader()));
-        Assert.True(Protocol.Release.IsLoginOfCommit11057b5(message.Root.InitStruct(new(0, 1)).AsReader()));
-    }
-
     private static Answer<Terminal.LoginResults.Reader, Terminal.LoginResults.Pipeline> LogIn(
         Terminal.Client terminal,
         Signer.Client signer,

@@ -84,9 +84,9 @@ public sealed class DamageTests
     }
 
     [Fact]
-    public async Task At_level_1_a_consumer_gets_every_message_although_each_node_lacks_another_one()
+    public async Task A_consumer_gets_every_message_although_each_node_lacks_another_one()
     {
-        await using var cluster = new TestCluster(At(level: 1) with { ScrubInterval = TimeSpan.Zero });
+        await using var cluster = new TestCluster(s_options with { ScrubInterval = TimeSpan.Zero });
         await cluster.FoundAsync();
         await FillAsync(cluster, 0, 1, 2);
         await cluster.StopAsync(0, 1, 2);
@@ -126,13 +126,11 @@ public sealed class DamageTests
         Assert.Equal(Payload(Value), (await cluster[0].Session.Keys.GetAsync("key", Limit))!.Value.ToArray());
     }
 
-    [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    public async Task On_a_single_node_only_the_damaged_message_and_value_fail_until_they_are_removed(int level)
+    [Fact]
+    public async Task On_a_single_node_only_the_damaged_message_and_value_fail_until_they_are_removed()
     {
         const string Named = "message 100 of queue 'jobs' is damaged";
-        await using var cluster = new TestCluster(At(level));
+        await using var cluster = new TestCluster(s_options);
         await cluster.StartNodesAsync(0);
         await FillAsync(cluster, 0);
         await cluster.StopAsync(0);
@@ -156,24 +154,14 @@ public sealed class DamageTests
         var value = await Assert.ThrowsAnyAsync<WetwareException>(() => session.Keys.GetAsync("key", Limit));
         Assert.Equal((FailureReason.Storage, true), (value.Reason, value.Message.Contains("key 'key'", StringComparison.Ordinal)));
         await session.Keys.PutAsync("key", Payload(Value), default, Limit);
-        if (level == 1)
-        {
-            Assert.Equal(
-                FailureReason.Unsupported,
-                (await Assert.ThrowsAsync<WetwareException>(() => queue.RemoveAsync(Victim, Limit))).Reason
-            );
-        }
-        else
-        {
-            var backup = cluster.Data(9);
-            await Processes.Dialogue.UntilAsync(async () => await Record.ExceptionAsync(() => BackUpAsync(session, backup)) is null);
-            Assert.StartsWith(Named, Assert.Single(Verifier.Verify(backup).Problems), StringComparison.Ordinal);
-            using var opened = await session.OpenBackupAsync(cancellationToken: Limit);
-            Assert.StartsWith(Named, Assert.Single(opened.Warnings), StringComparison.Ordinal);
-            await opened.FinishAsync(Limit);
-            var restored = Restorer.Run(backup, WetwareOptions.Default with { DataFolder = cluster.Data(8), Open = true }, progress: null);
-            Assert.StartsWith(Named, Assert.Single(restored.Warnings), StringComparison.Ordinal);
-        }
+        var backup = cluster.Data(9);
+        await Processes.Dialogue.UntilAsync(async () => await Record.ExceptionAsync(() => BackUpAsync(session, backup)) is null);
+        Assert.StartsWith(Named, Assert.Single(Verifier.Verify(backup).Problems), StringComparison.Ordinal);
+        using var opened = await session.OpenBackupAsync(cancellationToken: Limit);
+        Assert.StartsWith(Named, Assert.Single(opened.Warnings), StringComparison.Ordinal);
+        await opened.FinishAsync(Limit);
+        var restored = Restorer.Run(backup, WetwareOptions.Default with { DataFolder = cluster.Data(8), Open = true }, progress: null);
+        Assert.StartsWith(Named, Assert.Single(restored.Warnings), StringComparison.Ordinal);
 
         var options = new ConsumeOptions { OnDamaged = failure => failures.Add(failure.Message) };
         await foreach (var lease in queue.ConsumeAsync(options, Limit).Take(Messages - 1))
@@ -337,8 +325,6 @@ public sealed class DamageTests
         );
         Assert.Equal(0, Find(identity, sound));
     }
-
-    private static WetwareOptions At(int level) => level == 1 ? s_options with { Release = new("0.1.9", "", 1, 1) } : s_options;
 
     private static byte[] Payload(int number)
     {

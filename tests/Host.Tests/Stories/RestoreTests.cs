@@ -299,27 +299,24 @@ public sealed class RestoreTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    public async Task A_backup_keeps_its_level_and_has_blobs_from_level_2_on(int level)
+    [InlineData(10)]
+    [InlineData(11)]
+    public async Task A_backup_keeps_its_level_and_its_blobs(int level)
     {
-        var options = _cluster.Options(1) with { Join = [], Release = new("0.1.9", "", 1, level) };
+        var options = _cluster.Options(1) with { Join = [], Release = new("0.9.9", "", 10, level) };
         await using (var founder = await WetwareNode.StartAsync(options, null, Limit))
         {
             await founder.WhenReadyAsync(Limit);
             var blobs = founder.Session.Blobs;
             await blobs.PinAsync(await blobs.PutAsync(new MemoryStream([1]), cancellationToken: Limit), 1, Limit);
-            Assert.Equal(
-                level == 1,
-                (await BackUpAsync(founder.Session, isPartial: level == 1)).Any(static line => line.Contains("ww upgrade finalize"))
-            );
+            Assert.Empty(await BackUpAsync(founder.Session));
         }
 
         Directory.Delete(options.DataFolder, recursive: true);
-        Assert.Equal(level == 1 ? 1 : 0, Restorer.Run(BackupFile, _cluster.Options(1), progress: null).MissingBlobs);
-        var older = options with { Release = new("0.1.9", "", 1, 1) };
+        Assert.Equal(0, Restorer.Run(BackupFile, _cluster.Options(1), progress: null).MissingBlobs);
+        var older = options with { Release = new("0.9.9", "", 10, 10) };
         var refusal = await Record.ExceptionAsync(async () => await (await WetwareNode.StartAsync(older, null, Limit)).DisposeAsync());
-        Assert.Equal(level == 1, refusal is null);
+        Assert.Equal(level == 10, refusal is null);
 
         await using var restored = await WetwareNode.StartAsync(_cluster.Options(1) with { Join = [] }, null, Limit);
         await restored.WhenReadyAsync(Limit);

@@ -12,7 +12,7 @@ namespace Wetware.Host.Tests.Upgrades;
 [Simulated]
 public sealed class UpgradeTests
 {
-    private static readonly Release s_old = new("0.1.9", "", 1, 1);
+    private static readonly Release s_old = new("0.9.0", "", ClusterLevel.First, ClusterLevel.Min);
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
 
     private static CancellationToken Limit => TestContext.Current.CancellationToken;
@@ -38,7 +38,7 @@ public sealed class UpgradeTests
         // The gossip may find the cluster before the login is refused. Then the node waits outside, and says why.
         var starting = WetwareNode.StartAsync(old, cancellationToken: Limit);
         var refusal = await Record.ExceptionAsync(() => starting) is { } failure ? failure.Message : await NoteOfAsync(await starting);
-        Assert.Contains($"level {ClusterLevel.Max}, and Wetware 0.1.9 supports levels up to 1", refusal, StringComparison.Ordinal);
+        Assert.Contains($"level {ClusterLevel.Max}, and Wetware 0.9.0 supports levels up to 10", refusal, StringComparison.Ordinal);
         Assert.Contains($"{Release.Current}", refusal, StringComparison.Ordinal);
         Assert.Empty(node.Groups[0].Learners);
     }
@@ -57,7 +57,7 @@ public sealed class UpgradeTests
         await RestartAsync(2, Release.Current);
         var (upgrade, last) = (cluster[1].Session.Upgrade, cluster[0].Groups[0].Node);
         var mixed = await Assert.ThrowsAnyAsync<WetwareException>(() => upgrade.FinalizeAsync(Limit));
-        Assert.Contains($"member {last} runs Wetware 0.1.9, which supports levels up to 1", mixed.Message, StringComparison.Ordinal);
+        Assert.Contains($"member {last} runs Wetware 0.9.0, which supports levels up to 10", mixed.Message, StringComparison.Ordinal);
 
         // The refused finalization has raised the level of no data folder, so the old release still starts.
         await RestartAsync(2, s_old);
@@ -69,13 +69,13 @@ public sealed class UpgradeTests
 
         await RestartAsync(0, Release.Current);
         await Processes.Dialogue.UntilAsync(async () => (await upgrade.StatusAsync(Limit)).Blocking.Count == 0);
-        Assert.Equal(1, (await upgrade.StatusAsync(Limit)).Level);
+        Assert.Equal(ClusterLevel.Min, (await upgrade.StatusAsync(Limit)).Level);
         Assert.Equal(ClusterLevel.Max, (await upgrade.FinalizeAsync(Limit)).Level);
         Assert.Equal(ClusterLevel.Max, (await upgrade.FinalizeAsync(Limit)).Level);
         await cluster.UntilAsync(2, static status => status.Level == ClusterLevel.Max);
 
         var late = await Assert.ThrowsAnyAsync<WetwareException>(() => RestartAsync(2, s_old));
-        Assert.Contains("Wetware 0.1.9 supports levels up to 1", late.Message, StringComparison.Ordinal);
+        Assert.Contains("Wetware 0.9.0 supports levels up to 10", late.Message, StringComparison.Ordinal);
         await RestartAsync(2, Release.Current);
         Assert.True(await cluster.HasAsync(2, "without one"));
 
@@ -125,6 +125,45 @@ public sealed class UpgradeTests
 
         Assert.EndsWith($"(the node runs Wetware {s_old}, and this client {Release.Current})", refusal.Message, StringComparison.Ordinal);
         Assert.Equal(FailureReason.Invalid, refusal.Reason);
+    }
+
+    [Theory]
+    [InlineData(ClusterLevel.Ninth, false, "serves no client before 0.9.0, and this one runs 0.8.0; upgrade the client")]
+    [InlineData(ClusterLevel.Ninth, true, "because it is older than 0.9.0; take a backup with that release, stop all nodes")]
+    [InlineData(ClusterLevel.Tenth, false, null)]
+    [InlineData(ClusterLevel.Tenth, true, null)]
+    public async Task A_node_refuses_the_nodes_and_clients_before_0_9_0(int level, bool isPeer, string? refusal)
+    {
+        await using var cluster = await ClusterSteps.MeetAsync(
+            1,
+            WetwareOptions.Default with
+            {
+                Release = Release.Current with { LevelMax = 10 },
+            }
+        );
+        var failure = await Record.ExceptionAsync(() => DialAsync(cluster.Nodes[0], new("0.8.0", "", 1, level), isPeer));
+
+        Assert.Equal(refusal is null, failure is null);
+        Assert.Contains(refusal ?? "", failure?.Message ?? "", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_client_refuses_a_node_that_is_older_than_its_lowest_level()
+    {
+        await using var cluster = await ClusterSteps.MeetAsync(1, WetwareOptions.Default with { Release = s_old });
+        var later = Release.Current with { LevelMin = ClusterLevel.Max };
+
+        var failure = await Assert.ThrowsAnyAsync<WetwareException>(() => DialAsync(cluster.Nodes[0], later, isPeer: false));
+        Assert.Equal(FailureReason.Unsupported, failure.Reason);
+        Assert.Contains("stop all nodes, and start them all with the new one", failure.Message, StringComparison.Ordinal);
+    }
+
+    private static async Task DialAsync(WetwareNode node, Release release, bool isPeer)
+    {
+        await node.WhenReadyAsync(Limit);
+        await using var client = await WetwareClient.ConnectAsync([$"{node.Addresses[0]}"], WetwareClientOptions.Default, Limit);
+        var dialer = client.Dialer with { Gate = new(release), IsPeer = isPeer };
+        await using var remote = await dialer.DialAsync(node.Addresses[0], node.Peer, Limit);
     }
 
     private static async Task<string> NoteOfAsync(WetwareNode node)

@@ -164,7 +164,6 @@ public sealed class WholeValueTests
         var loaded = ReloadAs<Tagged[]>(replica);
         Assert.Contains("NEW", loaded[0].Named!);
         Assert.All([loaded[0].Initial, loaded[1].Named, loaded[1].Initial, loaded[1].Within[0]], one => Assert.Same(loaded[0].Named, one));
-
     }
 
     [Fact]

@@ -107,7 +107,6 @@ internal abstract class CommandSender<TStatus>
                 {
                     Invariant.Check(place is null);
                     place = command.IsIdempotent ? null : await _sessions.TakeAsync(cancellationToken).ConfigureAwait(false);
-                    command.Level = Level;
                     bytes = command.Encode(place?.Session.Id ?? 0, place?.Number ?? 0);
                     attempts = new Attempts(this, command.IsIdempotent);
                     step = Step.Resend;
@@ -143,12 +142,6 @@ internal abstract class CommandSender<TStatus>
                 }
 
                 var status = command.ReadReply(outcome.Reply);
-                if (command.TryFallBack(status))
-                {
-                    Release(ref place);
-                    step = Step.Encode;
-                    continue;
-                }
 
                 if (place is null || !IsSessionUnknown(status))
                 {

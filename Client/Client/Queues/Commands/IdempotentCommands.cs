@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Wetware.Core;
 using Wetware.Core.Threading;
-using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -84,15 +83,10 @@ internal static class IdempotentCommands
             switch (reply)
             {
                 case { Status: QueueStatus.Repeated, Record.IsEmpty: false }:
-                    return (IdempotencyCodec.DecodeRecord(key, reply.Record) ?? throw new KeyReusedException(place)) with
+                    return (IdempotencyCodec.DecodeRecord(key, reply.Record) ?? throw new KeyReusedException()) with
                     {
                         Across = reply.Across,
                     };
-                case { Status: QueueStatus.Malformed }:
-                    throw new WetwareException(
-                        FailureReason.Unsupported,
-                        $"an idempotency key needs cluster level {FeatureLevel.IdempotencyKeys}; run 'ww upgrade finalize'"
-                    );
                 case { Status: QueueStatus.LeaseLost } when !searchesFormerGroups && place.Group != Protocol.Members.GroupInfo.First:
                     searchesFormerGroups = true;
                     break;

@@ -32,8 +32,7 @@ internal sealed class IdempotentRequest(PinnedCommands commands, Idempotency key
     }
 
     /// <summary>
-    /// Executes a command that writes the record, unless another attempt has written it. Needs cluster level 7 (the version of the
-    /// replicated behaviour).
+    /// Executes a command that writes the record, unless another attempt has written it.
     /// </summary>
     /// <returns>
     /// The recorded reply with its note. The reply has no note if the command has failed, or if there was no room for the record.
@@ -59,7 +58,7 @@ internal sealed class IdempotentRequest(PinnedCommands commands, Idempotency key
                 return await RecallAsync(stop).ConfigureAwait(false) ?? reply;
             }
 
-            return key.IsFinal(command.Kind, reply, FeatureLevel.IdempotencyInAllGroups) ? reply with { Note = note } : reply;
+            return key.IsFinal(command.Kind, reply, ClusterLevel.Min) ? reply with { Note = note } : reply;
         }
         catch (WetwareException failure) when (failure.Reason == FailureReason.Exhausted)
         {
@@ -68,7 +67,7 @@ internal sealed class IdempotentRequest(PinnedCommands commands, Idempotency key
     }
 
     /// <summary>
-    /// Writes the record in group 1 with a commit of its own, unless the record exists, and returns it. Needs cluster level 6.
+    /// Writes the record in group 1 with a commit of its own, unless the record exists, and returns it.
     /// </summary>
     public async Task<QueueReply> RecordAsync(byte[] note, CancellationToken stop)
     {
@@ -82,8 +81,7 @@ internal sealed class IdempotentRequest(PinnedCommands commands, Idempotency key
     public IdempotentRequest Part(string name) => new(commands, Derive(key, name), findGroups: null);
 
     /// <summary>
-    /// Returns a sender that gives the n-th command a key derived from n, so that every attempt of the request gets the same replies. The
-    /// commands must be safe to repeat, because they are sent without a key to a group whose cluster level does not support one.
+    /// Returns a sender that gives the n-th command a key derived from n, so that every attempt of the request gets the same replies.
     /// </summary>
     public IQueueCommands Steps(string name) => new KeyedSteps(commands, Derive(key, name));
 
@@ -105,17 +103,9 @@ internal sealed class IdempotentRequest(PinnedCommands commands, Idempotency key
         public async ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default)
         {
             var step = Derive(series, $"{_count++}");
-            try
-            {
-                // The record is looked up first, because a node refuses the command itself once its queue is deleted.
-                return await RecallAsync(commands, step, command.Queue, cancellationToken).ConfigureAwait(false)
-                    ?? await commands.ExecuteAsync(command with { Idempotency = step }, cancellationToken).ConfigureAwait(false);
-            }
-            catch (WetwareException failure) when (failure.Reason == FailureReason.Unsupported)
-            {
-                // The placement group is not yet at the cluster level that idempotency keys need, so the command is sent without one.
-                return await commands.ExecuteAsync(command, cancellationToken).ConfigureAwait(false);
-            }
+            // The record is looked up first, because a node refuses the command itself once its queue is deleted.
+            return await RecallAsync(commands, step, command.Queue, cancellationToken).ConfigureAwait(false)
+                ?? await commands.ExecuteAsync(command with { Idempotency = step }, cancellationToken).ConfigureAwait(false);
         }
     }
 }

@@ -33,12 +33,6 @@ internal abstract class PendingCommand<TStatus> : Completion<TStatus>
     /// <summary>The activity of the caller while the command waits for a batch.</summary>
     public Activity? Trace { get; set; }
 
-    /// <summary>
-    /// The cluster level (the version of the replicated behaviour and format) whose encodings the command may use. It is 0 if the level is
-    /// unknown; then only encodings that every level accepts are used.
-    /// </summary>
-    public int Level { get; set; }
-
     /// <summary>Whether it is a consumer's ack or lease that shares the batch of a publish, if one is being put together.</summary>
     public bool Rides { get; set; }
 
@@ -56,12 +50,6 @@ internal abstract class PendingCommand<TStatus> : Completion<TStatus>
     /// <param name="number">Its number in that session.</param>
     /// <exception cref="WetwareException">The command is too large.</exception>
     public abstract ReadOnlyMemory<byte> Encode(ulong session, ulong number);
-
-    /// <summary>
-    /// Called with the status of each reply. Returns true if the group has refused the command only because of its encoding, so that the
-    /// command had no effect. The next <see cref="Encode"/> then uses an encoding that every cluster level accepts.
-    /// </summary>
-    public virtual bool TryFallBack(TStatus status) => false;
 
     /// <summary>Reads the cluster's reply into this command, and returns its status.</summary>
     /// <exception cref="Capnp.DecodeException">The reply is malformed.</exception>

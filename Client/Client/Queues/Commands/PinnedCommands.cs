@@ -6,7 +6,6 @@ using Wetware.Core.Threading;
 using Wetware.Protocol;
 using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
-using Wetware.Rpc;
 
 namespace Wetware.Client;
 
@@ -45,10 +44,7 @@ internal sealed class PinnedCommands : IQueueCommands
     public void LearnName(QueueId queue, string name) => SenderOf(queue.Group).Telemetry.LearnName(queue, name);
 
     /// <summary>Whether a queue outside group 1 is known to have been in no other group.</summary>
-    public bool HasNeverMoved(QueueId queue) =>
-        queue is { Value: > 0, Group.Value: > 1 }
-        && SenderOf(queue.Group).Level >= FeatureLevel.CommandBatches
-        && !_origins.MayHaveMoved(queue);
+    public bool HasNeverMoved(QueueId queue) => queue is { Value: > 0, Group.Value: > 1 } && !_origins.MayHaveMoved(queue);
 
     /// <inheritdoc cref="QueueCommands.ExecuteAsync"/>
     public ValueTask<QueueReply> ExecuteAsync(QueueCommand command, CancellationToken cancellationToken = default)
@@ -89,23 +85,6 @@ internal sealed class PinnedCommands : IQueueCommands
         return await IsRedirectedAsync(reply.Status, command, since, cancellationToken).ConfigureAwait(false) ? null
             : command.IsAcross ? reply with { Across = command }
             : reply;
-    }
-
-    /// <summary>Opens a command session for a caller that numbers its commands itself.</summary>
-    public async Task<ulong> OpenSessionAsync(GroupId group, ulong secret, CancellationToken cancellationToken) =>
-        (await SenderOf(group).Proposer.ExecuteAsync(PooledCommand.OpenSession(secret), cancellationToken).ConfigureAwait(false)).Session;
-
-    /// <summary>
-    /// Like <see cref="TrySendAsync"/>, for a lease with a given session and number. Any client that repeats these gets the same messages.
-    /// </summary>
-    public async Task<QueueReply?> TryLeaseAtAsync(QueueCommand lease, CommandPlace place, long since, CancellationToken cancellationToken)
-    {
-        var reply = await SenderOf(lease.Group)
-            .Proposer.ExecuteAsync(PooledCommand.At(lease, place), cancellationToken)
-            .ConfigureAwait(false);
-        return await IsRedirectedAsync(reply.Status, lease, since, cancellationToken).ConfigureAwait(false)
-            ? null
-            : await FetchLeftOutAsync(lease, reply, cancellationToken).ConfigureAwait(false);
     }
 
     /// <inheritdoc cref="QueueCommands.QueryAsync"/>
@@ -217,17 +196,10 @@ internal sealed class PinnedCommands : IQueueCommands
         async Task<List<(string Name, QueueId Id)>> AskAsync(GrantedServices services)
         {
             var homes = new List<(string Name, QueueId Id)>();
-            try
+            using var answer = services.Queue.Locate(prefix, cancellationToken);
+            foreach (var home in (await answer.ConfigureAwait(false)).Homes)
             {
-                using var answer = services.Queue.Locate(prefix, cancellationToken);
-                foreach (var home in (await answer.ConfigureAwait(false)).Homes)
-                {
-                    homes.Add((home.Name.ToString(), new QueueId(home.Queue) { Group = new(home.Group) }));
-                }
-            }
-            catch (RpcException failure) when (failure.Type == RpcErrorType.Unimplemented)
-            {
-                // A node of an older release lacks this call, and has only group 1.
+                homes.Add((home.Name.ToString(), new QueueId(home.Queue) { Group = new(home.Group) }));
             }
 
             return homes;
@@ -262,7 +234,15 @@ internal sealed class PinnedCommands : IQueueCommands
         }
 
         QueueFailures.ThrowUnlessOk(answer.Status, name);
-        return answer.Queue ?? throw new WetwareException($"the node's answer about queue '{name}' is incomplete");
+        var queue = answer.Queue ?? throw new WetwareException($"the node's answer about queue '{name}' is incomplete");
+
+        // Only a node of 0.9.0 answers at a lower level. It would misread some of this client's commands, such as a rejection as a nack.
+        return queue.Level >= ClusterLevel.Min
+            ? queue
+            : throw new WetwareException(
+                FailureReason.Unsupported,
+                $"the cluster is at level {queue.Level}, and this client needs level {ClusterLevel.Min}; run 'ww upgrade finalize'"
+            );
     }
 
     /// <summary>

@@ -33,10 +33,9 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
     private PooledBuffer? _copies;
     private PooledBuffer? _encoded;
     private PooledBuffer? _trace;
-    private CommandPlace? _place;
+    private ulong? _ownNumber;
     private bool _isStable;
     private Stage _stage;
-    private Runs _runs;
 
     /// <summary>
     /// The command as its caller gave it; null for a plain transaction (one that a batch can carry), whose operations are in
@@ -54,7 +53,7 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
     /// <summary>The placement group (shard) that executes the command.</summary>
     public GroupId Group => _given?.Group ?? (Operations is [var first, ..] ? first.Queue : default).Group;
 
-    public override bool IsIdempotent => _place is not null;
+    public override bool IsIdempotent => _ownNumber is not null;
 
     /// <inheritdoc cref="QueueReply.Status"/>
     public QueueStatus Status { get; private set; }
@@ -126,13 +125,13 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
     }
 
     /// <summary>The command that opens a command session, the state by which the cluster recognizes retries.</summary>
-    public static PooledCommand OpenSession(ulong secret) => At(QueueCommand.OpenSession, new(0, secret));
+    public static PooledCommand OpenSession(ulong secret) => WithoutSession(QueueCommand.OpenSession, secret);
 
-    /// <summary>A command whose caller has chosen its session and number.</summary>
-    public static PooledCommand At(QueueCommand command, CommandPlace place)
+    /// <summary>A command that is safe to repeat, and so needs no command session.</summary>
+    public static PooledCommand WithoutSession(QueueCommand command, ulong number = 0)
     {
         var pending = Of(command);
-        pending._place = place;
+        pending._ownNumber = number;
         return pending;
     }
 
@@ -242,35 +241,18 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
         Invariant.Check(_stage != Stage.Pooled);
         PeerText.Require("a command", Bytes, ExceededLimit.Of(QueueLimits.CommandBytesMax));
         (_encoded ??= PooledBuffer.Rent()).Clear();
-        var place = _place ?? new(session, number);
-        var joins = Level >= FeatureLevel.Runs && _runs != Runs.Refused && Key is null;
+        number = _ownNumber ?? number;
         if (_given is not null)
         {
-            QueueCodec.EncodePooled(_given, place.Session, place.Number, _encoded);
+            QueueCodec.EncodePooled(_given, session, number, _encoded);
         }
-        else if (QueueCodec.EncodePooled(Operations, place.Session, place.Number, joins, _encoded, Key))
+        else
         {
-            _runs = Runs.Sent;
+            QueueCodec.EncodePooled(Operations, session, number, joins: Key is null, _encoded, Key);
         }
+
         PeerText.Require("a command", _encoded.Written.Length, ExceededLimit.Of(QueueLimits.CommandBytesMax));
         return IsConsuming ? QueueCodec.AsConsuming(_encoded.Written) : _encoded.Written;
-    }
-
-    /// <summary>Switches to the plain encoding if the group has refused the compact one as malformed.</summary>
-    /// <remarks>
-    /// During an upgrade, node 1 reports cluster level 8 (the version of the replicated behaviour and format), while group 5 is still at
-    /// level 7. Group 5 cannot read a command in the compact encoding, and refuses it without any effect. The caller must not see that as
-    /// an error.
-    /// </remarks>
-    public override bool TryFallBack(QueueStatus status)
-    {
-        if (status != QueueStatus.Malformed || _runs != Runs.Sent)
-        {
-            return false;
-        }
-
-        _runs = Runs.Refused;
-        return true;
     }
 
     public override QueueStatus ReadReply(ReadOnlyMemory<byte> reply)
@@ -312,7 +294,6 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
         _stage = Stage.Pooled;
         _one = default;
         _count = 0;
-        _runs = Runs.None;
         _several?.Clear();
         _copies?.Return();
         _encoded?.Return();
@@ -327,7 +308,7 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
         _given = null;
         _copies = null;
         _encoded = null;
-        _place = null;
+        _ownNumber = null;
         Key = null;
         IsConsuming = false;
         IsAlone = false;
@@ -379,20 +360,5 @@ internal sealed class PooledCommand : PendingCommand<QueueStatus>
 
         /// <summary>The last reply has an outcome for each operation.</summary>
         Succeeded,
-    }
-
-    /// <summary>
-    /// Whether the command has used the compact encoding of cluster level 8, which packs consecutive similar operations together.
-    /// </summary>
-    private enum Runs : byte
-    {
-        /// <summary>No attempt has used the compact encoding.</summary>
-        None,
-
-        /// <summary>An attempt has used the compact encoding.</summary>
-        Sent,
-
-        /// <summary>The group has refused the compact encoding, so all further attempts use the plain encoding.</summary>
-        Refused,
     }
 }

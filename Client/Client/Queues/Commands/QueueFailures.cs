@@ -137,17 +137,6 @@ internal static class QueueFailures
         }
     }
 
-    /// <summary>
-    /// The failure for a transaction that was applied only in part. Below cluster level 5 (the version of the replicated behaviour), a
-    /// queue at its limit of accepted messages skips a message while the other operations take effect.
-    /// </summary>
-    public static WetwareException LeftOut(string queue) =>
-        new(
-            FailureReason.Failed,
-            $"queue '{queue}' has accepted as many messages as it can, and has refused one. The other operations took effect, because the "
-                + $"cluster is below level {FeatureLevel.WholeTransactions}; run 'ww upgrade finalize'"
-        );
-
     /// <summary>The failure of a lookup by name. A call on an opened queue uses its id, and fails as <see cref="Explain"/> says.</summary>
     public static WetwareException NoSuchName(string queue) => new(FailureReason.NotFound, $"there is no queue '{queue}'");
 

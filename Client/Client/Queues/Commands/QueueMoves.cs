@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using Wetware.Core;
 using Wetware.Core.Threading;
 using Wetware.Protocol.Queues;
-using Wetware.Rpc;
 
 namespace Wetware.Client;
 
@@ -148,27 +147,20 @@ internal sealed class QueueMoves(ISessionSource source)
 
     private async Task<bool> ReadAsync(GrantedServices services, GroupId group)
     {
-        try
+        using var answer = services.Queue.Moves(group.Value, CancellationToken.None);
+        var homes = (await answer.ConfigureAwait(false)).Homes;
+        lock (_gate)
         {
-            using var answer = services.Queue.Moves(group.Value, CancellationToken.None);
-            var homes = (await answer.ConfigureAwait(false)).Homes;
-            lock (_gate)
+            var next = new Dictionary<QueueId, GroupId>(_next);
+            foreach (var home in homes)
             {
-                var next = new Dictionary<QueueId, GroupId>(_next);
-                foreach (var home in homes)
+                if (home.Group > group.Value && home.Group <= Protocol.Members.GroupInfo.GroupsMax)
                 {
-                    if (home.Group > group.Value && home.Group <= Protocol.Members.GroupInfo.GroupsMax)
-                    {
-                        next[new(home.Queue) { Group = group }] = new(home.Group);
-                    }
+                    next[new(home.Queue) { Group = group }] = new(home.Group);
                 }
-
-                _next = next;
             }
-        }
-        catch (RpcException failure) when (failure.Type == RpcErrorType.Unimplemented)
-        {
-            // A node of an older release lacks this call, and never moves queues.
+
+            _next = next;
         }
 
         return true;

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Wetware.Core;
 using Wetware.Core.Threading;
-using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -63,7 +62,7 @@ internal sealed class QueueSender : IQueueCommands
         // A lookup of an idempotency key changes nothing. It needs no command session (by which the cluster recognizes retries), and
         // opening one would cost a commit.
         var isRecall = command is { Kind: CommandKind.Tick, Idempotency: not null };
-        var pending = isRecall ? PooledCommand.At(command, default) : PooledCommand.Of(command);
+        var pending = isRecall ? PooledCommand.WithoutSession(command) : PooledCommand.Of(command);
         await ExecuteAsync(pending, cancellationToken).ConfigureAwait(false);
         var reply = pending.CopyReply();
         pending.Return();
@@ -176,7 +175,7 @@ internal sealed class QueueSender : IQueueCommands
         {
             foreach (var consumer in consumers)
             {
-                consumer.OnPublishing(canLease: _writes.HasRoomForLease && Level >= FeatureLevel.CommandBatches);
+                consumer.OnPublishing(canLease: _writes.HasRoomForLease);
             }
 
             return _writes.JoinAsync(publish, cancellationToken);
@@ -193,10 +192,10 @@ internal sealed class QueueSender : IQueueCommands
         var acks = command.Rides && _writes.IsCorked ? _writes : Acks;
         if (command.Given is { IsOfConsumer: true })
         {
-            return Level >= FeatureLevel.CommandBatches && acks.TryReserve(command) ? acks : null;
+            return acks.TryReserve(command) ? acks : null;
         }
 
-        command.IsAlone = !TransactionBatcher.CanJoin(command, Level);
+        command.IsAlone = !TransactionBatcher.CanJoin(command);
         if (command.IsAlone)
         {
             // A command beyond the limit fails when it is encoded, and is not copied first.

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
+using Wetware.Core;
 using Wetware.Core.Threading;
-using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -21,7 +21,6 @@ internal sealed class TransactionBatcher(QueueProposer proposer, StrongBox<int> 
     /// <summary>The maximum bytes of payloads in a batch. A larger transaction is sent alone.</summary>
     private const int PayloadBytesMax = 256 << 10;
 
-    private readonly BatchFallback _fallback = new(proposer);
     private readonly GroupOrder _groups = new();
 
     // The number of operations of the batch that is being formed. Guarded by the lock of the base class.
@@ -34,8 +33,7 @@ internal sealed class TransactionBatcher(QueueProposer proposer, StrongBox<int> 
     private long _aloneBytes;
     private int _held;
 
-    protected override bool CouldOvertake =>
-        Volatile.Read(ref _held) > 0 || !proposer.KeepsOrder || _fallback.HasUnsent || _groups.HasFollowers;
+    protected override bool CouldOvertake => Volatile.Read(ref _held) > 0 || !proposer.KeepsOrder || _groups.HasFollowers;
 
     /// <summary>Whether the next batch has no lease yet. Without the lock, this is only a hint.</summary>
     public bool HasRoomForLease => Volatile.Read(ref _lease) is null;
@@ -49,11 +47,9 @@ internal sealed class TransactionBatcher(QueueProposer proposer, StrongBox<int> 
     /// </summary>
     public static FairSemaphore<object> NewLargeLimit() => new(2L * QueueLimits.CommandBytesMax, holdersPerKey: int.MaxValue);
 
-    /// <summary>Whether a transaction can share a batch at a cluster level.</summary>
-    public static bool CanJoin(PooledCommand command, int level) =>
-        command.Operations.Length is > 0 and < OperationsMax
-        && command.Bytes < PayloadBytesMax
-        && (BatchFallback.CanMerge(command) || (level >= FeatureLevel.CommandBatches && !IsBookkeeping(command)));
+    /// <summary>Whether a transaction can share a batch.</summary>
+    public static bool CanJoin(PooledCommand command) =>
+        command.Operations.Length is > 0 and < OperationsMax && command.Bytes < PayloadBytesMax && !IsBookkeeping(command);
 
     /// <summary>Reserves the next batch's place for a lease, which must then join. Returns false if the lease should go alone.</summary>
     public bool TryReserve(PooledCommand lease) => IsGathering && Interlocked.CompareExchange(ref _lease, lease, null) is null;
@@ -107,7 +103,7 @@ internal sealed class TransactionBatcher(QueueProposer proposer, StrongBox<int> 
             return batch[0].IsAlone && large is not null ? SendAloneAsync(batch[0], large) : proposer.AnswerAsync(batch[0]);
         }
 
-        return proposer.Level >= FeatureLevel.CommandBatches ? SendTogetherAsync(batch) : _fallback.SendMergedAsync(batch);
+        return SendTogetherAsync(batch);
     }
 
     /// <summary>
@@ -167,7 +163,7 @@ internal sealed class TransactionBatcher(QueueProposer proposer, StrongBox<int> 
         }
         catch (Exception failure)
         {
-            await _fallback.RecoverAsync(batch, failure).ConfigureAwait(false);
+            await RecoverAsync(batch, failure).ConfigureAwait(false);
             return;
         }
 
@@ -177,7 +173,40 @@ internal sealed class TransactionBatcher(QueueProposer proposer, StrongBox<int> 
             return;
         }
 
-        // During an upgrade, a node can report a level that this group has not reached.
-        await _fallback.SendMergedAsync(batch).ConfigureAwait(false);
+        // The entry was refused as a whole, and had no effect.
+        await SendEachAsync(batch).ConfigureAwait(false);
     }
+
+    /// <summary>
+    /// Handles the failure of a whole batch. A node keeps an entry out of the log if one of its commands lacks a right, a queue or room.
+    /// Then each command is sent alone, so that only that one fails.
+    /// </summary>
+    private Task RecoverAsync(List<PooledCommand> batch, Exception failure)
+    {
+        if (
+            failure is WetwareException
+            {
+                Reason: FailureReason.Denied
+                    or FailureReason.NotFound
+                    or FailureReason.TooLarge
+                    or FailureReason.Exhausted
+                    or FailureReason.Invalid,
+            }
+        )
+        {
+            return SendEachAsync(batch);
+        }
+
+        // A full disk refuses the publish, but not the acks and the lease that it has taken along.
+        var spared = failure is WetwareException { Reason: FailureReason.Storage } ? batch.FindAll(static command => command.Rides) : [];
+        foreach (var command in batch.Except(spared))
+        {
+            command.Fail(failure);
+        }
+
+        return SendEachAsync(spared);
+    }
+
+    private Task SendEachAsync(List<PooledCommand> batch) =>
+        Task.WhenAll(batch.ConvertAll(command => proposer.AnswerAsync(command).AsTask()));
 }

@@ -169,9 +169,6 @@ internal abstract class Consumer : IDisposable
     /// <param name="areAllDown">Whether no other partition of the consumer answers.</param>
     public abstract bool WaitsOut(Exception failure, bool areAllDown);
 
-    /// <summary>Fails the consumer if its options need a higher cluster level than that of a reply.</summary>
-    public virtual void CheckLevel(QueueBinding binding) { }
-
     /// <summary>Stops the consumer, which then throws the first such failure.</summary>
     public void Fail(Exception failure)
     {

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Wetware.Client.Scheduling;
 using Wetware.Core;
 using Wetware.Core.Threading;
-using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Client;
@@ -93,14 +92,6 @@ internal sealed class HandlerConsumer : Consumer
 
         Report(outage);
         return true;
-    }
-
-    public override void CheckLevel(QueueBinding binding)
-    {
-        if (Options.PermanentExceptions.Count > 0 && binding.Sender.Level < FeatureLevel.Verdicts)
-        {
-            Fail(Verdicts.Unsupported(nameof(HandlerOptions.PermanentExceptions)));
-        }
     }
 
     /// <inheritdoc cref="ConsumerCore.Finish"/>

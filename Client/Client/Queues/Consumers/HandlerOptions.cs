@@ -46,7 +46,7 @@ public sealed record HandlerOptions
 
     /// <summary>
     /// The types of exceptions that no retry can mend. If a handler throws one of them, or of a derived type, its message becomes a dead
-    /// letter at once. Needs cluster level 10.
+    /// letter at once.
     /// </summary>
     public IReadOnlyList<Type> PermanentExceptions { get; init; } = [];
 

@@ -47,7 +47,6 @@ internal sealed class QueueLink(Consumer consumer, int partition, MessageQueue q
         }
 
         _retry = null;
-        consumer.CheckLevel(source.Binding);
         for (var i = 0; i < reply.Damaged.Count; i++)
         {
             consumer.ReportDamaged(reply.Damaged[i]);

@@ -60,7 +60,7 @@ internal static class DeadLetterCheck
         var commands = holder.Binding.Commands;
         var group = commands.Moves.Follow(holder.Binding.Id).Group;
         var found = await commands.QueryAsync(QueueQuery.Find(source).In(group), stop).ConfigureAwait(false);
-        return source != holder.Name && found.Queue?.Level >= Protocol.FeatureLevel.FailureRecords;
+        return source != holder.Name && found.Queue is not null;
     }
 
     private static string? Warning(string queue, QueueOptions options, QueueInfo? target)

@@ -36,7 +36,7 @@ public sealed class DeadLetterClient
 
     /// <summary>
     /// Reads the messages that are not dead yet: their last attempt has failed, and they get another. Each has its
-    /// <see cref="ScannedMessage.Retry"/>. While consumers work, the listing can miss some. Below cluster level 9, it is empty.
+    /// <see cref="ScannedMessage.Retry"/>. While consumers work, the listing can miss some.
     /// </summary>
     /// <exception cref="WetwareException">The queue was deleted, the session lacks the right to consume it, or no quorum answered.</exception>
     public async IAsyncEnumerable<ScannedMessage> ListPendingRetriesAsync(
@@ -64,7 +64,7 @@ public sealed class DeadLetterClient
     /// <param name="cancellationToken">Stops waiting. The call may still take effect.</param>
     /// <returns>False if the message awaits no retry, such as when a consumer has it already.</returns>
     /// <exception cref="WetwareException">
-    /// The cluster is below level 10, the session lacks the right to manage the queue, or no quorum answered.
+    /// The session lacks the right to manage the queue, or no quorum answered.
     /// </exception>
     public Task<bool> RunRetryNowAsync(ulong offset, CancellationToken cancellationToken = default) =>
         EndWaitAsync(offset, givesUp: false, cancellationToken);
@@ -165,10 +165,7 @@ public sealed class DeadLetterClient
             progress?.Invoke(redrive.Result.Retried);
         }
 
-        return redrive.Result with
-        {
-            WithoutSource = redrive.Result.WithoutSource + search.Unrecorded,
-        };
+        return redrive.Result;
     }
 
     /// <summary>The command that removes a dead letter.</summary>
@@ -177,12 +174,7 @@ public sealed class DeadLetterClient
 
     private async Task<bool> EndWaitAsync(ulong offset, bool givesUp, CancellationToken stop) =>
         await Verdicts
-            .TryAsync(
-                await _queue.BindAsync(stop).ConfigureAwait(false),
-                id => PendingRetries.OperationOf(id, offset, givesUp),
-                PendingRetries.NameOf(givesUp),
-                stop
-            )
+            .TryAsync(await _queue.BindAsync(stop).ConfigureAwait(false), id => PendingRetries.OperationOf(id, offset, givesUp), stop)
             .ConfigureAwait(false);
 
     private static IEnumerable<QueueCommand> DropsOf(List<FoundLetter> page)
@@ -191,7 +183,7 @@ public sealed class DeadLetterClient
             .Select(static letter => QueueOperation.Drop(letter.Queue.Id, letter.Offset));
         return page.Where(static letter => letter.Source is not null)
             .Select(static letter => letter.Offset)
-            .Chunk(page is [{ Queue.Level: >= Protocol.FeatureLevel.FailureRecords }, ..] ? QueueLimits.RedriveCountMax : 1)
+            .Chunk(QueueLimits.RedriveCountMax)
             .Select(offsets => QueueCommand.DiscardAll(page[0].Queue.Id, offsets))
             .Concat(dead.ToArray() is [_, ..] drops ? [QueueCommand.Transact(drops)] : []);
     }

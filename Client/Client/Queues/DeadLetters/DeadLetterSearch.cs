@@ -19,12 +19,6 @@ internal sealed class DeadLetterSearch
 
     public QueueBinding Binding { get; }
 
-    /// <summary>
-    /// After the last page, the number of messages in the dead-letter queue that may be letters without a record. Only cluster level 1
-    /// moves such letters. Later, a message without a record is an ordinary one.
-    /// </summary>
-    public long Unrecorded { get; private set; }
-
     public static async Task<DeadLetterSearch> BeginAsync(MessageQueue queue, CancellationToken stop)
     {
         var binding = await queue.BindAsync(stop).ConfigureAwait(false);
@@ -63,17 +57,10 @@ internal sealed class DeadLetterSearch
     {
         foreach (var holder in _holders.Where(static one => one.Stats.Open + one.Stats.Dead > 0).Prepend(_own))
         {
-            var recorded = 0L;
             await foreach (var page in ScanAsync(holder, stop).ConfigureAwait(false))
             {
-                recorded += page.Count(static message => message.DeadLetter is not null);
                 yield return FoundLetter.Among(page, holder, _own.Name);
             }
-
-            Unrecorded +=
-                holder == _own || holder.Level >= Protocol.FeatureLevel.DeadLetterRecords
-                    ? 0
-                    : Math.Max(0, (long)(holder.Stats.Open + holder.Stats.Dead) - recorded);
         }
 
         if (_denied is not null)

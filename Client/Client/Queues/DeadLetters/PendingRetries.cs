@@ -26,7 +26,7 @@ internal static class PendingRetries
     /// <exception cref="WetwareException">The queue's placement group is below the level of verdicts.</exception>
     public static async Task<QueueCommand> PlanAsync(MessageQueue queue, ulong[] offsets, bool givesUp, CancellationToken stop)
     {
-        var binding = await BindAsync(queue, givesUp, stop).ConfigureAwait(false);
+        var binding = await queue.BindAsync(stop).ConfigureAwait(false);
         return QueueCommand.Transact([.. offsets.Distinct().Select(offset => OperationOf(binding.Id, offset, givesUp))]);
     }
 
@@ -34,7 +34,6 @@ internal static class PendingRetries
     /// <exception cref="WetwareException">An offset names no pending retry, or the level is too low.</exception>
     public static async Task<Assessment> AssessAsync(MessageQueue queue, ulong[] offsets, bool givesUp, CancellationToken stop)
     {
-        await BindAsync(queue, givesUp, stop).ConfigureAwait(false);
         List<Effect> effects = [];
         foreach (var offset in offsets.Distinct())
         {
@@ -66,15 +65,6 @@ internal static class PendingRetries
         {
             RetryAction = givesUp ? RetryAction.GiveUp : RetryAction.RunNow,
         };
-
-    public static string NameOf(bool givesUp) => givesUp ? "giving up a retry" : "running a retry now";
-
-    private static async Task<QueueBinding> BindAsync(MessageQueue queue, bool givesUp, CancellationToken stop)
-    {
-        var binding = await queue.BindAsync(stop).ConfigureAwait(false);
-        await Verdicts.RequireAsync(binding, NameOf(givesUp), stop).ConfigureAwait(false);
-        return binding;
-    }
 
     private static WetwareException NotPending(MessageQueue queue, ulong offset) =>
         new(

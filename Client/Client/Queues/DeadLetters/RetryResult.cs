@@ -4,7 +4,6 @@ namespace Wetware.Client;
 /// <param name="Retried">Messages that are in their source queue again.</param>
 /// <param name="Leased">Messages that stay in the dead-letter queue, because a consumer holds them.</param>
 /// <param name="WithoutSource">
-/// Messages that stay in the dead-letter queue, because they have no source queue. Their source was deleted, or the cluster is at
-/// level 1, which does not record sources.
+/// Messages that stay in the dead-letter queue, because their source queue was deleted.
 /// </param>
 public readonly record struct RetryResult(long Retried, long Leased, long WithoutSource);

@@ -25,7 +25,7 @@ internal sealed class PrefetchWindow(int concurrency, int latencies)
     /// <summary>A consumer whose messages have this many bytes leases only for its free handlers.</summary>
     public const long BytesMax = 8 << 20;
 
-    /// <summary>The largest window below cluster level 9, where a message that goes back loses its place.</summary>
+    /// <summary>The largest window until a reply has said that a message which goes back keeps its place.</summary>
     public const int UnreturnableMax = 8;
 
     /// <summary>A handler that takes more latencies than this gets no window, and loses less than a tenth of its time for that.</summary>

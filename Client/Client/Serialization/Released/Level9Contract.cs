@@ -75,13 +75,9 @@ internal sealed class Level9Contract(JsonTypeInfo type, Level9Shape shape)
         var hidesIgnored = !RuntimeFeature.IsDynamicCodeSupported && type.Properties.Any(static one => one.Get is null);
         return !hidesIgnored
             && Array.TrueForAll(_arguments, static one => one.FindSetter() is not null)
-            && (
-                Array.Exists(_arguments, one => SurrogateOf(one) is not null)
-                || (!HasOtherFields && Array.Exists(_arguments, MayChange))
-            );
+            && (Array.Exists(_arguments, one => SurrogateOf(one) is not null) || (!HasOtherFields && Array.Exists(_arguments, MayChange)));
 
-        bool MayChange(Member argument) =>
-            argument.Property!.AssociatedParameter!.IsMemberInitializer && shape.HasInitialValue(argument);
+        bool MayChange(Member argument) => argument.Property!.AssociatedParameter!.IsMemberInitializer && shape.HasInitialValue(argument);
     }
 
     private void RunAgain(ConstructorInfo constructor, object value)
@@ -145,9 +141,7 @@ internal sealed class Level9Contract(JsonTypeInfo type, Level9Shape shape)
         if (hasItems && (member.Role != MemberRole.Settable || Comparers.CanHave(stored) || property.PropertyType != member.Type))
         {
             var mayBeObserved =
-                HasOtherFields
-                || shape.Members.Length > shape.Sent.Length
-                || stored.Type.Namespace != "System.Collections.Generic";
+                HasOtherFields || shape.Members.Length > shape.Sent.Length || stored.Type.Namespace != "System.Collections.Generic";
             var keepsInitial = set is null || (member.Field is { IsInitOnly: true } && member.Setter is null && mayBeObserved);
             property.Set = (owner, items) => SetItems(member, owner, items, set, keepsInitial);
         }

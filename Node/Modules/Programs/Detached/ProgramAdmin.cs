@@ -31,13 +31,6 @@ internal sealed class ProgramAdmin(ModuleContext node, ProgramStore store, Progr
         spec = spec with { Anchor = spec.Anchor.Trim('/') };
         SpecRules.Check(spec, folderBytesMax);
         var old = await FindAsync(caller, spec.Name).ConfigureAwait(false);
-        if (await node.GetLevelAsync().ConfigureAwait(false) < FeatureLevel.DetachedPrograms)
-        {
-            throw new WetwareException(
-                FailureReason.Unsupported,
-                $"detached programs need cluster level {FeatureLevel.DetachedPrograms}; run 'ww upgrade finalize'"
-            );
-        }
 
         if (revision != 0 && revision != old?.Revision)
         {

@@ -10,12 +10,6 @@ internal enum Acceptance
     Duplicate,
     LimitReached,
     Forwarded,
-
-    /// <summary>
-    /// An earlier request with the same idempotency key has taken effect, but its response is lost. Occurs only below cluster level 5 (the
-    /// version of the replicated behaviour).
-    /// </summary>
-    Committed,
 }
 
 /// <summary>A message to publish.</summary>

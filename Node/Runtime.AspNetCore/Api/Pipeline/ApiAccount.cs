@@ -24,9 +24,7 @@ internal sealed class ApiAccount
     private readonly FixedSession _source;
     private readonly Lock _lock = new();
     private readonly LruCache<string, (PartitionedQueue Queue, long Found)> _queues = new(HttpLimits.HandlesMax);
-    private readonly LruCache<string, MachineHandle> _machines = new(HttpLimits.HandlesMax);
-    private readonly LruCache<GroupId, CommandPlaces> _places = new(HttpLimits.HandlesMax);
-    private volatile int _level;
+    private readonly LruCache<string, RemoteMachine> _machines = new(HttpLimits.HandlesMax);
 
     public ApiAccount(NodeRun run, SessionRights rights)
     {
@@ -60,6 +58,9 @@ internal sealed class ApiAccount
     public QueueDirectory Homes => _run.Layers.Groups.Homes;
 
     public CancellationToken Ended { get; }
+
+    /// <summary>Whether this node's replica of group 1 is still at a level that is only replayed.</summary>
+    public bool AwaitsRaise => _run.Layers.Replication.First.Replica.AwaitsRaise;
 
     /// <summary>
     /// The cluster's incarnation: an id that changes with each restore. Offsets and revisions are valid only within one incarnation.
@@ -127,10 +128,6 @@ internal sealed class ApiAccount
             name == queue || (PartitionNames.QueueOf(name) == queue && name.StartsWith(start, StringComparison.Ordinal));
     }
 
-    /// <summary>Whether this node has reached at least the given cluster level (the version of the replicated behaviour).</summary>
-    public async ValueTask<bool> HasLevelAsync(int level) =>
-        _level >= level || (_level = await _run.Layers.Replication.First.LevelAsync()) >= level;
-
     /// <summary>
     /// Checks that this node reaches a quorum of a Raft group. The check is skipped while group 1 has a leader whose alert (a flag for
     /// trouble in the cluster) is not raised, because that leader raises the alert for a problem in any group.
@@ -149,36 +146,18 @@ internal sealed class ApiAccount
         }
     }
 
-    /// <summary>The pool of unused command places (pairs of session and sequence number) for the queues of a placement group.</summary>
-    public CommandPlaces PlacesIn(GroupId group)
-    {
-        lock (_lock)
-        {
-            if (!_places.TryGet(group, out var places))
-            {
-                _places.Set(
-                    group,
-                    places = new((secret, stop) => Session.Queues.Commands.Current.OpenSessionAsync(group, secret, stop)),
-                    1
-                );
-            }
-
-            return places;
-        }
-    }
-
     /// <summary>
     /// Returns the handle of a state machine, after checking the account's right to it. Handles are kept in a bounded cache here, because
     /// the session's own client would keep one for every name ever requested.
     /// </summary>
-    public MachineHandle Machine(string name, string action)
+    public RemoteMachine Machine(string name, string action)
     {
         Rights.Require(ServiceNames.Machines, action, name);
         lock (_lock)
         {
             if (!_machines.TryGet(name, out var machine))
             {
-                _machines.Set(name, machine = new(new MachineClient(_source).Get(name)), 1);
+                _machines.Set(name, machine = new MachineClient(_source).Get(name), 1);
             }
 
             return machine;

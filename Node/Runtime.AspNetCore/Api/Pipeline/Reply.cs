@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Wetware.AspNetCore.Api.Contracts;
-using Wetware.Protocol;
 
 namespace Wetware.AspNetCore.Api.Pipeline;
 
@@ -20,9 +19,6 @@ internal sealed record Reply(int Status, string MediaType = "", ReadOnlyMemory<b
     public ulong Revision { get; init; }
 
     public bool IsReplayed { get; init; }
-
-    /// <summary>How long the stored response is replayed to retries. A response that contains a lease expires with that lease.</summary>
-    public TimeSpan Lifetime { get; init; } = IdempotencyRules.DefaultLifetime;
 
     /// <summary>
     /// Releases the leases in this response. It is called if the response cannot be delivered; null if there is nothing to release.

@@ -14,8 +14,7 @@ internal sealed record RequestNote(Reply? Reply, params ulong[] Intent)
     private const int BegunStatus = 1;
 
     /// <summary>
-    /// Whether the command that stored the intent also did the first step of the work, such as deleting the first partition. Needs cluster
-    /// level 7 (the version of the replicated behaviour).
+    /// Whether the command that stored the intent also did the first step of the work, such as deleting the first partition.
     /// </summary>
     public bool IsBegun { get; init; }
 

@@ -42,13 +42,13 @@ internal static class ConsumeApi
             },
             OnReceipt("ack", "Remove a leased message.", static (_, lease) => QueueOperation.Ack(lease.Queue, lease.Token)),
             OnReceipt("nack", "Return a leased message to its queue.", Nack, s_delay, s_error, s_release),
-            OnVerdict(
+            OnReceipt(
                 "reject",
                 "Make a leased message a dead letter, whatever attempts it has left.",
                 static (call, lease) => Verdicts.Reject(lease.Queue, lease.Token, call.Get(s_error) ?? ""),
                 s_error
             ),
-            OnVerdict(
+            OnReceipt(
                 "postpone",
                 "Deliver a leased message again after a delay of at least 1s, and count no attempt.",
                 static (call, lease) => Verdicts.Postpone(lease.Queue, lease.Token, call.Get(s_delay) ?? default),
@@ -81,20 +81,6 @@ internal static class ConsumeApi
                 transaction => transaction.Settle(make(call, Receipt.Parse(call.Name("receipt"), call.Account.Incarnation))),
                 static _ => Reply.None
             );
-    }
-
-    /// <summary>Checks the level first, because an earlier one would take a verdict for a plain nack.</summary>
-    private static Operation OnVerdict(string verb, string summary, Func<ApiCall, Receipt, QueueOperation> make, Parameter parameter)
-    {
-        var plain = OnReceipt(verb, summary, make, parameter);
-        return plain with { Serve = ServeAsync };
-
-        async Task<Reply> ServeAsync(ApiCall call)
-        {
-            var lease = Receipt.Parse(call.Name("receipt"), call.Account.Incarnation);
-            await Verdicts.RequireAsync(call.Commands, lease.Queue.Group, $"'{verb}'", call.Stop);
-            return await plain.Serve(call);
-        }
     }
 
     private static QueueOperation Nack(ApiCall call, Receipt lease)

@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Http;
 using Wetware.AspNetCore.Api.Contracts;
-using Wetware.AspNetCore.Api.Earlier;
 using Wetware.AspNetCore.Api.Pipeline;
 using Wetware.AspNetCore.Api.Writes;
 using Wetware.Client;
@@ -71,11 +70,7 @@ internal static class LockApi
         };
         using var waiting = call.BeginWaiting();
         var wait = call.Get(Parameter.Wait) ?? default;
-        return await IdempotencyLevels.ChooseAsync(
-            call,
-            key => key is null ? LeaseAsync() : LeaseOnceAsync(locks.WithIdempotencyKey(name, key)),
-            async record => await new IdempotentLock(call, record, options).AcquireAsync(wait, Created, waiting.Token) ?? throw Taken()
-        );
+        return await (call.IdempotencyKey is { } key ? LeaseOnceAsync(locks.WithIdempotencyKey(name, key)) : LeaseAsync());
 
         async Task<Reply> LeaseAsync()
         {
@@ -94,21 +89,14 @@ internal static class LockApi
         static Reply Created(LockLease lease) => Respond(lease) with { Status = StatusCodes.Status201Created };
     }
 
-    private static Task<Reply> RenewAsync(ApiCall call)
+    private static async Task<Reply> RenewAsync(ApiCall call)
     {
         var (name, id, locks) = (call.Name(), call.Name("id"), call.Session.Locks.In(call.Group));
-        return IdempotencyLevels.ChooseAsync(call, RenewOnceAsync, record =>
-            RecordedSteps.RunAsync(call, record, resolve: null, _ => RenewOnceAsync(null))
-        );
-
-        async Task<Reply> RenewOnceAsync(string? key)
+        var once = call.IdempotencyKey is { } key ? locks.WithIdempotencyKey(name, key) : null;
+        return Respond(await (once?.RenewAsync(id, call.Stop) ?? locks.RenewAsync(name, id, call.Stop))) with
         {
-            var once = key is null ? null : locks.WithIdempotencyKey(name, key);
-            return Respond(await (once?.RenewAsync(id, call.Stop) ?? locks.RenewAsync(name, id, call.Stop))) with
-            {
-                IsReplayed = once?.IsReplayed == true,
-            };
-        }
+            IsReplayed = once?.IsReplayed == true,
+        };
     }
 
     private static Task<Reply> ReleaseAsync(ApiCall call) =>
@@ -118,5 +106,5 @@ internal static class LockApi
             done => done.Revision > 0 ? Reply.None : Reply.Of(Problem.Of(LockConditions.Lost(call.Name()))!)
         );
 
-    private static Reply Respond(LockLease lease) => Reply.Json(LockHolder.Of(lease)) with { Lifetime = lease.TimeToLive };
+    private static Reply Respond(LockLease lease) => Reply.Json(LockHolder.Of(lease));
 }

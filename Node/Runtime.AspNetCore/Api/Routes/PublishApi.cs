@@ -4,7 +4,6 @@ using Wetware.AspNetCore.Api.Pipeline;
 using Wetware.AspNetCore.Api.Writes;
 using Wetware.Client;
 using Wetware.Core;
-using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.AspNetCore.Api.Routes;
@@ -105,13 +104,9 @@ internal static class PublishApi
         var messages = call.Json<MessageBatch>().Messages.Select(static message => (message.Bytes, message.ToOptions()));
         var queue = await call.QueueAsync(call.Name());
 
-        // Below the cluster level FeatureLevel.WholeTransactions, a queue may accept just a part of a batch. The batch is then sent as a
-        // plain publish, in which each message reports by itself whether it has hit the queue's limit, so that the client learns which part
-        // was accepted.
-        var isPlain = !await call.Account.HasLevelAsync(FeatureLevel.WholeTransactions);
         return await TransactionRequest.RunAsync(
             call,
-            transaction => Add(call, transaction, queue, messages, isPlain),
+            transaction => Add(call, transaction, queue, messages, isPlain: false),
             static done => Reply.Json(new PublishedBatch(done.Published))
         );
     }

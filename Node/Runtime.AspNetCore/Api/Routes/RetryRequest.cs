@@ -9,8 +9,8 @@ namespace Wetware.AspNetCore.Api.Routes;
 /// <summary>Redelivers some dead letters of a queue, or all of them.</summary>
 internal sealed class RetryRequest(ApiCall call) : AdminRequest(call)
 {
-    /// <summary>For each partition, the search for dead letters and the redelivery that <see cref="DecideAsync"/> has begun.</summary>
-    private readonly List<(DeadLetterSearch Search, Redrive Redrive)> _parts = [];
+    /// <summary>For each partition, the redelivery that <see cref="DecideAsync"/> has begun.</summary>
+    private readonly List<Redrive> _parts = [];
 
     public static Parameter<ulong?> Offset { get; } = Parameter.Offset("offset", "One dead letter. The default is all.");
 
@@ -53,9 +53,9 @@ internal sealed class RetryRequest(ApiCall call) : AdminRequest(call)
         }
 
         var sum = new RetrySummary(0, last.Letters.Count(static letter => letter.Message.State == MessageState.Leased), 0);
-        foreach (var (search, redrive) in _parts)
+        foreach (var redrive in _parts)
         {
-            sum = Add(sum, redrive.Result with { WithoutSource = redrive.Result.WithoutSource + search.Unrecorded });
+            sum = Add(sum, redrive.Result);
         }
 
         return await once.ExecuteAsync(last.Command, new RequestNote(Reply.Json(sum)).Encode(), Call.Stop);
@@ -68,7 +68,7 @@ internal sealed class RetryRequest(ApiCall call) : AdminRequest(call)
 
     protected override async Task<Reply> ApplyAsync(ulong[] intent, IdempotentRequest? once)
     {
-        var sum = new RetrySummary(_parts.Sum(static part => part.Redrive.Result.Retried), 0, 0);
+        var sum = new RetrySummary(_parts.Sum(static part => part.Result.Retried), 0, 0);
         foreach (var part in await FindAsync())
         {
             var letters = Call.Session.Queues.DeadLettersOf(part);
@@ -95,7 +95,7 @@ internal sealed class RetryRequest(ApiCall call) : AdminRequest(call)
         {
             var search = await DeadLetterSearch.BeginAsync(part, Call.Stop);
             var redrive = new Redrive(search.Binding);
-            _parts.Add((search, redrive));
+            _parts.Add(redrive);
             var bySource = search
                 .PagesAsync(Call.Stop)
                 .SelectMany(page =>

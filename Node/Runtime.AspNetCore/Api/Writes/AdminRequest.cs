@@ -1,9 +1,7 @@
 using Wetware.AspNetCore.Api.Contracts;
-using Wetware.AspNetCore.Api.Earlier;
 using Wetware.AspNetCore.Api.Pipeline;
 using Wetware.Client;
 using Wetware.Core;
-using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.AspNetCore.Api.Writes;
@@ -36,13 +34,9 @@ internal abstract class AdminRequest(ApiCall call)
     {
         try
         {
-            return await IdempotencyLevels.ChooseAsync(
-                call,
-                async key =>
-                    await (key is null ? ApplyAsync(Resolve is { } resolve ? await resolve() : [], once: null) : RunOnceAsync(key)),
-                record => RecordedSteps.RunAsync(call, record, Resolve, intent => ApplyAsync(intent, once: null)),
-                FeatureLevel.IdempotentAdministration
-            );
+            return call.IdempotencyKey is { } key
+                ? await RunOnceAsync(key)
+                : await ApplyAsync(Resolve is { } resolve ? await resolve() : [], once: null);
         }
         catch (WetwareException failure)
             when (failure.Reason == FailureReason.Exhausted && Resolve is not null && call.IdempotencyKey is not null)
@@ -96,12 +90,7 @@ internal abstract class AdminRequest(ApiCall call)
     {
         try
         {
-            // Below the cluster level that is checked here, a retry can reach a node that looks for the idempotency record only in Raft
-            // group 1. So DecideAsync, whose command would store the record in the queue's own group, is skipped.
-            if (
-                await call.Account.HasLevelAsync(FeatureLevel.IdempotencyInAllGroups)
-                && await DecideAsync(once) is { Note.IsEmpty: false } done
-            )
+            if (await DecideAsync(once) is { Note.IsEmpty: false } done)
             {
                 return done;
             }

@@ -1,12 +1,10 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
 using Wetware.AspNetCore.Api.Contracts;
-using Wetware.AspNetCore.Api.Earlier;
 using Wetware.AspNetCore.Api.Pipeline;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Host.Services.Queues;
-using Wetware.Protocol.Members;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.AspNetCore.Api.Writes;
@@ -21,11 +19,9 @@ internal sealed class ReceiveRequest(ApiCall call, PartitionedQueue source, int 
 
     private static Reply Nothing => Reply.Json(new Deliveries([]));
 
-    public Task<Reply> RunAsync() => IdempotencyLevels.ChooseAsync(call, ServeAsync, ServeEarlierAsync);
-
-    private async Task<Reply> ServeAsync(string? key)
+    public async Task<Reply> RunAsync()
     {
-        var request = key is null
+        var request = call.IdempotencyKey is not { } key
             ? null
             : RequestHash.Of(key, "receive", source.Name, $"{max} {visibility}") with
             {
@@ -38,14 +34,6 @@ internal sealed class ReceiveRequest(ApiCall call, PartitionedQueue source, int 
         // must return the response of that one.
         return await PollAsync(async partition => (isSpread ? await RecallAsync(request) : null) ?? await LeaseAsync(partition, request))
             ?? await RecallAsync(request)
-            ?? Nothing;
-    }
-
-    private async Task<Reply> ServeEarlierAsync(IdempotencyRecord record)
-    {
-        var lease = new IdempotentLease(call, record, Respond);
-        return await PollAsync(partition => lease.RunAsync(CommandFor(partition.Id)))
-            ?? (await record.ReadAsync(GroupInfo.First) is null ? null : await lease.RunAsync(CommandFor(source.Partitions[0].Id)))
             ?? Nothing;
     }
 
@@ -143,7 +131,7 @@ internal sealed class ReceiveRequest(ApiCall call, PartitionedQueue source, int 
     private Reply? Respond(QueueId queue, QueueReply leased)
     {
         QueueFailures.ThrowUnlessOk(leased.Status, source.Name, source.Partitions[0].Options);
-        return leased.Messages.Count > 0 ? Deliver(queue, leased.Messages) with { Lifetime = TimeSpan.FromMilliseconds(visibility) }
+        return leased.Messages.Count > 0 ? Deliver(queue, leased.Messages)
             : leased.Damaged is [var damage, ..] ? throw damage
             : null;
     }

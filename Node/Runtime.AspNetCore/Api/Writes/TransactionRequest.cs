@@ -1,5 +1,4 @@
 using Wetware.AspNetCore.Api.Contracts;
-using Wetware.AspNetCore.Api.Earlier;
 using Wetware.AspNetCore.Api.Pipeline;
 using Wetware.Client;
 using Wetware.Core;
@@ -27,23 +26,11 @@ internal sealed class TransactionRequest(ApiCall call, Func<QueueTransaction, Va
             respond
         ).RunAsync();
 
-    public Task<Reply> RunAsync() =>
-        IdempotencyLevels.ChooseAsync(
-            call,
-            key => CommitAsync(key, sender: null),
-            record =>
-            {
-                var sender = new IdempotentTransaction(call, record, respond);
-                return sender.RunAsync(() => CommitAsync(key: null, sender));
-            }
-        );
-
-    private async Task<Reply> CommitAsync(string? key, IQueueCommands? sender)
+    public async Task<Reply> RunAsync()
     {
         while (true)
         {
-            var transaction = call.Session.Queues.Transaction(call.Group).WithIdempotencyKey(key);
-            transaction.Sender = sender;
+            var transaction = call.Session.Queues.Transaction(call.Group).WithIdempotencyKey(call.IdempotencyKey);
             await build(transaction);
             try
             {

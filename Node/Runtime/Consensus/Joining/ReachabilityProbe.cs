@@ -127,7 +127,7 @@ internal sealed class ReachabilityProbe(
         }
         catch (Exception failure) when (failure is WetwareException or OperationCanceledException)
         {
-            // The member cannot be reached, or runs an earlier release that lacks this call.
+            // The member cannot be reached.
             stop.ThrowIfCancellationRequested();
             return new Reachability.Uncertain();
         }

@@ -15,8 +15,7 @@ internal sealed record MemberInfo(NodeId Node, PeerId Peer, ImmutableArray<Multi
     private const int FolderBits = 24;
 
     /// <summary>
-    /// Whether an operator has drained the member, that is, told it to give up its vote. False again once an operator lets it vote. Always
-    /// false below cluster level 8 (the version of the replicated behaviour).
+    /// Whether an operator has drained the member, that is, told it to give up its vote. False again once an operator lets it vote.
     /// </summary>
     public bool IsDrained
     {

@@ -1,7 +1,7 @@
 namespace Wetware.Host.Consensus.Transport;
 
 /// <summary>
-/// Flags that a follower sends with each answer, and a leader with each heartbeat. Release 0.1.0 sets none, and ignores all.
+/// Flags that a follower sends with each answer, and a leader with each heartbeat.
 /// </summary>
 [Flags]
 internal enum MemberHints : byte

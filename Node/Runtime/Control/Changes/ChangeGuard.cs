@@ -3,7 +3,6 @@ using Wetware.Core.Threading;
 using Wetware.Host.Access;
 using Wetware.Host.Consensus;
 using Wetware.Host.Replication;
-using Wetware.Protocol;
 using Wetware.Protocol.Changes;
 using Wetware.Protocol.Members;
 
@@ -123,11 +122,6 @@ internal sealed class ChangeGuard(
 
     private async Task<Verdict> DrainAsync(NodeId member, Func<Task<Verdict>> askLeader, CancellationToken stop)
     {
-        if (first.Topology.Level < FeatureLevel.Drains)
-        {
-            return Verdict.Refused($"a drain needs cluster level {FeatureLevel.Drains}; run 'ww upgrade finalize'");
-        }
-
         if (await askLeader().ConfigureAwait(false) is { Kind: not VerdictKind.Done } unfinished)
         {
             return unfinished;

@@ -1,6 +1,5 @@
 using Wetware.Core;
 using Wetware.Host.Consensus;
-using Wetware.Host.Consensus.Joining;
 using Wetware.Host.Consensus.StateMachines;
 using Wetware.Host.Replication;
 using Wetware.Protocol;
@@ -76,32 +75,15 @@ internal sealed class DigestExchange(RaftLoop loop, GroupPeers peers, Release re
         CancellationToken limit
     )
     {
-        try
-        {
-            var request = remote.DigestsRequest();
-            Write(
-                request.Params.InitAsked(asked.Count),
-                [.. asked.Select(static one => (one.Group, new ReplicaDigest(one.Index, default, 0)))]
-            );
-            using var answer = request.Send(limit);
-            var results = await answer.ConfigureAwait(false);
-            // A host that has lost its disk answers under a new member id. Ignore its digests.
-            return (Release.Read(results.Release), results.Node == member.Value ? Read(results.Known) : []);
-        }
-        catch (RpcException failure) when (failure.Type == RpcErrorType.Unimplemented)
-        {
-            // Release 0.1.0 reports only its latest digests, without their entries' terms. So use only ready replicas: their last applied
-            // entry has the current term.
-            var replicas = await PeerStatus.AskAsync(remote, all: true, limit).ConfigureAwait(false);
-            return (
-                Release.First,
-                [
-                    .. from one in replicas
-                    where one.IsReady && one.Node == member
-                    select (one.Group, new ReplicaDigest(one.Applied, one.Term, one.Digest)),
-                ]
-            );
-        }
+        var request = remote.DigestsRequest();
+        Write(
+            request.Params.InitAsked(asked.Count),
+            [.. asked.Select(static one => (one.Group, new ReplicaDigest(one.Index, default, 0)))]
+        );
+        using var answer = request.Send(limit);
+        var results = await answer.ConfigureAwait(false);
+        // A host that has lost its disk answers under a new member id. Ignore its digests.
+        return (Release.Read(results.Release), results.Node == member.Value ? Read(results.Known) : []);
     }
 
     private static List<(GroupId Group, ReplicaDigest Digest)> Read(Capnp.StructListReader<Wire.ReplicaDigest.Reader> list)

@@ -128,11 +128,6 @@ internal sealed record FoundingSurvey(
             var results = await answer.ConfigureAwait(false);
             return new(results.HasCluster, results.ExpectedNodes, results.Ballot, results.Vote);
         }
-        catch (RpcException failure) when (failure.Type == RpcErrorType.Unimplemented)
-        {
-            // The node runs a release without founder elections.
-            return default(FoundingState) with { HasCluster = !remote.Directions.Clusters.IsEmpty };
-        }
         catch (Exception failure) when (failure is RpcException or OperationCanceledException)
         {
             throw new WetwareException($"{remote.Address}: {failure.Message}", failure);

@@ -69,7 +69,7 @@ internal sealed class ClusterMonitor : IAsyncDisposable
         Missing?.Invoke([.. survey.FindMissing()]);
         var full = survey
             .Replicas[GroupInfo.First]
-            .Where(static node => node.IsLegacy || node.Conditions.Any(static one => one.Kind == ConditionKind.MemoryFull))
+            .Where(static node => node.Conditions.Any(static one => one.Kind == ConditionKind.MemoryFull))
             .Select(static node => node.Node)
             .ToList();
         _spared = [.. survey.Places.Where(place => full.Count > 0 && !full.Exists(place.IsAt)).Select(static place => place.Id)];

@@ -15,17 +15,11 @@ internal sealed class GroupOpening(GroupRouter groups, GroupPlace place, NodeId 
 {
     public async Task RunAsync(int level, CancellationToken stop)
     {
-        if (level >= FeatureLevel.StoredLevel)
-        {
-            // A group starts at cluster level 1 (the oldest replicated behaviour), where commands have other results. Raise the level
-            // first.
-            await this.ExecuteAsync(QueueCommand.RaiseLevel(level).In(place.Id), stop).ConfigureAwait(false);
-        }
+        // A group starts at cluster level 1, at which it serves nothing.
+        await this.ExecuteAsync(QueueCommand.RaiseLevel(level).In(place.Id), stop).ConfigureAwait(false);
 
         var gaps =
-            place.Epoch > 0
-                ? NumberGaps.CreateCommandsAsync(groups, place.Id, level, stop)
-                : NumberGaps.CommandsForAsync(groups, place.Id, level, stop);
+            place.Epoch > 0 ? NumberGaps.CreateCommandsAsync(groups, place.Id, stop) : NumberGaps.CommandsForAsync(groups, place.Id, stop);
         foreach (var command in await gaps.ConfigureAwait(false))
         {
             await this.ExecuteAsync(place.Id, command, stop).ConfigureAwait(false);

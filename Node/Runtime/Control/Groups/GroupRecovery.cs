@@ -33,11 +33,6 @@ internal sealed class GroupRecovery(
     public async Task<NodeId> OrderAsync(GroupId id, bool drops, bool isDry, CancellationToken stop)
     {
         Require(id != GroupInfo.First, FailureReason.Invalid, "group 1 has the state of the cluster itself; see 'ww recover --help'");
-        Require(
-            groups.First.Group.Topology.Level >= FeatureLevel.GroupRecovery,
-            FailureReason.Unsupported,
-            $"the recovery of one group needs cluster level {FeatureLevel.GroupRecovery}; see 'ww recover --help'"
-        );
         var survey = await SurveyAsync(id, drops, stop).ConfigureAwait(false);
         var place = survey.Places.Find(one => one.Id == id)
             ?? throw new WetwareException(FailureReason.NotFound, $"there is no group {id}; 'ww group ls' lists them");

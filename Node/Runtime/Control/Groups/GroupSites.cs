@@ -49,7 +49,6 @@ internal sealed class GroupSites(MemberDirectory members, Func<Task<IReadOnlyLis
                     IsOpen =
                         isUp && departure == Departure.None && !isDead && !member.IsDrained && members.Find(member.Node) is { Votes: true },
                     FreeBytes = replicas[member.Node].FirstOrDefault()?.FreeBytes ?? 0,
-                    ReceivesParts = replicas[member.Node].Any(static one => one.Level >= FeatureLevel.PartTransfers),
                     Traffic = traffic,
                 }
             );

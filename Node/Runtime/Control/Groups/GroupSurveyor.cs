@@ -1,5 +1,4 @@
 using Wetware.Core;
-using Wetware.Host.Consensus;
 using Wetware.Host.Control.Placement;
 using Wetware.Host.Replication;
 using Wetware.Host.Services;
@@ -9,13 +8,11 @@ namespace Wetware.Host.Control.Groups;
 /// <summary>
 /// Reads the planned placement of all Raft groups (the directory), and asks all members about their replicas. Safe for concurrent use.
 /// </summary>
-/// <param name="first">Group 1, which every member replicates.</param>
 /// <param name="directory">The planned members of the other groups.</param>
 /// <param name="peers">The other members.</param>
 /// <param name="sites">Describes the members for the planner.</param>
 /// <param name="eligible">Returns, for each group that has an application's state machine, the members that can run it.</param>
 internal sealed class GroupSurveyor(
-    RaftGroup first,
     GroupDirectory directory,
     GroupPeers peers,
     GroupSites sites,
@@ -29,7 +26,7 @@ internal sealed class GroupSurveyor(
     {
         var places = await directory.ReadAsync(isLinear).ConfigureAwait(false);
         var hosts = places.Count == 0 ? [] : await eligible().ConfigureAwait(false);
-        return places.ConvertAll(place => place.WithHosts(hosts.GetValueOrDefault(place.Id), first.Topology.Level));
+        return places.ConvertAll(place => place.WithHosts(hosts.GetValueOrDefault(place.Id)));
     }
 
     public async Task<ClusterSurvey> TakeAsync(bool isLinear, CancellationToken stop)

@@ -40,9 +40,9 @@ internal sealed class MachinePlacement(
     /// <returns>Whether work is left for this node, or for the next leader.</returns>
     public async Task<bool> RunRoundAsync(CancellationToken stop)
     {
-        if (first.Status is not { IsReady: true, Level: >= FeatureLevel.Machines })
+        if (!first.Status.IsReady || first.Status.Level < ClusterLevel.Min)
         {
-            return registered.Count > 0 || !first.Status.IsReady;
+            return true;
         }
 
         var self = first.Status.Node;

@@ -57,9 +57,7 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
                 warnings.AddRange(opened.OrderBy(static part => part.Key).SelectMany(static part => part.Value.Warnings));
                 var after = await pinned.Pins.ListAsync().ConfigureAwait(false);
                 var roots = after.Concat(before).Select(static pin => pin.Cid).Distinct().ToList();
-                var blobs = await BlobArchive
-                    .OpenAsync(roots, pinned.Exchange, queues.First.Group.Status.Level, stop)
-                    .ConfigureAwait(false);
+                var blobs = await BlobArchive.OpenAsync(roots, pinned.Exchange, stop).ConfigureAwait(false);
                 if (!isPartial)
                 {
                     RequireWhole([.. warnings.Where(BackupDamage.IsDamage), .. blobs.Warnings]);
@@ -180,28 +178,13 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
         var warnings = lacking.ConvertAll(static group =>
             $"the backup lacks group {group}, which does not answer; a restore leaves it empty"
         );
-        if (!await OpenGroupsAsync(parts, lacking, stop).ConfigureAwait(false))
-        {
-            warnings.Add(
-                "the groups were copied at different moments, because a member runs release 0.6.3 or older; after a restore, a message can "
-                    + "be handled again, or lack a write of its handler to a group other than 1; upgrade all members"
-            );
-        }
-        else if (queues.First.Group.Status.Level is var level and < Protocol.FeatureLevel.BackupCuts)
-        {
-            warnings.Add(
-                $"the cluster is at level {level}, which admits members of release 0.6.3 and older; this backup is one moment, but none "
-                    + "is while such a member leads a group; upgrade all members, and run 'ww upgrade finalize'"
-            );
-        }
+        await OpenGroupsAsync(parts, lacking, stop).ConfigureAwait(false);
 
         return warnings;
     }
 
-    /// <returns>
-    /// Whether the copies are a consistent cut: with each write, they hold all writes that were acknowledged before it began.
-    /// </returns>
-    private async Task<bool> OpenGroupsAsync(ConcurrentDictionary<GroupId, BackupCopy> parts, List<GroupId> lacking, CancellationToken stop)
+    /// <summary>Opens a consistent cut: with each write, the copies hold all writes that were acknowledged before it began.</summary>
+    private async Task OpenGroupsAsync(ConcurrentDictionary<GroupId, BackupCopy> parts, List<GroupId> lacking, CancellationToken stop)
     {
         for (var attempt = 1; ; attempt++)
         {
@@ -216,16 +199,7 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
                 await hold.AddAsync(GroupInfo.First, stop).ConfigureAwait(false);
                 groups = [.. (await ListFilledAsync().ConfigureAwait(false)).Select(static place => place.Id).Except(lacking)];
                 await Task.WhenAll(groups.Select(group => hold.AddAsync(group, stop))).ConfigureAwait(false);
-                if (!await cut.TryTakeAsync([GroupInfo.First, .. groups], stop).ConfigureAwait(false))
-                {
-                    // A leader's release cannot take part in a consistent cut, so copy the groups one by one, and group 1 last. Keys and
-                    // locks are in group 1 by default, so if the backup shows a message as acked, it also has the writes that the message's
-                    // handler made before the ack.
-                    await OpenAllAsync(groups, parts, OpenAnyAsync, stop).ConfigureAwait(false);
-                    parts[GroupInfo.First] = await Own.OpenAsync(GroupInfo.First).ConfigureAwait(false);
-                    await hold.RequireUnbrokenAsync(stop).ConfigureAwait(false);
-                    return false;
-                }
+                await cut.TakeAsync([GroupInfo.First, .. groups], stop).ConfigureAwait(false);
 
                 await hold.RequireUnbrokenAsync(stop).ConfigureAwait(false);
             }
@@ -234,45 +208,13 @@ internal sealed class ClusterBackups(Backups backups, GroupDirectory directory, 
             {
                 await OpenAllAsync([GroupInfo.First, .. groups], parts, cut.OpenAsync, stop).ConfigureAwait(false);
                 Invariant.Check(parts.Count == groups.Count + 1);
-                return true;
+                return;
             }
             catch (WetwareException failure) when (failure.Reason == FailureReason.Unavailable && attempt == 1)
             {
                 // A leader may have been lost with its captured state. Try once more with the next leader.
                 Release(parts);
             }
-        }
-    }
-
-    private async Task<BackupCopy> OpenAnyAsync(GroupId group, CancellationToken stop)
-    {
-        var place = directory.Places[group];
-        var trouble = "";
-        foreach (var member in place.Holders.OrderByDescending(member => member == peers.Self && !place.IsMoving))
-        {
-            try
-            {
-                return await (
-                    member == peers.Self
-                        ? Own.OpenAsync(group)
-                        : peers.CallAsync(member, Consensus.Limits.BackupTakenWithin, AskAsync, stop)
-                ).ConfigureAwait(false);
-            }
-            catch (WetwareException failure)
-            {
-                trouble = failure.Message;
-            }
-        }
-
-        throw new WetwareException(FailureReason.Unavailable, $"no member provides a copy of group {group}: {trouble}");
-
-        async Task<BackupCopy> AskAsync(Wire.Consensus.Client remote, CancellationToken limit)
-        {
-            // Check first that the member answers, so that a frozen one does not hold up deliveries for the long timeout of a copy.
-            await remote.Status(all: false, limit).WhenDoneAsync().WaitAsync(GroupPeers.Patience, peers.Time, limit).ConfigureAwait(false);
-            using var answer = remote.Copy(group.Value, limit);
-            var results = await answer.ConfigureAwait(false);
-            return new(results.Backup.AddRef(), results.Size) { Warnings = Protocol.TextList.Read(results.Warnings) };
         }
     }
 }

@@ -4,7 +4,6 @@ using Wetware.Core.Threading;
 using Wetware.Host.Consensus;
 using Wetware.Host.Replication;
 using Wetware.Protocol;
-using Wetware.Protocol.Members;
 using Wire = Wetware.Protocol.Wire;
 
 namespace Wetware.Host.Control.Members;
@@ -48,9 +47,8 @@ internal sealed class ClusterCut : IDisposable
     private GroupPeers Peers => _router.Peers;
 
     /// <summary>Captures the states.</summary>
-    /// <returns>False if a leader runs a release that cannot take part.</returns>
     /// <exception cref="WetwareException">A group has no leader, or the leaders are too slow to pause at the same time.</exception>
-    public async Task<bool> TryTakeAsync(IReadOnlyList<GroupId> groups, CancellationToken stop)
+    public async Task TakeAsync(IReadOnlyList<GroupId> groups, CancellationToken stop)
     {
         var late = 0;
         for (var attempt = 1; ; attempt++)
@@ -58,17 +56,14 @@ internal sealed class ClusterCut : IDisposable
             var trouble = "the leaders took too long to answer while writes paused";
             try
             {
-                if (await FindLeadersAsync(groups, stop).ConfigureAwait(false) is not { } leaders)
-                {
-                    return false;
-                }
+                var leaders = await FindLeadersAsync(groups, stop).ConfigureAwait(false);
 
                 // Distant members need a longer pause, so it grows with the attempts that were too slow: 150 ms twice, then 300 ms, 600 ms,
                 // and so on.
                 var pause = Math.Min(PauseMillisecondsMin << Math.Max(0, late - 1), Consensus.Limits.BackupPauseMillisecondsMax);
                 if (await AttemptAsync(leaders, pause, stop).ConfigureAwait(false))
                 {
-                    return true;
+                    return;
                 }
 
                 late++;
@@ -148,8 +143,7 @@ internal sealed class ClusterCut : IDisposable
         }
     }
 
-    /// <returns>The status of each leader; null if one runs a release without cuts.</returns>
-    private async Task<List<GroupStatus>?> FindLeadersAsync(IReadOnlyList<GroupId> groups, CancellationToken stop)
+    private async Task<List<GroupStatus>> FindLeadersAsync(IReadOnlyList<GroupId> groups, CancellationToken stop)
     {
         var replicas = (await Peers.SurveyAsync([], stop).ConfigureAwait(false)).ToLookup(static replica => replica.Group);
         List<GroupStatus> leaders = [];
@@ -164,11 +158,7 @@ internal sealed class ClusterCut : IDisposable
             );
         }
 
-        var able = replicas[GroupInfo.First]
-            .Where(static node => node.Release?.LevelMax >= FeatureLevel.BackupCuts)
-            .Select(static node => node.Node)
-            .ToHashSet();
-        return leaders.TrueForAll(leader => leader.Node == Peers.Self || able.Contains(leader.Node)) ? leaders : null;
+        return leaders;
     }
 
     private async Task<bool> AttemptAsync(List<GroupStatus> leaders, uint pauseMilliseconds, CancellationToken stop)

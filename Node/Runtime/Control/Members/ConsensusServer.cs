@@ -234,9 +234,6 @@ internal sealed class ConsensusServer(PeerId peer, Route? route, ILocalMember co
     public ValueTask PlacesAsync(CallContext<Wire.Consensus.PlacesParams.Reader, Wire.Consensus.PlacesResults.Builder> call) =>
         handlers.Groups.PlacesAsync(call);
 
-    public ValueTask CopyAsync(CallContext<Wire.Consensus.CopyParams.Reader, Wire.Consensus.CopyResults.Builder> call) =>
-        handlers.Groups.CopyAsync(peer, call);
-
     public ValueTask CutAsync(CallContext<Wire.Consensus.CutParams.Reader, Wire.Consensus.CutResults.Builder> call) =>
         handlers.Groups.CutAsync(peer, call);
 

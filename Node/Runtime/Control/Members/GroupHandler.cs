@@ -53,14 +53,6 @@ internal sealed class GroupHandler(RaftLoop loop, WriteAheadLog log, GroupRouter
         call.Results.SetNote(note);
     }
 
-    public async ValueTask CopyAsync(PeerId peer, CallContext<Wire.Consensus.CopyParams.Reader, Wire.Consensus.CopyResults.Builder> call)
-    {
-        using var copy = await backups.Own.OpenAsync(Require(peer, call.Params.Group)).ConfigureAwait(false);
-        call.Results.SetBackup(copy.Client);
-        call.Results.Size = copy.Size;
-        TextList.Write(call.Results.InitWarnings(copy.Warnings.Count), copy.Warnings);
-    }
-
     /// <summary>
     /// Starts capturing a replica's state for a backup, at the same moment as the other groups. Also serves the first group.
     /// </summary>

@@ -448,7 +448,7 @@ internal sealed class Planner
         public bool Suits(Needs needs)
         {
             var bytes = ComingBytes + needs.Bytes;
-            var beside = site.ReceivesParts && needs.Hosts is null ? Math.Min(bytes, LowWatermarkBytes) : bytes;
+            var beside = needs.Hosts is null ? Math.Min(bytes, LowWatermarkBytes) : bytes;
             return site.FreeBytes >= needs.FreeBytes + bytes + beside && needs.Hosts?.Contains(site.Node) != false;
         }
     }

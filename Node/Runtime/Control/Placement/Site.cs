@@ -32,7 +32,4 @@ internal sealed record Site(NodeId Node, string Zone)
 
     /// <summary>The free bytes on its disk.</summary>
     public long FreeBytes { get; init; } = long.MaxValue;
-
-    /// <inheritdoc cref="FeatureLevel.PartTransfers"/>
-    public bool ReceivesParts { get; init; }
 }

@@ -18,11 +18,8 @@ internal sealed class StopAssessment(ClusterSurvey survey, NodeId member)
 
     private bool Leaves => survey.Find(member) is { LeavesOnStop: true };
 
-    /// <summary>
-    /// Whether votes can be handed over. The leader of the first group plans handovers, so that group needs a majority, and its leader
-    /// needs a release that supports them.
-    /// </summary>
-    private bool CanHandOver => HasMajority(GroupInfo.First) && survey.LeaderOf(GroupInfo.First) is not { IsLegacy: true };
+    /// <summary>Whether votes can be handed over. The leader of the first group plans handovers, so that group needs a majority.</summary>
+    private bool CanHandOver => HasMajority(GroupInfo.First);
 
     private IEnumerable<GroupId> Groups => survey.Places.Select(static place => place.Id).Prepend(GroupInfo.First);
 

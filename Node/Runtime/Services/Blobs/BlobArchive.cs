@@ -30,26 +30,11 @@ internal sealed class BlobArchive
     /// <summary>Reads all pinned blobs once. Those that no node provides are left out, and named in <see cref="Warnings"/>.</summary>
     /// <param name="pins">The roots of the blobs.</param>
     /// <param name="exchange">Finds the blocks.</param>
-    /// <param name="level">
-    /// The cluster level (format version). At level 1 no blobs are included, because the Wetware release of that level cannot restore them.
-    /// </param>
     /// <param name="stop">Cancels the reading.</param>
-    public static async Task<BlobArchive> OpenAsync(
-        IReadOnlyCollection<Cid> pins,
-        BlockExchange exchange,
-        int level,
-        CancellationToken stop
-    )
+    public static async Task<BlobArchive> OpenAsync(IReadOnlyCollection<Cid> pins, BlockExchange exchange, CancellationToken stop)
     {
         var archive = new BlobArchive(exchange);
         var missing = 0;
-        if (level < Protocol.FeatureLevel.BlobsInBackups && pins.Count > 0)
-        {
-            archive._warnings.Add(
-                $"the backup lacks the {pins.Count} pinned blobs, because the cluster is at level {level}; see 'ww upgrade finalize'"
-            );
-            return archive;
-        }
 
         foreach (var root in pins)
         {

@@ -31,11 +31,6 @@ internal sealed class MachineAdmin(
     /// <exception cref="WetwareException">The change is not possible, or has not ended in time.</exception>
     public async Task ChangeAsync(MachineChange change, string name, string newName, CancellationToken stop)
     {
-        if (change != MachineChange.Upgrade)
-        {
-            await locator.RequireLevelAsync(FeatureLevel.MachineAdministration, "this change of a machine").ConfigureAwait(false);
-        }
-
         var retry = new Retry(s_pause, router.Time) { Timeout = timeout };
         GroupId? group;
         while ((group = await TryAsync(change, name, newName, retry, stop).ConfigureAwait(false)) is null)

@@ -7,7 +7,6 @@ using Wetware.Host.Replication;
 using Wetware.Host.Services.Machines.Runner;
 using Wetware.Protocol;
 using Wetware.Protocol.Machines;
-using Wetware.Queue.Applications;
 
 namespace Wetware.Host.Services.Machines;
 
@@ -49,11 +48,6 @@ internal sealed class MachineChecks : IDisposable
     private LogIndex _reported;
     private long? _trialAt;
 
-    // Below cluster level 4 (the version of the replicated behaviour that adds checksums), the replicas compare digests (hashes of the
-    // whole state) instead. This counts the comparison entries that are still due after a change: the first makes each replica take a
-    // digest of the latest state, and the second compares those digests.
-    private int _digestsLeft;
-
     public MachineChecks(RaftLoop loop, GroupReplica replica, MachineSlot slot, OtherReplicas others, ILogger logger)
     {
         _loop = loop;
@@ -71,9 +65,6 @@ internal sealed class MachineChecks : IDisposable
     private MachineRunner? Working =>
         _slot.State is MachineRunner { Fault: null, IsLoaded: true, Liveness: < MachineLiveness.Hung } one ? one : null;
 
-    /// <summary>Whether the machine's log accepts entries with checksums, which need cluster level 4.</summary>
-    public bool CanUseChecksums(MachineRunner runner) => runner.Latest.HasChecksums || Group.Status.Level >= FeatureLevel.MachineChecksums;
-
     /// <inheritdoc cref="MachineSlot.Watch"/>
     public void Observe(MachineRunner runner, in MachineProgress now)
     {
@@ -85,11 +76,10 @@ internal sealed class MachineChecks : IDisposable
             _seen = now;
             wakes = now.Checkpoint != before.Checkpoint;
             _changedAt = wakes ? null : _changedAt;
-            if (now.HasChecksums ? now.HasChanged : now.Checksum != before.Checksum)
+            if (now.HasChanged)
             {
                 wakes |= _changedAt is null;
                 _changedAt ??= _loop.Now;
-                _digestsLeft = 2;
             }
         }
 
@@ -122,7 +112,7 @@ internal sealed class MachineChecks : IDisposable
     /// <returns>False if the group has not accepted the checkpoint, so that it should be tried again.</returns>
     public async Task<bool> CheckpointAsync(CancellationToken stop)
     {
-        if (Working is not { Latest.MayReport: true } runner || !CanUseChecksums(runner))
+        if (Working is not { Latest.MayReport: true } runner || _replica.AwaitsRaise)
         {
             return true;
         }
@@ -142,6 +132,23 @@ internal sealed class MachineChecks : IDisposable
         }
 
         return outcome.Kind is OutcomeKind.Committed or OutcomeKind.Refused;
+    }
+
+    /// <summary>
+    /// Whether the machine has applied the whole log of a ready replica, with the results that the log records, and has read each command.
+    /// </summary>
+    public async Task<bool> HasReplayedAsync(CancellationToken stop)
+    {
+        try
+        {
+            return Working is { } runner
+                && await runner.CallAsync(static core => core is { Doubt: null, Unreadable: null }).WaitAsync(stop).ConfigureAwait(false);
+        }
+        catch (WetwareException)
+        {
+            // The machine has stopped, which its health condition reports.
+            return false;
+        }
     }
 
     public void Dispose()
@@ -204,7 +211,7 @@ internal sealed class MachineChecks : IDisposable
 
         if (!runner.IsChecked)
         {
-            runner.IsChecked = Group.Topology.IsReady && await CheckStartAsync(runner, stop).ConfigureAwait(false);
+            runner.IsChecked = Group.Topology.IsReady && !_replica.AwaitsRaise && await CheckStartAsync(runner, stop).ConfigureAwait(false);
         }
         else if (runner.Saver.IsInDoubt || (runner.Saver.Fault is not null && _loop.Now >= _trialAt))
         {
@@ -261,7 +268,7 @@ internal sealed class MachineChecks : IDisposable
             return false;
         }
 
-        if (Working != runner || Group.Topology is not { IsReady: true } status)
+        if (Working != runner || _replica.AwaitsRaise || Group.Topology is not { IsReady: true } status)
         {
             return true;
         }
@@ -283,11 +290,7 @@ internal sealed class MachineChecks : IDisposable
 
         if (TakeDue(status.IsLeader, runner))
         {
-            var entry =
-                CanUseChecksums(runner) ? NewCheckpoint(runner, maySkipState: true)
-                : status.IsLeader ? await runner.CallAsync(NewDigestEntry).WaitAsync(stop).ConfigureAwait(false)
-                : null;
-            _ = entry is null ? default : await ProposeAsync(entry, stop).ConfigureAwait(false);
+            await ProposeAsync(NewCheckpoint(runner, maySkipState: true), stop).ConfigureAwait(false);
         }
 
         lock (_gate)
@@ -310,7 +313,7 @@ internal sealed class MachineChecks : IDisposable
             var isDue = runner.IsChecked && _loop.Now - _changedAt >= (isLeader ? 1 : 2) * CheckpointMilliseconds;
             if (isDue)
             {
-                _changedAt = _seen.HasChecksums || --_digestsLeft > 0 ? _loop.Now : null;
+                _changedAt = _loop.Now;
             }
 
             return isDue;
@@ -322,12 +325,6 @@ internal sealed class MachineChecks : IDisposable
         var self = Group.Topology.Node;
         var report = await runner.CallAsync(core => core.Comparison?.NewReport(self)).WaitAsync(stop).ConfigureAwait(false);
         return report is null || (await ProposeAsync(report, stop).ConfigureAwait(false)).Kind == OutcomeKind.Committed;
-    }
-
-    private static byte[]? NewDigestEntry(MachineCore core)
-    {
-        var (index, digest) = core.LastDigest ?? default;
-        return core.LastDigest is null && core.Digest() is null ? null : MachineRequests.Compare(index, digest).Encode();
     }
 
     /// <summary>
@@ -342,7 +339,7 @@ internal sealed class MachineChecks : IDisposable
     {
         var voters = Abstains(runner) ? 1 : Group.Topology.Voters.Length;
         var level = Group.Status.Level;
-        var skipsState = maySkipState && level >= FeatureLevel.RationedDigests && !runner.Stalls.AllowsDigest;
+        var skipsState = maySkipState && !runner.Stalls.AllowsDigest;
         return (skipsState ? MachineRequests.ResultCheckpoint(voters, level) : MachineRequests.Checkpoint(voters, level)).Encode();
     }
 

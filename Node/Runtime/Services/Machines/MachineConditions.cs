@@ -1,8 +1,6 @@
 using Wetware.Host.Consensus;
 using Wetware.Host.Services.Machines.Runner;
-using Wetware.Protocol;
 using Wetware.Protocol.Health;
-using Wetware.Protocol.Machines;
 
 namespace Wetware.Host.Services.Machines;
 
@@ -33,7 +31,6 @@ internal sealed class MachineConditions(RaftGroup group, MachineSlot slot)
             OfSnapshots(runner),
             OfLiveness(runner, isChecked),
             OfUnreadable(progress),
-            OfKeys(progress),
             OfUpgrade(runner, progress),
         ];
     }
@@ -102,18 +99,6 @@ internal sealed class MachineConditions(RaftGroup group, MachineSlot slot)
                 $"machine '{slot.Name}' has rejected commands that it cannot read, in the entries {entries}"
             )
             : null;
-
-    private HealthCondition? OfKeys(in MachineProgress progress)
-    {
-        var use = new LimitUse("MiB for a machine's idempotency keys", progress.TableBytes >> 20, MachineLimits.IdempotencyBytesMax >> 20);
-        return group.Status.Level < FeatureLevel.RecordLog && use.Warn(new(group.Id, slot.Name)) is { } near
-            ? near with
-            {
-                Replica = group.Topology.Node,
-                Remedy = "run 'ww upgrade finalize', which lifts this limit",
-            }
-            : null;
-    }
 
     private HealthCondition? OfUpgrade(MachineRunner runner, in MachineProgress progress) =>
         runner is { IsChecked: true, Registration: { HoldUpgrade: true } build } && build.Version > progress.Version

@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
 using Wetware.Core;
-using Wetware.Host.Replication;
-using Wetware.Host.Services.Queues.Local;
 using Wetware.Protocol;
 using Wetware.Protocol.Machines;
 
@@ -14,19 +12,16 @@ namespace Wetware.Host.Services.Machines;
 /// <param name="machines">The directory of the cluster's machines, read linearizably.</param>
 /// <param name="local">The same directory, read from this node's possibly stale replica.</param>
 /// <param name="groups">The planned members of the groups.</param>
-/// <param name="router">Reaches the groups.</param>
 /// <param name="peers">Asks their replicas.</param>
 internal sealed class MachineLocator(
     IReadOnlyList<MachineRegistration> registered,
     MachineDirectory machines,
     MachineDirectory local,
     GroupDirectory groups,
-    GroupRouter router,
     MachinePeers peers
 )
 {
     private volatile ConcurrentDictionary<string, GroupId> _known = new(StringComparer.Ordinal);
-    private volatile int _level;
 
     public bool IsRegisteredHere(string name) => registered.Any(machine => machine.Name == name);
 
@@ -34,26 +29,6 @@ internal sealed class MachineLocator(
     /// Clears the cache of groups by machine name. Called when the directory has changed, because a name may have been removed.
     /// </summary>
     public void Forget() => _known = new(StringComparer.Ordinal);
-
-    /// <summary>Whether this node has applied at least a given cluster level (version of the replicated behaviour).</summary>
-    public bool HasLevel(int level) => _level >= level || (_level = router.First.Group.Status.Level) >= level;
-
-    /// <exception cref="WetwareException">The cluster is below a level, or group 1 has no quorum.</exception>
-    public async ValueTask RequireLevelAsync(int level, string what)
-    {
-        if (HasLevel(level))
-        {
-            return;
-        }
-
-        // The linearizable read brings this node's replica up to date. Then read the level on the Raft loop, because the status that
-        // HasLevel reads may still lag behind.
-        await groups.ReadAsync().ConfigureAwait(false);
-        if (await router.FirstQueues().LevelAsync().ConfigureAwait(false) < level)
-        {
-            throw new WetwareException(FailureReason.Unsupported, $"{what} needs cluster level {level}; run 'ww upgrade finalize'");
-        }
-    }
 
     /// <summary>The group of a machine; null if the machine is registered, but has not started yet.</summary>
     /// <exception cref="WetwareException">There is no such machine, or group 1 has no quorum.</exception>
@@ -70,7 +45,6 @@ internal sealed class MachineLocator(
             return record.Switched > 0 ? known[name] = record.Group : null;
         }
 
-        await RequireLevelAsync(FeatureLevel.Machines, $"machine '{name}'").ConfigureAwait(false);
         return IsRegisteredHere(name) || (await local.ListHostsAsync().ConfigureAwait(false)).Exists(host => host.Name == name)
             ? null
             : throw new WetwareException(

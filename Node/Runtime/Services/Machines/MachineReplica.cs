@@ -15,10 +15,9 @@ namespace Wetware.Host.Services.Machines;
 /// <summary>The commands and queries of one application state machine, through this node's replica. Safe for concurrent use.</summary>
 /// <param name="replica">Replicates entries.</param>
 /// <param name="slot">The machine.</param>
-/// <param name="checks">Tells whether the machine's log accepts entries with checksums.</param>
 /// <param name="others">Its other replicas.</param>
 /// <param name="first">Group 1, which has the current cluster level (format version) before a new group does.</param>
-internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, MachineChecks checks, OtherReplicas others, RaftGroup first)
+internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, OtherReplicas others, RaftGroup first)
 {
     private readonly GuardedCancellation<ReplyWaiter> _abandonReply = new(replica.Loop.Jobs.Guard, static waiter => waiter.Abandon());
     private readonly GuardedCancellation<QueryJob> _abandonQuery = new(replica.Loop.Jobs.Guard, static job => job.Abandon());
@@ -45,6 +44,7 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
             (_, { Fault: { } fault }) => new(Outcome.Refused(fault.Message)),
             (_, MachineRunner runner) when !IsResponsive(runner) => new(Outcome.Dropped(Behind(runner))),
             (_, MachineRunner { Doubt: { } doubt } runner) => RefuseAsync(runner, doubt),
+            _ when replica.AwaitsRaise => new(replica.WithoutRaise()),
             (_, MachineRunner { IsTrusted: false } runner) => ServeAsLastResortAsync(runner, header, request, recipient, stop),
             (_, MachineRunner runner) => CallAsync(runner, header, request, recipient, stop),
             _ => new(Outcome.Dropped($"{Subject} has not caught up")),
@@ -106,15 +106,7 @@ internal sealed class MachineReplica(GroupReplica replica, MachineSlot slot, Mac
         header.Kind switch
         {
             MachineRequestKind.Query => QueryAsync(runner, request, recipient, stop),
-            MachineRequestKind.Execute when runner.Validator is null && Level < FeatureLevel.RejectedEffects => ExecuteAsync(
-                runner,
-                header,
-                request,
-                recipient,
-                stop
-            ),
-            _ when header.HasCommands && checks.CanUseChecksums(runner) => ProposeValidatedAsync(runner, header, request, recipient, stop),
-            MachineRequestKind.ExecuteTagged => new(Outcome.Dropped($"{Subject} has not reached the level of the cluster")),
+            _ when header.HasCommands => ProposeValidatedAsync(runner, header, request, recipient, stop),
             _ => ExecuteAsync(runner, header, request, recipient, stop),
         };
 

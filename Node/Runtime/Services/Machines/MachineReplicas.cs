@@ -64,7 +64,7 @@ internal sealed class MachineReplicas(WriteAheadLog log, MachinePublisher publis
         var checks = new MachineChecks(replica.Loop, replica, slot, others, logger);
         replica.Loop.Jobs.Guard.Register(upkeep.Dispose, replica.Ended);
         replica.Loop.Jobs.Guard.Register(checks.Dispose, replica.Ended);
-        return new(new(replica, slot, checks, others, first), upkeep, checks);
+        return new(new(replica, slot, others, first), upkeep, checks);
     }
 
     private sealed record Hosted(GroupReplica Replica, MachineSlot Slot, Lazy<Served> Served, MachineConditions Conditions) : IGroupService
@@ -85,6 +85,9 @@ internal sealed class MachineReplicas(WriteAheadLog log, MachinePublisher publis
             Served.Value.Calls.ServeAsync(request, recipient, stop);
 
         public Task CheckpointAsync(CancellationToken stop) => Running?.Checks.CheckpointAsync(stop) ?? Task.CompletedTask;
+
+        public Task<bool> MayRaiseAsync(bool isLeader, CancellationToken stop) =>
+            Slot.State is MachineRunner ? Served.Value.Checks.HasReplayedAsync(stop) : Task.FromResult(isLeader);
     }
 
     private sealed record Served(MachineReplica Calls, MachineUpkeep Upkeep, MachineChecks Checks)

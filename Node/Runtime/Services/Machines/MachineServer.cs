@@ -159,15 +159,9 @@ internal sealed class MachineServer(
         using var permit = isQuery ? await rights.Life.Limiter.ForItemAsync(stop).ConfigureAwait(false) : default(AccountLimiter.Permit?);
         try
         {
-            if (header.Kind == MachineRequestKind.ExecuteTagged)
+            if (header.Kind == MachineRequestKind.ExecuteTagged && !SharesIdempotencyKeys(rights))
             {
-                await locator
-                    .RequireLevelAsync(FeatureLevel.MachineChecksums, "a command with a version or an idempotency key")
-                    .ConfigureAwait(false);
-                if (!SharesIdempotencyKeys(rights) && locator.HasLevel(FeatureLevel.IdempotencyAliases))
-                {
-                    request = request with { Bytes = AddAliases(bytes) };
-                }
+                request = request with { Bytes = AddAliases(bytes) };
             }
 
             if (await locator.FindAsync(name).ConfigureAwait(false) is not { } group)

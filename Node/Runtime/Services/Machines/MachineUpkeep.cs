@@ -126,7 +126,7 @@ internal sealed class MachineUpkeep : IDisposable
         var progress = !isDown && state is MachineRunner runner ? runner.Latest : default;
         var due = DueOf(progress);
         var left = due == 0 ? long.MaxValue : (long)due - (long)clock + (isLeader ? 0 : GraceMilliseconds);
-        if (left <= 0)
+        if (left <= 0 && !_replica.AwaitsRaise)
         {
             // An entry that is lost is proposed again in a later round.
             var level = Group.Status.Level;

@@ -230,8 +230,7 @@ internal sealed class QueueServer(
         await gate.CheckQueryAsync(request.Group, request.Bytes).ConfigureAwait(false);
         if (request.WaitMilliseconds > 0)
         {
-            // A replica before release 0.4.0 replies to the wait with nothing, so the original query is kept. A later one replies with a
-            // narrowed query, which starts at the first revision that can match.
+            // The reply is a narrowed query, which starts at the first revision that can match.
             var narrowed = (await queues.SendAsync(request, call.Cancellation).ConfigureAwait(false)).Reply;
             request = narrowed.IsEmpty ? request : request with { Bytes = narrowed };
         }

@@ -47,7 +47,7 @@ internal sealed class ChangeLayer
             first,
             members,
             new(first, groups.Surveyor, members, all, access.Admission, revocations, Holdings, env.Options.Namespace, env.Time),
-            new(access.Admission.Rules, access.Policy, book, () => first.Status.Level, ListedMembers),
+            new(access.Admission.Rules, access.Policy, book, ListedMembers),
             revocations,
             pins,
             all,

@@ -35,7 +35,7 @@ internal sealed class GroupLayer : IAsyncDisposable
     // The values that the Raft loop has last seen in the first group, to detect changes.
     private ulong _keysRevision;
     private ulong _directoryRevision;
-    private int _level = Protocol.ClusterLevel.First;
+    private int _level;
 
     public GroupLayer(
         NodeEnvironment env,
@@ -58,12 +58,12 @@ internal sealed class GroupLayer : IAsyncDisposable
         Homes = new(replication.KeysOf(GroupDirectory.Service), Router, FindLedAsync);
         _machines = new(() => new(env, consensus, replication, Homes, sites));
         Admin = new(directory, peers, sites, Homes, Router);
-        Surveyor = new(first, directory, peers, sites, () => Machines.FindEligibleAsync());
+        Surveyor = new(directory, peers, sites, () => Machines.FindEligibleAsync());
         Recovery = new(directory, Surveyor, Router, RestartMachineAsync);
         Handover = new(consensus.Loop, first, Surveyor, env.Options.LeaveOnStop, env.Logger);
         Upgrade = new(first, consensus.Folder, peers, Router, directory, env.Logger);
         Digests = new(consensus.Loop, peers, env.Options.Release);
-        _levels = env.Own(new LevelSync(consensus.Loop.Groups, consensus.Folder, Upgrade, env.Jobs));
+        _levels = env.Own(new LevelSync(consensus.Loop.Groups, Router, consensus.Folder, Upgrade, env.Jobs));
         _upkeep = new(env, consensus, replication, Surveyor, _levels);
 
         var monitor = env.Own(new ClusterMonitor(first, Surveyor, env.Jobs));

@@ -31,7 +31,7 @@ internal sealed class MachineLayer : IAsyncDisposable
         _local = NewDirectory(isLinear: false);
         Coverage = new(_local, consensus.Group);
         Replicas = new MachineReplicas(consensus.StoredLog, publisher, peers, consensus.Group, env.Logger);
-        Locator = new MachineLocator(options.Machines, machines, _local, directory, router, peers);
+        Locator = new MachineLocator(options.Machines, machines, _local, directory, peers);
         Admin = new MachineAdmin(machines, directory, router, versions, Locator, peers, options.ProposalTimeout);
         _placing = new BackgroundJob("the placement of machines", TimeSpan.FromMilliseconds(250), PlaceAsync, env.Jobs);
 

@@ -5,7 +5,6 @@ using Wetware.Host.Health;
 using Wetware.Host.Platform.Loops;
 using Wetware.Host.Replication;
 using Wetware.Host.Services.Machines;
-using Wetware.Protocol;
 using Wetware.Protocol.Health;
 using Wetware.Protocol.Machines;
 
@@ -24,7 +23,7 @@ internal sealed class ReadinessMonitor : IAsyncDisposable
     private readonly GroupLayer _groups;
     private readonly ReadinessGate _gate;
     private readonly BackgroundJob _job;
-    private volatile Plan _plan = new(0, 0, [], []);
+    private volatile Plan _plan = new(0, [], []);
 
     // The revision of the directory: zero if there is no directory, and <c>ulong.MaxValue</c> until the revision is known.
     private ulong _revision = ulong.MaxValue;
@@ -64,6 +63,11 @@ internal sealed class ReadinessMonitor : IAsyncDisposable
             found.Add(New(ConditionKind.ReplicaPending, default, "reading the directory of groups"));
         }
 
+        if (first.Topology.IsReady && _replication.First.Replica is { AwaitsRaise: true } replica)
+        {
+            found.Add(New(ConditionKind.ReplicaPending, new(first.Id), replica.WithoutRaise().Reason));
+        }
+
         found.AddRange(_registered.Select(machine => FindLack(machine, plan)));
         if (plan.Places.Count > 0 && first.Directory.Find(_consensus.Self.Node) is { } self)
         {
@@ -92,15 +96,6 @@ internal sealed class ReadinessMonitor : IAsyncDisposable
         var self = _consensus.Self.Node;
         var record = plan.Machines.Find(record => record.Has(name));
         var subject = new ConditionSubject(record?.Group ?? default, name);
-        if (_consensus.Group.Topology is { IsReady: true, Level: < FeatureLevel.Machines })
-        {
-            // Only a warning: the cluster level (format version) can be raised only after the rollout, which an error would block.
-            return New(ConditionKind.ReplicaPending, subject, $"machine '{name}' needs cluster level {FeatureLevel.Machines}") with
-            {
-                Severity = ConditionSeverity.Warning,
-                Remedy = "run 'ww upgrade finalize'",
-            };
-        }
 
         if (machine.Version < record?.Version)
         {
@@ -124,14 +119,13 @@ internal sealed class ReadinessMonitor : IAsyncDisposable
     private async Task<bool> RunRoundAsync(CancellationToken stop)
     {
         var revision = Volatile.Read(ref _revision);
-        var level = _consensus.Group.Topology.Level;
-        if (revision > 0 && (revision, level) != (_plan.Revision, _plan.Level) && _consensus.Group.Refusal is null)
+        if (revision > 0 && revision != _plan.Revision && _consensus.Group.Refusal is null)
         {
             var places = await _groups.Surveyor.ReadPlacesAsync(isLinear: false).ConfigureAwait(false);
             var machines = await new MachineDirectory(_replication.KeysOf(ServiceNames.Machines, isLinear: false))
                 .ListAsync()
                 .ConfigureAwait(false);
-            _plan = new(revision, level, places, machines);
+            _plan = new(revision, places, machines);
         }
 
         var faults = Check().Conditions.Where(_gate.IsOwnMachineFault).ToList();
@@ -142,5 +136,5 @@ internal sealed class ReadinessMonitor : IAsyncDisposable
         return !_gate.HasOpened || _registered.Count > 0;
     }
 
-    private sealed record Plan(ulong Revision, int Level, List<GroupPlace> Places, List<MachineRecord> Machines);
+    private sealed record Plan(ulong Revision, List<GroupPlace> Places, List<MachineRecord> Machines);
 }

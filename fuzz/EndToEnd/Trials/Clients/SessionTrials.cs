@@ -62,7 +62,7 @@ internal static class SessionTrials
         var unled = RpcException.From(new WetwareException(FailureReason.Unavailable, "no leader"));
         for (var round = 0; round < 80; round++)
         {
-            var release = trial.Pick(Release.Current, Release.First);
+            var release = trial.Pick(Release.Current, new("0.9.0", "", 1, 10));
             var source = new Source(release)
             {
                 Renews = trial.Chance(),
@@ -76,7 +76,7 @@ internal static class SessionTrials
                 source.AskAsync(_ => attempts++ == 0 ? Task.FromException<int>(failure) : Task.FromResult(0), default)
             );
             var isRepeated = failure == lost ? source.Renews : failure == unled && source.Leaves;
-            var isExplained = failure == lost ? source.Owner.EndReason == "disposed" : failure == unknown && release == Release.First;
+            var isExplained = failure == lost ? source.Owner.EndReason == "disposed" : failure == unknown && release != Release.Current;
             Expect.That(isRepeated ? result is null : failure == (isExplained ? result?.InnerException : result));
             var isLate = trial.Chance(0.3);
             var waits = source.Owner.RetriesQueries && failure == unled && !isLate;

@@ -60,9 +60,6 @@ internal static class AdminTrials
         await cluster.PlaceAsync(place, leader: 2, 2, 3, 4, 5);
         await RefusesAsync("cluster itself", () => recovery.OrderAsync(GroupInfo.First, false, false, default));
         await TakesAsync(0, RefusesAsync("no group", () => recovery.OrderAsync(new(3), false, false, default)));
-        cluster.First.Status = cluster.First.Status with { Level = 4 };
-        await RefusesAsync("level 5", () => OrderAsync());
-        cluster.First.Status = cluster.First.Status with { Level = 5 };
         await RefusesAsync("has a majority", () => OrderAsync());
         cluster[2].Intercept = static _ => Outcome.Refused("");
         cluster.Edit(2, Placed, static one => one with { Commit = new(999), DigestState = DigestState.Diverged });
@@ -132,8 +129,8 @@ internal static class AdminTrials
         await cluster.PlaceAsync(PlaceOn(2), leader: 2, 2);
         await RefusesAsync("being split", () => upgrade.FinalizeAsync(default));
         cluster[1].Commit(QueueOperation.Delete(SplitPlan.Key));
-        cluster.Net[3].Release = Release.First;
-        await RefusesAsync("levels up to 1", () => upgrade.FinalizeAsync(default));
+        cluster.Net[3].Release = new("0.9.0", "", 1, 10);
+        await RefusesAsync("levels up to 10", () => upgrade.FinalizeAsync(default));
         cluster.Net[3].Release = Release.Current;
         Expect.Throws<WetwareException>(() => upgrade.Mark(PeerOf(5), 2));
         Expect.Equal(1, folder.Level);
@@ -144,7 +141,7 @@ internal static class AdminTrials
         cluster.Net[2].Delays[StubCall.MarkLevel] = 1;
         var finalizing = upgrade.FinalizeAsync(default);
         await PassAsync(0.5);
-        Expect.Equal(3, cluster[1].Machine.Level);
+        Expect.Equal(ClusterLevel.Min, cluster[1].Machine.Level);
         cluster.ShowFirst(leader: 1, [1, 2, 3], 4, 5);
         await TakesAsync(0.5, finalizing);
         Expect.Same([2, 3, 4, 5], cluster.Net.Take(StubCall.MarkLevel));
@@ -153,19 +150,21 @@ internal static class AdminTrials
 
     private static async Task SyncAsync(StubCluster cluster, FolderLevel folder, ClusterUpgrade upgrade)
     {
-        await using var sync = new LevelSync(cluster.Net.Loop.Groups, folder, upgrade, cluster.Net.Loop.Jobs);
+        await using var sync = new LevelSync(cluster.Net.Loop.Groups, cluster.Router, folder, upgrade, cluster.Net.Loop.Jobs);
         cluster.First.Show(leader: 2, [1, 2, 3], 4);
         sync.Observe(3);
         await PassAsync(1);
-        Expect.Equal((3, 1), (folder.Level, cluster[1].Machine.Level));
+
+        // A follower leaves its folder and its groups at an old level. A leader raises both, but no further than to the lowest level.
+        Expect.Equal((2, 1), (folder.Level, cluster[1].Machine.Level));
         cluster.First.Show(leader: 1, [1, 2, 3], 4);
         await PassAsync(1);
-        cluster.First.Status = cluster.First.Status with { Level = 3 };
-        await sync.AlignAsync([Placed], default);
+        cluster.First.Status = cluster.First.Status with { Level = ClusterLevel.Min };
+        await PassAsync(1);
         var requests = cluster[1].Requests;
         await sync.AlignAsync([GroupInfo.First], default);
         await RestsAsync(cluster.Net.Connected.Count());
-        Expect.Equal((3, 3, requests), (cluster[1].Machine.Level, cluster[2].Machine.Level, cluster[1].Requests));
+        Expect.Equal((ClusterLevel.Min, ClusterLevel.Min, requests), (folder.Level, cluster[1].Machine.Level, cluster[1].Requests));
     }
 
     private static GroupAdmin AdminOf(StubCluster cluster) =>

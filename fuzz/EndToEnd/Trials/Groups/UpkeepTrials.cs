@@ -280,7 +280,7 @@ internal static class UpkeepTrials
 
         // An emptied group does not use the numbers of its lost queues again.
         place = await cluster.PlaceAsync(place with { Id = new(3), IsEmptied = true });
-        await new GroupOpening(cluster.Router, place, Id(2)).RunAsync(ClusterLevel.First, default);
+        await new GroupOpening(cluster.Router, place, Id(2)).RunAsync(ClusterLevel.Min, default);
         Expect.That(cluster.AddQueue(3, "new").Value > 1_000);
     }
 }

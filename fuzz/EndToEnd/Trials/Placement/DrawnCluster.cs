@@ -24,7 +24,6 @@ internal sealed class DrawnCluster
         _trial = trial;
         _trouble = trial.Pick(0.02, 0.1, 0.2);
         Leaves = trial.Chance();
-        IsLegacy = trial.Chance(0.03);
         Up = trial.Some(UpTo(4), 1 - _trouble);
         Full = trial.Some(Up, _trouble / 2);
         Stopping = [.. trial.Some(Up, _trouble).Union(trial.Some(Up.Intersect([Self]), 0.7))];
@@ -45,8 +44,6 @@ internal sealed class DrawnCluster
     }
 
     public bool Leaves { get; }
-
-    public bool IsLegacy { get; }
 
     public ImmutableArray<NodeId> Up { get; }
 
@@ -127,7 +124,6 @@ internal sealed class DrawnCluster
                 IsJoint = isJoint,
                 IsLeader = node == leader,
                 IsReady = ready.Contains(node),
-                IsLegacy = IsLegacy,
                 LeavesOnStop = Leaves,
                 Departure = DepartureOf(node),
                 Conditions = Full.Contains(node) ? [own, new(ConditionKind.DiskFull, default, "")] : [own],

@@ -87,11 +87,7 @@ internal static class PlannerTrials
         Expect.Equal(place.Epoch + 1, recovered.Epoch);
         var goal = trial.Shuffle(UpTo(4))[..trial.Between(1, 4)];
         Expect.Equal(!goal.ToHashSet().SetEquals(place.Wanted), settled.MoveTo(goal).IsMoving);
-        var level = trial.Between(3, 5);
-        Expect.Equal(
-            level >= FeatureLevel.MachineSpares && place is { Hosts: not null, IsPinned: false },
-            place.WithHosts(place.Hosts, level).KeepsSpares
-        );
+        Expect.Equal(place is { Hosts: not null, IsPinned: false }, place.WithHosts(place.Hosts).KeepsSpares);
 
         static string Describe(GroupPlace one) =>
             $"{(one.Id, one.Replicas, one.Settled, one.Epoch, one.IsPinned, one.IsEmptied, one.AwaitsSplit)} "
@@ -145,7 +141,7 @@ internal static class PlannerTrials
             Bytes = trial.Pick(0, 32 * MoveRules.Megabyte),
         };
         place = trial.Chance(0.3) ? place.MoveTo(Voters()) : place;
-        place = place.WithHosts(hosts, ClusterLevel.Max).WithSpares(trial.Some((hosts ?? []).Except(place.Wanted), 0.6));
+        place = place.WithHosts(hosts).WithSpares(trial.Some((hosts ?? []).Except(place.Wanted), 0.6));
         return place with { ReadySpares = trial.Some(place.Spares, 0.6).ToHashSet() };
 
         ImmutableArray<NodeId> Voters() => [.. trial.Shuffle(nodes).Take(trial.Vary(0.3, 3, 1, 2, 2, 4, 5))];

@@ -77,7 +77,7 @@ internal static class SurveyTrials
         var assessment = new StopAssessment(cluster.Survey, Self);
         var leaves = cluster.Leaves && cluster.Up.Contains(Self);
         var staying = cluster.Up.Except([Self, .. cluster.Stopping]).ToList();
-        var isPlanned = Commits(first) && !(cluster.IsLegacy && first.Leader != NodeId.None);
+        var isPlanned = Commits(first);
         var heirs = leaves
             ? first.Learners.Intersect(cluster.Open).Union(first.Voters.Intersect(staying))
             : first.Learners.Intersect(cluster.Open).Intersect(first.Ready);

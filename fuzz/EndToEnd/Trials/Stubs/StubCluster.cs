@@ -50,7 +50,7 @@ internal sealed class StubCluster
                 ]),
             Seconds(300)
         );
-        Surveyor = new(First.Group, Directory, Peers, Sites, static () => Task.FromResult(new Dictionary<GroupId, IReadOnlySet<NodeId>>()));
+        Surveyor = new(Directory, Peers, Sites, static () => Task.FromResult(new Dictionary<GroupId, IReadOnlySet<NodeId>>()));
         Others.ForEach(node => node.Serve = request => this[request.Group.Value].Serve(request));
         ShowFirst(leader: 1, [1, 2, 3], 4, 5);
     }

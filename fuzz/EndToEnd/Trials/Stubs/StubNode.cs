@@ -96,6 +96,7 @@ internal sealed class StubNode(StubNetwork network, int number) : Wire.Terminal.
         var local = call.Results.InitSession().InitLocal();
         var peer = Peer;
         local.SetPeer(peer.Bytes);
+        Release.Write(local.InitRelease());
         TextList.Write(local.InitAbsent(AbsentServices.Length), AbsentServices);
         using var guide = Wire.Guide.Client.Serve(this);
         using var consensus = Wire.Consensus.Client.Serve(this);

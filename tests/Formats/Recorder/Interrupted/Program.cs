@@ -103,7 +103,7 @@ async Task WriteUnappliedAsync(string folder)
     var hasArrived = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
     await using var last = (await StartAsync(folder, members: 1, [InterruptedItems.Registration(HangAtLast)]))[0];
     await ExecuteAsync(last.Session, "logged");
-    
+
     // The replica records the checksum of its results two seconds after a change.
     await Task.Delay(TimeSpan.FromSeconds(6), limit);
     _ = ExecuteAsync(last.Session, "unapplied");

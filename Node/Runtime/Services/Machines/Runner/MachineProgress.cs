@@ -18,11 +18,9 @@ internal readonly record struct MachineProgress
         CommandRoom = core.CommandRoom;
         RecordBytes = core.Records.Bytes;
         RecordsExpire = core.Records.NextExpiry;
-        TableBytes = core.TableBytes;
         Divergence = core.Divergence;
         Doubt = core.Doubt;
         Unreadable = core.Unreadable;
-        Checksum = core.Checksum;
         HasChecksums = core.Comparison is not null;
         Checkpoint = core.Comparison?.Checkpoint ?? default;
         Decided = core.Comparison?.Decided ?? default;
@@ -54,17 +52,12 @@ internal readonly record struct MachineProgress
     /// <summary>From when on an entry deletes a file of those records; null if there is none.</summary>
     public ulong? RecordsExpire { get; }
 
-    /// <inheritdoc cref="MachineCore.TableBytes"/>
-    public long TableBytes { get; }
-
     public Divergence? Divergence { get; }
 
     /// <inheritdoc cref="MachineCore.Doubt"/>
     public Divergence? Doubt { get; }
 
     public UnreadableEntries? Unreadable { get; }
-
-    public ulong Checksum { get; }
 
     /// <summary>
     /// Whether the machine has applied an entry of cluster level 4 (a version of the replicated behaviour). From then on, the replicas

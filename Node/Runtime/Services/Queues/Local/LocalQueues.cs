@@ -8,8 +8,6 @@ internal static class LocalQueues
 {
     public static ReplicaQueues? FindQueues(this IGroupRouter router, GroupId group) => (ReplicaQueues?)router.FindLocal(group)?.BuiltIn;
 
-    public static ReplicaQueues FirstQueues(this GroupRouter router) => (ReplicaQueues)router.First.BuiltIn;
-
     public static IEnumerable<ReplicaQueues> ListQueues(this GroupRouter router) =>
         router.Local.Select(static local => (ReplicaQueues)local.BuiltIn);
 }

@@ -47,6 +47,11 @@ internal sealed class ReplicaQueues(GroupReplica replica, ReplicatedQueues state
 
     public ValueTask<Outcome> ServeAsync(GroupRequest request, Recipient recipient, CancellationToken stop)
     {
+        if (replica.AwaitsRaise && NeedsRaise(request))
+        {
+            return ServeAfterRaiseAsync(request, recipient, stop);
+        }
+
         if (request.Kind == RequestKind.Command)
         {
             return replica.ProposeAsync(request.Bytes, recipient, stop);
@@ -80,12 +85,6 @@ internal sealed class ReplicaQueues(GroupReplica replica, ReplicatedQueues state
     public Task<T> CallAsync<T>(Func<QueueMachine, T> call) => replica.Loop.CallAsync(GroupInfo.First, () => call(state.Current));
 
     /// <summary>
-    /// The cluster level (version of the replicated behaviour) that this replica has applied. The group's status may still show an older
-    /// one.
-    /// </summary>
-    public Task<int> LevelAsync() => CallAsync(static machine => machine.Level);
-
-    /// <summary>
     /// Waits until the revision of any of the given keys changes. Unlike a client's watch, this also works for reserved keys.
     /// </summary>
     /// <exception cref="WetwareException">The node is stopping.</exception>
@@ -110,6 +109,44 @@ internal sealed class ReplicaQueues(GroupReplica replica, ReplicatedQueues state
 
     /// <summary>Called on the Raft loop after each change of the state.</summary>
     public void WakeWaiters(QueueMachine machine) => _polls.Observe(machine);
+
+    /// <summary>Stale reads and long polls need no leader, and so show any state, as they do while a replica replays its log.</summary>
+    private static bool NeedsRaise(in GroupRequest request)
+    {
+        if (request.Kind != RequestKind.Command)
+        {
+            return request.Kind == RequestKind.Query;
+        }
+
+        try
+        {
+            using var message = new MessageReader();
+            message.Open(request.Bytes);
+            return message.GetRoot<Wire.Command.Reader>().Which != Wire.Command.Which.RaiseLevel;
+        }
+        catch (DecodeException)
+        {
+            return true;
+        }
+    }
+
+    /// <summary>Nobody repeats a query of group 1, so it waits as long as for a leader. Other requests are dropped, and come again.</summary>
+    private async ValueTask<Outcome> ServeAfterRaiseAsync(GroupRequest request, Recipient recipient, CancellationToken stop)
+    {
+        var isOnlyAttempt = request.Kind == RequestKind.Query && Group.Id == GroupInfo.First;
+        if (await replica.AwaitRaiseAsync(isPatient: isOnlyAttempt, stop).ConfigureAwait(false))
+        {
+            return await ServeAsync(request, recipient, stop).ConfigureAwait(false);
+        }
+
+        if (!isOnlyAttempt)
+        {
+            return replica.WithoutRaise();
+        }
+
+        replica.RequireServing();
+        throw new WetwareException(FailureReason.Unavailable, replica.WithoutRaise().Reason);
+    }
 
     [AsyncMethodBuilder(typeof(PooledTaskBuilder<>))]
     private async ValueTask<Outcome> AnswerInPlaceAsync(ReadOnlyMemory<byte> query, PooledBuffer answer, Resumption resumption)

@@ -5,7 +5,6 @@ using Wetware.Core;
 using Wetware.Host.Consensus;
 using Wetware.Host.Replication;
 using Wetware.Host.Sessions;
-using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Services.Queues.Recurring;
@@ -83,14 +82,6 @@ internal sealed class RecurringStore(ReservedKeys keys, IGroupRouter queues, Raf
     private async Task<bool> TryCommitAsync(string name, ulong revision, RecurringStatus? status, CancellationToken stop)
     {
         var counted = await keys.GetAsync(Count).ConfigureAwait(false);
-        if (queues.LevelOf(first.Id) < FeatureLevel.RecurringPublishes)
-        {
-            // Below this cluster level, a node of an earlier release could become the leader, and would ignore recurring publishes.
-            throw new WetwareException(
-                FailureReason.Unsupported,
-                $"recurring publishes need cluster level {FeatureLevel.RecurringPublishes}; see 'ww upgrade finalize'"
-            );
-        }
 
         var count = counted is null ? 0 : BinaryPrimitives.ReadInt32LittleEndian(counted.Value.Span);
         count += (status is null ? 0 : 1) - (revision == 0 ? 0 : 1);

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using Wetware.Core;
 using Wetware.Host.Replication;
-using Wetware.Protocol;
 using Wetware.Protocol.Queues;
 
 namespace Wetware.Host.Services.Queues.Splits;
@@ -50,30 +49,20 @@ internal static class NumberGaps
     /// The commands that leave the gaps in a new group; none if the cluster was never restored. It is safe to run them more than once.
     /// </summary>
     /// <exception cref="WetwareException">The first group has no quorum.</exception>
-    public static async Task<ReadOnlyMemory<byte>[]> CommandsForAsync(
-        IGroupRouter groups,
-        GroupId group,
-        int level,
-        CancellationToken stop
-    ) =>
+    public static async Task<ReadOnlyMemory<byte>[]> CommandsForAsync(IGroupRouter groups, GroupId group, CancellationToken stop) =>
         (await groups.AskAsync(QueueQuery.Get(Mark.ToArray()), stop).ConfigureAwait(false)).Keys.Count == 0
             ? []
-            : await CreateCommandsAsync(groups, group, level, stop).ConfigureAwait(false);
+            : await CreateCommandsAsync(groups, group, stop).ConfigureAwait(false);
 
     /// <summary>
     /// The commands that leave the gaps in a group, even if the cluster was never restored. Used when a single group is recovered.
     /// </summary>
-    public static async Task<ReadOnlyMemory<byte>[]> CreateCommandsAsync(
-        IGroupRouter groups,
-        GroupId group,
-        int level,
-        CancellationToken stop
-    )
+    public static async Task<ReadOnlyMemory<byte>[]> CreateCommandsAsync(IGroupRouter groups, GroupId group, CancellationToken stop)
     {
         // Skip no queue numbers in the target of a split: the moving queues keep their numbers, which must still be free.
         var isSplit = (await SplitPlan.ReadAsync(groups, stop).ConfigureAwait(false))?.Target == group;
         var lastQueue = isSplit ? 0 : AfterQueue(0);
-        var lastRevision = level < FeatureLevel.RevisionGaps ? 0 : AfterRevision(0, groups.Time.GetUtcNow());
+        var lastRevision = AfterRevision(0, groups.Time.GetUtcNow());
         return [Transfer.Skip(lastQueue, lastRevision).Encode(RequestKind.Command)];
     }
 }
