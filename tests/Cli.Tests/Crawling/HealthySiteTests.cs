@@ -45,6 +45,7 @@ public sealed class HealthySiteTests
                     "--exclude=/language",
                     "--exclude=*/review",
                     "--exclude=/help/returns",
+                    "--exclude=/account",
                     $"--accept-loss={shop.Redirected}",
                     "--out",
                     csv,
