@@ -173,6 +173,18 @@ internal sealed partial record Example(string Case, string Declarations, string 
     /// <summary>Types that a later build has changed.</summary>
     public static Example[] Changed { get; } =
     [
+        new("StructGainsDefault", "public readonly record struct M(int A‹¦, string B = \"EUR\"›);", "new M(3)")
+        {
+            Shown = "M { A = 3, B = EUR }",
+        },
+        new(
+            "StructGainsInitializer",
+            "public record struct M(int A) { ‹¦public int B { get; init; } = 7; public IReadOnlyList<int> C { get; init; } = new[] { 1 };› }",
+            "new M(3)"
+        )
+        {
+            Shown = "M { A = 3, B = 7, C = System.Int32[] }",
+        },
         new(
             "RenamedInStruct",
             "public readonly record struct P(int ‹Old¦New›); public sealed record M(Dictionary<int, P?[]> All);",

@@ -6,7 +6,6 @@ namespace Wetware.Client.Serialization;
 /// <summary>Finds out whether a state refers to an object twice, as two indexes or a cycle do. Only then does its JSON need ids.</summary>
 internal sealed class SharedReferences
 {
-    private readonly Func<Shape, StoredMembers> _membersOf;
     private readonly HashSet<object> _seen = [with(ReferenceEqualityComparer.Instance)];
     private readonly Stack<(Shape Shape, object Value)> _open = new();
     private readonly Dictionary<Type, Parts> _parts = [];
@@ -15,11 +14,7 @@ internal sealed class SharedReferences
     private long _itemsLeft;
     private bool _isFound;
 
-    private SharedReferences(Func<Shape, StoredMembers> membersOf, long bytesMax)
-    {
-        _membersOf = membersOf;
-        _itemsLeft = bytesMax;
-    }
+    private SharedReferences(long bytesMax) => _itemsLeft = bytesMax;
 
     /// <summary>
     /// Returns the object whose identity a snapshot keeps for a value; null if it keeps none. System.Text.Json gives no id to arrays and
@@ -29,9 +24,9 @@ internal sealed class SharedReferences
         Items.Unwrap(value) is { } inner and not (Array or ValueType or string) && !Items.IsImmutable(inner.GetType()) ? inner : null;
 
     /// <summary>Returns null as soon as it is certain that the JSON would have more than some bytes.</summary>
-    public static bool? AreIn(Shape root, object? state, Func<Shape, StoredMembers> membersOf, long bytesMax)
+    public static bool? AreIn(Shape root, object? state, long bytesMax)
     {
-        var walk = new SharedReferences(membersOf, bytesMax);
+        var walk = new SharedReferences(bytesMax);
         walk.Visit(root, state);
         while (!walk._isFound && walk._itemsLeft >= 0 && walk._open.TryPop(out var next))
         {
@@ -136,15 +131,14 @@ internal sealed class SharedReferences
     private Parts PartsOf(Shape declared, object value) =>
         _parts.TryGetValue(value.GetType(), out var parts) ? parts : _parts[value.GetType()] = FindParts(declared, value);
 
-    private Parts FindParts(Shape declared, object value)
+    private static Parts FindParts(Shape declared, object value)
     {
         var actual = declared.Of(value.GetType());
-        var stored = actual.Kind == ShapeKind.Object ? _membersOf(actual) : new([], []);
         var members =
-            from one in stored.Members
-            let type = declared.Of(one.Member.StoredType)
-            where !IsPlain(type) && !one.Member.HasConverter
-            select (one.Member, type, stored.Shadowed.Contains(one.Member));
+            from member in actual.Stored
+            let type = declared.Of(member.StoredType)
+            where !IsPlain(type) && !member.HasConverter
+            select (member, type, actual.Shadowed.Contains(member));
         return new(ReferenceEquals(IdentityOf(value), value), [.. members]);
     }
 

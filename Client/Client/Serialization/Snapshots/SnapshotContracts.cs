@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -24,38 +23,34 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
 
     public const string FieldSuffix = ":field";
 
-    private readonly ConcurrentDictionary<Shape, StoredMembers> _members = new();
     private readonly Conversions _conversions = new(keepsIdentity: true);
 
     public Shapes Shapes => shapes;
 
     /// <summary>For a state without shared references.</summary>
-    public JsonSerializerOptions Trees => field ??= OptionsWith(null, Modify);
+    public JsonSerializerOptions Trees => field ??= OptionsWith(null);
 
     /// <summary>For a state with shared references.</summary>
-    public JsonSerializerOptions Graphs => field ??= OptionsWith(ReferenceHandler.Preserve, Modify);
-
-    public StoredMembers MembersOf(Shape shape) => _members.GetOrAdd(shape, StoredMembers.Of);
+    public JsonSerializerOptions Graphs => field ??= OptionsWith(ReferenceHandler.Preserve);
 
     /// <summary>
     /// The names and types that decide how a snapshot is read. A subclass counts if it is not stored under the name of its class, because
     /// an older snapshot may have it under that.
     /// </summary>
-    public IEnumerable<(string, Type)> SchemaOf(Shape shape) =>
+    public static IEnumerable<(string, Type)> SchemaOf(Shape shape) =>
         [
-            .. MembersOf(shape).Members.Select(static one => (one.Name, one.Member.StoredType)),
-            .. MembersOf(shape).Shadowed.Select(static one => (one.StoredName + FieldSuffix, one.Field!.FieldType)),
+            .. shape.Stored.Select(static one => (one.StoredName, one.StoredType)),
+            .. shape.Shadowed.Select(static one => (one.StoredName + FieldSuffix, one.Field!.FieldType)),
             .. from one in shape.Derived
             where one.TypeDiscriminator is string name && name != one.DerivedType.Name
             select ($"{one.TypeDiscriminator}", one.DerivedType),
         ];
 
-    /// <summary>Returns the options of a snapshot, with some contracts.</summary>
-    public JsonSerializerOptions OptionsWith(ReferenceHandler? references, Action<JsonTypeInfo> modify)
+    private JsonSerializerOptions OptionsWith(ReferenceHandler? references)
     {
         var options = new JsonSerializerOptions(shapes.Options)
         {
-            TypeInfoResolver = types.WithAddedModifier(modify),
+            TypeInfoResolver = types.WithAddedModifier(Modify),
             Converters = { new SurrogateConverter() },
             ReferenceHandler = references,
             MaxDepth = DepthMax,
@@ -128,7 +123,8 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
         var construction = shape.Construction;
         var hasOtherFields = shape.HasFieldsBeside(restored);
         var isHandWritten = Array.Exists(construction.Arguments, one =>
-            !one.Property!.AssociatedParameter!.IsMemberInitializer && (one.Setter is not { IsPublic: true } || construction.MayChange(one))
+            !one.Property!.AssociatedParameter!.IsMemberInitializer
+            && (one.Setter is not { IsPublic: true } || construction.MayChange(one) || construction.MayInterfere(one))
         );
         var bypasses =
             hasIdsWithin
@@ -142,27 +138,25 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
             hasOtherFields,
             type.Options.ReferenceHandler is null ? Conversions.Separate : _conversions
         );
-        var (stored, shadowed) = MembersOf(shape);
-        foreach (
-            var computed in shape.Members.Except(stored.Select(static one => one.Member)).Select(editor.Find).OfType<JsonPropertyInfo>()
-        )
+
+        foreach (var computed in shape.Members.Except(shape.Stored).Select(editor.Find).OfType<JsonPropertyInfo>())
         {
             type.Properties.Remove(computed);
         }
 
-        foreach (var (member, name) in stored)
+        foreach (var member in shape.Stored)
         {
-            var property = Store(editor, shape, member, name);
+            var property = Store(editor, shape, member);
             if (!restored.Contains(member))
             {
-                // A replica of release 0.8 needs the hash code that a constructor has computed.
+                // Each reader computes this hash code for itself.
                 property.Set = null;
                 if (HashFields.LazyOf(shape.Type).Contains(member.Field))
                 {
                     property.ShouldSerialize = static (_, _) => false;
                 }
             }
-            else if (shadowed.Contains(member))
+            else if (shape.Shadowed.Contains(member))
             {
                 Shadow(editor, shape, member, property);
             }
@@ -171,9 +165,11 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
                 AssignIfRefused(property, returned);
             }
         }
+
+        shape.StructDefaults.ApplyTo(type);
     }
 
-    private static JsonPropertyInfo Store(ContractEditor editor, Shape shape, Member member, string name)
+    private static JsonPropertyInfo Store(ContractEditor editor, Shape shape, Member member)
     {
         var property = editor.Find(member);
         var isArgument = editor.IsArgument(member);
@@ -184,7 +180,7 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
             property = editor.Replace(property, written, member.Name);
         }
 
-        property!.Name = name;
+        property!.Name = member.StoredName;
         if (isReplaced || !member.IsAutomatic || member.Role == MemberRole.Backed)
         {
             property.Get = member.GetStored;
@@ -213,7 +209,7 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
             editor.AddSetter(member, property);
         }
 
-        editor.AddComparerName(member, name);
+        editor.AddComparerName(member, member.StoredName);
         return property;
     }
 

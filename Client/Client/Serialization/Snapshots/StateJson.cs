@@ -37,7 +37,7 @@ internal sealed class StateJson
         _type = type;
         Shape = contracts.Shapes.Of(type);
         _parts = Shape.InSnapshots();
-        _schema = TypeReview.SchemaOf(_parts, contracts.SchemaOf).ToString("x", CultureInfo.InvariantCulture);
+        _schema = TypeReview.SchemaOf(_parts, SnapshotContracts.SchemaOf).ToString("x", CultureInfo.InvariantCulture);
         _flags = [.. EnumNames.Among(isClosed ? _parts : [], areFlags: true)];
         _enums = EnumNames.Describe(EnumNames.Among(_parts).Concat(_flags)) + EnumNames.DescribeClasses(_parts);
     }
@@ -120,7 +120,7 @@ internal sealed class StateJson
     /// <summary>Returns false, and writes nothing, if the number of items alone shows that the state exceeds a size.</summary>
     private bool TrySave(Stream output, object? state, long bytesMax)
     {
-        if (SharedReferences.AreIn(Shape, state, _contracts.MembersOf, bytesMax) is not { } isGraph)
+        if (SharedReferences.AreIn(Shape, state, bytesMax) is not { } isGraph)
         {
             return false;
         }
