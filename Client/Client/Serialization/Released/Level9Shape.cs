@@ -183,10 +183,12 @@ internal sealed class Level9Shape(Shape shape, Level9Messages all)
                 field = Take(unpaired, one => Fits(one, property) && ReferenceEquals(one.GetValue(Sample), items));
             }
 
+            // The field that holds the list may have got [JsonIgnore] since the command was logged, as the rule for types asks.
+            var isFilled = Array.Exists(shape.Members, one => one.Property == property && one.Role == MemberRole.Filled);
             var canFill =
                 items is not null
                 && property.PropertyType is { Namespace: "System.Collections.Generic", IsClass: true }
-                && (unpaired.Count > 0 || !RuntimeFeature.IsDynamicCodeSupported);
+                && (unpaired.Count > 0 || isFilled || !RuntimeFeature.IsDynamicCodeSupported);
             role = canFill ? MemberRole.Filled : MemberRole.Computed;
             if (field is not null)
             {
