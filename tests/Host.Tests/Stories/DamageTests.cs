@@ -157,7 +157,7 @@ public sealed class DamageTests
         var backup = cluster.Data(9);
         await Processes.Dialogue.UntilAsync(async () => await Record.ExceptionAsync(() => BackUpAsync(session, backup)) is null);
         Assert.StartsWith(Named, Assert.Single(Verifier.Verify(backup).Problems), StringComparison.Ordinal);
-        using var opened = await session.OpenBackupAsync(cancellationToken: Limit);
+        using var opened = await session.OpenPartialBackupAsync(Limit);
         Assert.StartsWith(Named, Assert.Single(opened.Warnings), StringComparison.Ordinal);
         await opened.FinishAsync(Limit);
         var restored = Restorer.Run(backup, WetwareOptions.Default with { DataFolder = cluster.Data(8), Open = true }, progress: null);
@@ -360,7 +360,7 @@ public sealed class DamageTests
 
     private static async Task BackUpAsync(WetwareSession session, string path)
     {
-        using var copy = await session.OpenBackupAsync(cancellationToken: Limit);
+        using var copy = await session.OpenPartialBackupAsync(Limit);
         await using var file = File.Create(path);
         while (file.Position < copy.Bytes)
         {
