@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Wetware.Cli.Tests.Programs;
 using Wetware.Testing;
 
@@ -54,11 +53,11 @@ public sealed class HealthySiteTests
                     "--timeout=60",
                 ];
                 var ended = await Ww.RunAsync(command);
-                if (Regex.Match(ended.Error, @"\(--accept-drop (\d+%) accepts") is { Success: true } advice)
+                if (ended.Error.Split("(--accept-drop ") is [_, var advice])
                 {
                     // Either products are gone, or fewer prices differ.
                     Assert.True(shop.Rows.Count() < before.Count || Prices(shop.Rows) < Prices(before), $"WW_SEED={seed}: {ended}");
-                    ended = await Ww.RunAsync([.. command, "--accept-drop", advice.Groups[1].Value]);
+                    ended = await Ww.RunAsync([.. command, "--accept-drop", advice.Split(' ')[0]]);
                 }
 
                 Assert.True(ended.Code == ExitCode.Success, $"WW_SEED={seed}, night {night}: {ended}");
