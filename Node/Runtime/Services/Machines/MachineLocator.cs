@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Wetware.Core;
-using Wetware.Protocol;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.Host.Services.Machines;
