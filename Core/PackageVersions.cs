@@ -4,8 +4,8 @@ using System.Runtime.Loader;
 namespace Wetware.Core;
 
 /// <summary>
-/// Checks that all Wetware assemblies of the application have one version. They share internals and the cluster level (the version of the
-/// replicated behaviour and data format). With mixed versions, a node could create a cluster at a level that some of its assemblies do not
+/// Checks that all Wetware assemblies of the application have one version. They share internals and the cluster level.
+/// With mixed versions, a node could create a cluster at a level that some of its assemblies do not
 /// implement.
 /// </summary>
 /// <remarks>

@@ -51,7 +51,7 @@ public sealed record GroupStatus
     /// <summary>Whether this node leads.</summary>
     public bool IsLeader { get; init; }
 
-    /// <summary>The cluster level (the version of the replicated behaviour and data format) of the state.</summary>
+    /// <summary>The cluster level of the state.</summary>
     public int Level { get; init; } = ClusterLevel.First;
 
     /// <summary>How the state compares with those of the other members. <see cref="Note"/> says what differs.</summary>

@@ -3,7 +3,7 @@ using Wetware.Core;
 namespace Wetware.Protocol;
 
 /// <summary>
-/// The build that a node or client runs, and the range of cluster levels (versions of the replicated behaviour) that it supports.
+/// The build that a node or client runs, and the range of cluster levels that it supports.
 /// </summary>
 /// <param name="Version">The version, such as <c>0.2.0</c>.</param>
 /// <param name="Commit">The commit from which it was built; empty if that is unknown.</param>

@@ -43,7 +43,7 @@ public sealed class WetwareSession
     public ServerId Server => _source.Current.Server;
 
     /// <summary>
-    /// The version and commit of the node, and the cluster levels (versions of the replicated behaviour) that it supports. While no node is
+    /// The version and commit of the node, and the cluster levels that it supports. While no node is
     /// connected, it describes this client library.
     /// </summary>
     public Protocol.Release Release => IdempotentCalls.ReleaseOf(_source.Current);

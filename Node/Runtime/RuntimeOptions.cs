@@ -32,7 +32,7 @@ public record RuntimeOptions
     public static string Version => WetwareTelemetry.Version;
 
     /// <summary>
-    /// The build that the node reports, and the cluster levels (versions of the replicated behaviour) that it supports. Tests set it to
+    /// The build that the node reports, and the cluster levels that it supports. Tests set it to
     /// simulate other releases.
     /// </summary>
     internal Protocol.Release Release { get; init; } = Protocol.Release.Current with { LevelMax = Protocol.ClusterLevel.Implemented };

@@ -44,8 +44,8 @@ internal readonly record struct CommandTag(int Version, int Needed, UInt128 Key 
     public bool IsValidated { get; init; }
 
     /// <summary>
-    /// Whether the caller understands <see cref="ReplayMark"/>. It is sent only from cluster level 5 (the version of the replicated
-    /// behaviour) on.
+    /// Whether the caller understands <see cref="ReplayMark"/>. It is sent only from cluster level 5
+    /// on.
     /// </summary>
     public bool MarksReplay { get; init; }
 

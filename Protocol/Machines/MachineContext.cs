@@ -42,8 +42,8 @@ public abstract class MachineContext
     internal virtual bool IsValidated => false;
 
     /// <summary>
-    /// Whether a reply that cannot be serialized fails only the command instead of stopping the machine. True from cluster level 8 (the
-    /// version of the replicated behaviour) on.
+    /// Whether a reply that cannot be serialized fails only the command instead of stopping the machine. True from cluster level 8
+    /// on.
     /// </summary>
     internal virtual bool RejectsBadReplies => false;
 

@@ -4,7 +4,7 @@ namespace Wetware.Protocol.Machines;
 internal enum MachineRequestKind
 {
     /// <summary>
-    /// Advances the clock, which fires timers. From cluster level 8 (the version of the replicated behaviour) on, the Account field holds
+    /// Advances the clock, which fires timers. From cluster level 8 on, the Account field holds
     /// that level.
     /// </summary>
     Tick = 0,

@@ -3,7 +3,7 @@ using Wetware.Core;
 namespace Wetware.Protocol.Members;
 
 /// <summary>
-/// The cluster level (the version of the replicated behaviour and data format) of a cluster, and the levels that its members
+/// The cluster level of a cluster, and the levels that its members
 /// support.
 /// </summary>
 /// <param name="Level">The active level. While an upgrade is being finalized, it is the lowest level of any group.</param>

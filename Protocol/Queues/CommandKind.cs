@@ -31,7 +31,7 @@ internal enum CommandKind
     Transfer = 9,
 
     /// <summary>
-    /// Raises the cluster level (the version of the replicated behaviour) of a Raft group. Only the cluster itself can send it.
+    /// Raises the cluster level of a Raft group. Only the cluster itself can send it.
     /// </summary>
     RaiseLevel = 10,
 

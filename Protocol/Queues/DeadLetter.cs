@@ -1,7 +1,7 @@
 namespace Wetware.Protocol.Queues;
 
 /// <summary>
-/// Where and why a message has used all its attempts. Queues record this from cluster level 2 (the version of the replicated behaviour) on.
+/// Where and why a message has used all its attempts. Queues record this from cluster level 2 on.
 /// </summary>
 /// <param name="Queue">The name of its source queue.</param>
 /// <param name="Offset">Its offset there.</param>

@@ -43,7 +43,7 @@ internal sealed record Idempotency(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte
     public static int NoteBytesMax(int level) => level >= FeatureLevel.IdempotentAdministration ? 16 << 10 : 2 << 10;
 
     /// <summary>
-    /// Whether a kind of command can have an idempotency key at a cluster level (the version of the replicated behaviour).
+    /// Whether a kind of command can have an idempotency key at a cluster level.
     /// </summary>
     public static bool Supports(CommandKind kind, int level) =>
         kind switch

@@ -2,7 +2,7 @@ namespace Wetware.Protocol.Queues;
 
 /// <summary>
 /// Which other leases a consumer holds when it sends a lease command. If a consumer crashes while it holds several messages, nobody knows
-/// which one caused the crash. So from cluster level 2 (the version of the replicated behaviour) on, such a lease does not count as an
+/// which one caused the crash. So from cluster level 2 on, such a lease does not count as an
 /// attempt if it expires, and its message is leased alone from then on. From level 9 on, the latter takes two expiries. From level 10
 /// on, such suspects are leased several at a time, and each further expiry halves their number.
 /// </summary>

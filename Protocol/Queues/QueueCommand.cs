@@ -114,7 +114,7 @@ internal sealed record QueueCommand
     /// <summary>The offset of the message that Discard removes.</summary>
     public ulong Offset { get; private init; }
 
-    /// <summary>The cluster level (the version of the replicated behaviour) for RaiseLevel.</summary>
+    /// <summary>The cluster level for RaiseLevel.</summary>
     internal int Level { get; private init; }
 
     /// <summary>Advances the clock, which ends expired leases and delays.</summary>

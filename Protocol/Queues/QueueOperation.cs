@@ -84,7 +84,7 @@ public readonly record struct QueueOperation
 
     /// <summary>
     /// Whether the whole transaction fails if the queue has reached its limit of accepted messages, instead of only this message being
-    /// skipped. From cluster level 5 (the version of the replicated behaviour) on.
+    /// skipped. From cluster level 5 on.
     /// </summary>
     internal bool IsRequired { get; init; }
 

@@ -1,7 +1,7 @@
 namespace Wetware.Protocol.Queues;
 
 /// <summary>
-/// The options of a queue. From cluster level 2 (the version of the replicated behaviour) on, an update can change all but
+/// The options of a queue. From cluster level 2 on, an update can change all but
 /// <see cref="Dedupe"/>.
 /// </summary>
 /// <param name="Dedupe">Whether every message has a dedupe key, and the queue accepts each key once.</param>

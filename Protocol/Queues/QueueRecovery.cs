@@ -1,7 +1,7 @@
 namespace Wetware.Protocol.Queues;
 
 /// <summary>
-/// The restores and recoveries of a queue, from cluster level 5 (the version of the replicated behaviour) on. Each can lose the newest
+/// The restores and recoveries of a queue, from cluster level 5 on. Each can lose the newest
 /// messages, whose offsets are then given out again.
 /// </summary>
 /// <param name="Count">The number of restores and recoveries. Store it beside an offset that you keep outside the cluster.</param>

@@ -74,7 +74,7 @@ internal enum QueueStatus
     /// <summary>A split is taking the queue to another placement group. Try again.</summary>
     QueueMoving = 21,
 
-    /// <summary>The command needs a cluster level (a version of the replicated behaviour) that this release does not support.</summary>
+    /// <summary>The command needs a cluster level that this release does not support.</summary>
     LevelUnsupported = 22,
 
     /// <summary>The queue's next offset differs from the expected offset.</summary>

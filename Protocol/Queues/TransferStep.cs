@@ -34,8 +34,8 @@ internal enum TransferStep : byte
     Release,
 
     /// <summary>
-    /// Deletes a copy that was not opened, or some of its messages. Later queues get higher numbers. From cluster level 2 (the version of
-    /// the replicated behaviour) on, later changes of keys get higher revisions than the step's <c>From</c> field.
+    /// Deletes a copy that was not opened, or some of its messages. Later queues get higher numbers. From cluster level 2
+    /// on, later changes of keys get higher revisions than the step's <c>From</c> field.
     /// </summary>
     Discard,
 

@@ -342,7 +342,7 @@ internal sealed partial class QueueReconciler : IHostedService, IDisposable
             NotAsDeclared(_logger, message);
         }
 
-        // If the cluster level (the version of the replicated behaviour) is too low, that is only a warning: the level can be raised only
+        // If the cluster level is too low, that is only a warning: the level can be raised only
         // after the rollout, which an error would block.
         var awaitsLevel = found is not null && failure.Reason == FailureReason.Unsupported;
         _condition = new(ConditionKind.QueueNotAsDeclared, new(default, _name), message)

@@ -25,7 +25,7 @@ internal sealed record Dialer(PeerKey Key, string Namespace, IConnectionSecurity
     public SessionRequest Request { get; init; } = SessionRequest.Own;
 
     /// <summary>
-    /// The release of this side, and the cluster level (the version of the replicated behaviour) that other nodes must support.
+    /// The release of this side, and the cluster level that other nodes must support.
     /// </summary>
     public LevelGate Gate { get; init; } = new(Protocol.Release.Current);
 

@@ -120,7 +120,7 @@ internal sealed record SimulationOptions
     /// </summary>
     public bool DetectsCrashes { get; init; }
 
-    /// <summary>The cluster level (the version of the replicated behaviour) at the start, which also sets the format of the logs.</summary>
+    /// <summary>The cluster level at the start, which also sets the format of the logs.</summary>
     public int Level { get; init; } = ClusterLevel.Max;
 
     /// <summary>The time at which a cluster that started at a lower level is raised to the highest. Many runs end earlier.</summary>

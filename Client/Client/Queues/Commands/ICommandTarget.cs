@@ -13,7 +13,7 @@ internal interface ICommandTarget
     bool IsRerouting => false;
 
     /// <summary>
-    /// The cluster level (the version of the replicated behaviour) that a group is likely to have reached; 0 if it is not known.
+    /// The cluster level that a group is likely to have reached; 0 if it is not known.
     /// </summary>
     int LevelOf(GroupId group) => 0;
 

@@ -15,7 +15,7 @@ namespace Wetware.Host.Control.Founding;
 /// <param name="node">The group's Raft instance on this node.</param>
 /// <param name="state">The group's replicated state.</param>
 /// <param name="log">Its log.</param>
-/// <param name="level">The cluster level (version of the replicated behaviour and data format) of a new group.</param>
+/// <param name="level">The cluster level of a new group.</param>
 internal sealed class GroupFounding(GroupId id, RawNode node, IReplicatedState state, ILogWriter log, int level)
 {
     /// <summary>Whether a digest is that of a state to which no client has written anything. Safe for concurrent use.</summary>

@@ -60,7 +60,7 @@ internal readonly record struct MachineProgress
     public UnreadableEntries? Unreadable { get; }
 
     /// <summary>
-    /// Whether the machine has applied an entry of cluster level 4 (a version of the replicated behaviour). From then on, the replicas
+    /// Whether the machine has applied an entry of cluster level 4. From then on, the replicas
     /// compare checksums of their results.
     /// </summary>
     public bool HasChecksums { get; }
