@@ -96,6 +96,7 @@ internal sealed class PageCache<T>(int bufferBytes = 0)
     /// <param name="sharers">The number of caches that share the limit of spare buffers.</param>
     public void Return(byte[] buffer, int sharers = 1)
     {
+        Invariant.Check(!_spare.Contains(buffer));
         if (buffer.Length == bufferBytes && _spare.Count < Math.Max(1, SpareMax / sharers))
         {
             _spare.Push(buffer);
