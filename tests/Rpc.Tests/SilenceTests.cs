@@ -50,31 +50,35 @@ public class SilenceTests
         _ = await request;
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_subscriber_notices_a_frozen_server_by_default(bool keepsCallback)
+    [Fact]
+    public async Task A_subscriber_notices_a_frozen_server_by_default()
     {
-        await using var peer = await ScriptedPeer.StartAsync(null);
-        using var worker = peer.Connection.Bootstrap<Generated.Worker.Client>();
-        using var callback = Generated.Counter.Client.Serve(new CounterServer());
-        using var subscribed = worker.Hold(callback);
-        await peer.SendAsync(message => message.InitReturn().InitResults());
-        await peer.SendAsync(message =>
-        {
-            var returned = message.InitReturn();
-            returned.AnswerId = 1;
-            returned.ReleaseParamCaps = !keepsCallback;
-            returned.InitResults();
-        });
-        await subscribed;
+        Assert.NotNull(RpcOptions.Default.SilenceMax);
+        await using var peer = await ScriptedPeer.StartAsync(null, s_watched);
+        await PassCallbackAsync(peer, isKept: true);
 
-        for (var looks = 0; looks <= SilenceWatch.LooksMax + 1; looks++)
+        // The receiving thread may still be writing, which is a sign of life. So the number of checks is not fixed here.
+        using var patience = new CancellationTokenSource(s_patience);
+        while (peer.Connection.CloseReason is null && !patience.IsCancellationRequested)
+        {
+            peer.Connection.Silence!.Look();
+            await Task.Yield();
+        }
+
+        Assert.Equal(CloseKind.Silent, peer.Connection.CloseReason?.Kind);
+    }
+
+    [Fact]
+    public async Task A_server_that_has_released_the_callback_may_be_silent()
+    {
+        await using var peer = await ScriptedPeer.StartAsync(null, s_watched);
+        await PassCallbackAsync(peer, isKept: false);
+        for (var looks = 0; looks < 5 * SilenceWatch.LooksMax; looks++)
         {
             peer.Connection.Silence!.Look();
         }
 
-        Assert.Equal(keepsCallback, peer.Connection.CloseReason?.Kind == CloseKind.Silent);
+        Assert.Null(peer.Connection.CloseReason);
     }
 
     [Fact]
@@ -130,6 +134,22 @@ public class SilenceTests
         var watch = new SilenceWatch(TimeSpan.FromHours(1), Guard.Unowned, static () => default, static () => { }, static () => { });
         watch.Dispose();
         Assert.Null(Record.Exception(watch.Start));
+    }
+
+    private static async Task PassCallbackAsync(ScriptedPeer peer, bool isKept)
+    {
+        using var worker = peer.Connection.Bootstrap<Generated.Worker.Client>();
+        using var callback = Generated.Counter.Client.Serve(new CounterServer());
+        using var subscribed = worker.Hold(callback);
+        await peer.SendAsync(message => message.InitReturn().InitResults());
+        await peer.SendAsync(message =>
+        {
+            var returned = message.InitReturn();
+            returned.AnswerId = 1;
+            returned.ReleaseParamCaps = !isKept;
+            returned.InitResults();
+        });
+        await subscribed;
     }
 
     /// <summary>A transport that throws on a flush, and never reports that it has stopped.</summary>
