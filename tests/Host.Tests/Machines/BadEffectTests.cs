@@ -42,18 +42,20 @@ public sealed class BadEffectTests
     }
 
     [Theory]
-    [InlineData(0u, 0ul, false)]
-    [InlineData(1_000u, 1ul, false)]
-    [InlineData(1_000u, 1ul, true)]
-    public async Task A_message_reaches_its_queue_or_becomes_a_dead_letter(uint bytesMax, ulong dead, bool isInItsGroup)
+    [InlineData(0u, 0ul, false, "")]
+    [InlineData(1_000u, 1ul, false, "")]
+    [InlineData(1_000u, 1ul, false, "failed")]
+    [InlineData(1_000u, 1ul, true, "")]
+    public async Task A_message_reaches_its_queue_or_becomes_a_dead_letter(uint bytesMax, ulong dead, bool isInItsGroup, string letters)
     {
         var limit = TestContext.Current.CancellationToken;
         await using var cluster = await TestCluster.StartAsync(1, static (options, _) => options with { Machines = [s_sum] }, null, limit);
         var session = cluster.Nodes[0].Session;
         await session.DoAsync("add 1");
+        await session.Queues.OpenAsync("failed", default, limit);
         var queue = await session
             .Queues.Placed(QueuePlacement.In(new(isInItsGroup ? 2u : 1u)))
-            .OpenAsync("large", new() { BytesMax = bytesMax }, limit);
+            .OpenAsync("large", new() { BytesMax = bytesMax, DeadLetters = letters }, limit);
 
         foreach (var bytes in new[] { 10, QueueLimits.PayloadBytesMax, 10 })
         {
