@@ -209,7 +209,7 @@ internal sealed class CrawlFiles(CrawlOutput.Plan plan) : IDisposable
 
     private void List(MissingUrl? entry)
     {
-        if (entry is null)
+        if (entry is null || !(plan.KeepsSomething || entry.IsLost))
         {
             return;
         }

@@ -56,7 +56,7 @@ internal sealed class CrawlJob(CrawlOutput.Plan plan, CrawlFiles files, bool isR
     /// <summary>Follows a crawl to its end, writes the outputs, and returns the exit code.</summary>
     public async Task<int> RunAsync(CrawlWatch watch, ulong id, CancellationToken stop)
     {
-        if (!plan.KeepsSomething)
+        if (!plan.IsChecked)
         {
             return await watch
                 .SummarizeAsync(await watch.FollowAsync(id, take: null, stop).ConfigureAwait(false), stop)

@@ -81,7 +81,7 @@ internal sealed class CrawlOutput
         return conflict is null
             ? plan with
             {
-                Rules = _rules.Read(parsed, plan.KeepsSomething && !checks, plan.HasRows, request),
+                Rules = _rules.Read(parsed, plan.IsChecked && !checks, plan.HasRows, request),
             }
             : throw new WetwareOptionsException(conflict);
     }
@@ -111,6 +111,9 @@ internal sealed class CrawlOutput
         public RowRules Rules { get; init; } = new();
 
         public bool KeepsSomething => (File ?? Mirror) is not null || Request.CheckLinks;
+
+        /// <summary>Whether losses fail the command. Items that stay in the cluster hide a failed URL as well as those in a file do.</summary>
+        public bool IsChecked => KeepsSomething || Request.Extract.Names.Count > 0 || !Request.Rom.IsEmpty;
 
         /// <summary>The path after which the list of missing URLs and the retry file are named; null if the output has neither.</summary>
         public string? Stem =>

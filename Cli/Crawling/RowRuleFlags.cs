@@ -43,7 +43,7 @@ internal sealed class RowRuleFlags
             if (!hasOutput || (!hasRows && option == _require))
             {
                 throw new WetwareOptionsException(
-                    $"{option.Name} needs {(option != _require ? "--out or --mirror" : "--out with CSV or JSON Lines")}, and no link check"
+                    $"{option.Name} needs {(option != _require ? "--out, --mirror or --extract" : "--out with CSV or JSON Lines")}, and no link check"
                 );
             }
         }

@@ -315,6 +315,30 @@ public sealed class CompleteFileTests : IDisposable
     }
 
     [Theory]
+    [InlineData("--accept-loss=0", ExitCode.Incomplete)]
+    [InlineData("--accept-loss=1", ExitCode.Success)]
+    [InlineData("--accept-status=403", ExitCode.Success)]
+    public async Task Items_that_stay_in_the_cluster_are_judged_too(string option, int code)
+    {
+        await using var site = await StartAsync(
+            static (path, _) =>
+                path switch
+                {
+                    "/" => Links("p/1", "coffee"),
+                    "/coffee" => Results.StatusCode(403),
+                    "/p/1" => "<h1>tea</h1>",
+                    _ => null,
+                }
+        );
+        string[] command = ["crawl", site.Root, "--extract-on=/p/", "--extract=name=h1", "--data", _folder.File("data")];
+
+        foreach (var ended in new[] { await Ww.RunAsync([.. command, option]), await Ww.RunAsync([.. command, option, "--recrawl=1"]) })
+        {
+            Assert.True(ended.Code == code, ended.ToString());
+        }
+    }
+
+    [Theory]
     [InlineData("--out=-")]
     [InlineData("--check-links")]
     public async Task A_retry_without_a_file_to_complete_is_refused(string option) =>

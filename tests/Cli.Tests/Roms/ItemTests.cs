@@ -40,8 +40,8 @@ public sealed class ItemTests : IDisposable
             Assert.Equal(JsonValueKind.Null, result.RootElement.GetProperty("itemError").ValueKind);
         }
 
-        // A program of another kind fails on every page, but the crawl completes.
-        (await Ww.RunAsync(["crawl", .. join, "--rom", Rom("worker"), site.Root])).Succeeded();
+        // A program of another kind fails on every page. The crawl completes, and has lost them all.
+        Assert.Equal(ExitCode.Incomplete, (await Ww.RunAsync(["crawl", .. join, "--rom", Rom("worker"), site.Root])).Code);
         results = (await Ww.RunAsync(["results", .. join, "2"])).Succeeded().OutputLines;
         Assert.Equal(Pages, results.Count);
         Assert.All(results, line => Assert.EndsWith("[the program exited with 3]", line, StringComparison.Ordinal));
