@@ -12,6 +12,9 @@ internal sealed record Subscriber(string Name, QueueId Id)
     /// </summary>
     public uint Inlet { get; private init; }
 
+    /// <summary>In an answer: the number of copies that wait in its outbox.</summary>
+    public uint InOutbox { get; private init; }
+
     /// <exception cref="DecodeException">The list is malformed.</exception>
     public static Subscriber[] Read(StructListReader<Generated.Subscriber.Reader> list)
     {
@@ -23,7 +26,7 @@ internal sealed record Subscriber(string Name, QueueId Id)
         var all = list.Count == 0 ? [] : new Subscriber[list.Count];
         for (var i = 0; i < all.Length; i++)
         {
-            all[i] = new(list[i].Name.ToString(), IdOf(list[i])) { Inlet = list[i].Inlet };
+            all[i] = new(list[i].Name.ToString(), IdOf(list[i])) { Inlet = list[i].Inlet, InOutbox = list[i].InOutbox };
         }
 
         return all;

@@ -301,6 +301,9 @@ struct Subscriber {
   # In an answer: the queue of the source's group that takes the copies; 0 if there is none yet. If that queue has no room for a
   # command, the status is `queueMessagesFull`, and `failed` is this number. In a batch, the `kind` of the outcome is
   # instead 1,024 plus this number modulo 1,024.
+
+  inOutbox @4 :UInt32;
+  # In an answer: the copies that wait in its outbox.
 }
 
 struct DeadLetter {

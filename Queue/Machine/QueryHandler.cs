@@ -126,7 +126,11 @@ internal sealed class QueryHandler : IDisposable
             wire.SetName(subscribers[i].Name);
             wire.Queue = subscribers[i].Id.Value;
             wire.Group = (uint)subscribers[i].Id.Group.Value;
-            wire.Inlet = (uint)(subscribers[i].InletIn(state.Queues)?.Number ?? 0);
+            if (subscribers[i].InletIn(state.Queues) is { } inlet)
+            {
+                wire.Inlet = (uint)inlet.Number;
+                wire.InOutbox = inlet.IsOfClients ? 0 : (uint)inlet.Live;
+            }
         }
     }
 

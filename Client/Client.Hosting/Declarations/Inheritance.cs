@@ -17,7 +17,9 @@ namespace Wetware.Client.Hosting;
 /// <param name="keys">The key-value store that has the records.</param>
 internal sealed class Inheritance(string name, QueueClient queues, KeyClient keys)
 {
-    private static readonly string[] s_inherited = ["attemptsMax", "deadLetters", "messagesMax", "bytesMax"];
+    private const string DeadLetters = "deadLetters";
+
+    private static readonly string[] s_inherited = ["attemptsMax", DeadLetters, "messagesMax", "bytesMax"];
 
     private readonly TaskCompletionSource _known = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile PartitionedQueue? _source;
@@ -73,6 +75,14 @@ internal sealed class Inheritance(string name, QueueClient queues, KeyClient key
         var identity = await QueueIdentity.OfAsync(queue.Partitions[0], record.Queue, stop).ConfigureAwait(false);
         var before = (identity == record.Queue ? record.Current : null) ?? [];
         var names = NamesBeside(own.Current ?? [], source);
+
+        // The other options do not wait for a dead-letter queue that is out of reach. Its letters stay in the subscriber meanwhile.
+        var unreachable = await FindUnreachableAsync(queue, Change, stop).ConfigureAwait(false);
+        if (unreachable is not null)
+        {
+            names = [.. names.Except([DeadLetters])];
+        }
+
         var differs = queue.Partitions.Any(partition => Change(partition.Options) != partition.Options);
         if (differs)
         {
@@ -85,6 +95,15 @@ internal sealed class Inheritance(string name, QueueClient queues, KeyClient key
             await TryPutAsync(new(identity, now, [], [], IsClaimed: false), entry?.Revision ?? 0, stop).ConfigureAwait(false);
         }
 
+        if (unreachable is not null)
+        {
+            throw new WetwareException(
+                FailureReason.Invalid,
+                $"it cannot inherit the dead-letter queue '{source.Options.DeadLetters}' of '{source.Name}', which is not in its placement "
+                    + $"group {unreachable}; give it its own DeadLetters in queueOptions"
+            );
+        }
+
         return differs;
 
         QueueOptions Change(QueueOptions actual) =>
@@ -94,6 +113,31 @@ internal sealed class Inheritance(string name, QueueClient queues, KeyClient key
     /// <summary>The options to inherit. There are none from a queue that has had subscribers since before cluster level 11.</summary>
     private static string[] NamesBeside(Dictionary<string, string> own, QueueInfo source) =>
         source.Subscribers.Length > 0 && !source.Traits.HasFlag(QueueTraits.Source) ? [] : [.. s_inherited.Except(own.Keys)];
+
+    /// <summary>The placement group of a partition that lacks the dead-letter queue which a change would give it; null if there is none.</summary>
+    private async Task<GroupId?> FindUnreachableAsync(
+        PartitionedQueue queue,
+        Func<QueueOptions, QueueOptions> change,
+        CancellationToken stop
+    )
+    {
+        foreach (var partition in queue.Partitions)
+        {
+            var letters = change(partition.Options).DeadLetters;
+            if (letters.Length > 0 && letters != partition.Options.DeadLetters)
+            {
+                var found = await queues
+                    .Commands.Current.QueryAsync(QueueQuery.Find(letters).In(partition.Group), stop)
+                    .ConfigureAwait(false);
+                if (found.Queue is null)
+                {
+                    return partition.Group;
+                }
+            }
+        }
+
+        return null;
+    }
 
     private async Task UpdateAsync(Func<QueueOptions, QueueOptions> change, QueueInfo source, CancellationToken stop)
     {

@@ -53,7 +53,7 @@ internal sealed record Leftover(string Key, HealthCondition Condition, long Acke
             QueueOwners.KeyOf(name),
             name,
             $"queue '{name}' still subscribes to '{source}'",
-            $"end that with 'ww queue unsubscribe {source} {name}'",
+            $"if its application has gone for good, end that with 'ww queue unsubscribe {source} {name}'",
             acked
         );
 

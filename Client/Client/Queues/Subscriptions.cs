@@ -81,7 +81,10 @@ internal static class Subscriptions
         return $"its subscribers keep their copies: {string.Join(", ", counts)}; purge their queues until they stay empty";
     }
 
-    /// <summary>The number of messages in each subscriber of a queue; null for one that this client cannot see. Does not fail.</summary>
+    /// <summary>
+    /// The number of messages that each subscriber of a queue has, or that are on their way to it; null for one that this client cannot
+    /// see. Does not fail.
+    /// </summary>
     public static async Task<SortedDictionary<string, long?>> CountLeftAsync(IEnumerable<MessageQueue> partitions, CancellationToken stop)
     {
         var left = new SortedDictionary<string, long?>(StringComparer.Ordinal);
@@ -89,8 +92,13 @@ internal static class Subscriptions
         {
             foreach (var subscriber in (await TryDescribeAsync(partition.Name).ConfigureAwait(false))?.Subscribers ?? [])
             {
-                var stats = (await TryDescribeAsync(subscriber.Name).ConfigureAwait(false))?.Stats;
-                left[subscriber.Name] = (long?)(stats?.Open + stats?.Dead);
+                if (!left.TryGetValue(subscriber.Name, out var count))
+                {
+                    var stats = (await TryDescribeAsync(subscriber.Name).ConfigureAwait(false))?.Stats;
+                    count = (long?)(stats?.Open + stats?.Dead);
+                }
+
+                left[subscriber.Name] = count + subscriber.InOutbox;
             }
 
             async Task<QueueInfo?> TryDescribeAsync(string name)
@@ -200,7 +208,8 @@ internal static class Subscriptions
 
         return new(
             FailureReason.Exhausted,
-            $"subscriber '{full.Name}' of queue '{source.Name}' is full, so no subscriber got the message; see 'ww queue info {full.Name}'"
+            $"subscriber '{full.Name}' of queue '{source.Name}' is full, or its BytesMax or AcceptedMax excludes the message, so no "
+                + $"subscriber got it; see 'ww queue info {full.Name}'"
         );
     }
 

@@ -2681,6 +2681,9 @@ internal static class Subscriber
         /// </summary>
         public uint Inlet => _raw.GetUInt32(2);
 
+        /// <summary>In an answer: the copies that wait in its outbox.</summary>
+        public uint InOutbox => _raw.GetUInt32(3);
+
         /// <summary>The content, for logs and debuggers.</summary>
         public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
 
@@ -2690,6 +2693,7 @@ internal static class Subscriber
             print("queue", this.Queue);
             print("group", this.Group);
             print("inlet", this.Inlet);
+            print("inOutbox", this.InOutbox);
         }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
@@ -2749,6 +2753,13 @@ internal static class Subscriber
         {
             get => _raw.GetUInt32(2);
             set => _raw.SetUInt32(2, value);
+        }
+
+        /// <summary>In an answer: the copies that wait in its outbox.</summary>
+        public uint InOutbox
+        {
+            get => _raw.GetUInt32(3);
+            set => _raw.SetUInt32(3, value);
         }
 
         /// <summary>A reader of the current content.</summary>

@@ -254,6 +254,37 @@ public sealed class QueueUseTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_purge_counts_the_copies_that_wait_for_a_subscriber_in_another_group()
+    {
+        await _copies.StartReadyAsync();
+        await _copies.Node.Session.Groups.GrowAsync(2, 3, TimeSpan.FromMinutes(1), Stop);
+        await Queues.Placed(QueuePlacement.In(new(2))).OpenAsync("orders.mail", new(MessagesMax: 1), Stop);
+        var shop = await ReadyAsync("shop", static queue => queue.AddSubscriber("mail", static _ => { }));
+        await QueueOf(shop).PublishBatchAsync([1, 2, 3], default, default, Stop);
+        await Task.Delay(s_round, Stop);
+
+        var left = await Subscriptions.CountLeftAsync([await Queues.FindAsync("orders", Stop)], Stop);
+        Assert.Equal(3, left["orders.mail"]);
+    }
+
+    [Fact]
+    public async Task A_subscriber_that_cannot_reach_the_dead_letter_queue_inherits_the_rest_and_is_ready_with_its_own()
+    {
+        await _copies.StartReadyAsync();
+        await _copies.Node.Session.Groups.GrowAsync(2, 3, TimeSpan.FromMinutes(1), Stop);
+        await Queues.Placed(QueuePlacement.In(new(2))).OpenAsync("orders.mail", default, Stop);
+        var declared = new QueueOptions(AttemptsMax: 2) { DeadLetters = "failed" };
+        var shop = await StartAsync("shop", static queue => queue.AddSubscriber<Note>("mail"), declared);
+        await UntilAsync(shop, HealthStatus.Unhealthy, "give it its own DeadLetters");
+        Assert.Equal(new(AttemptsMax: 2), await OptionsAsync("orders.mail"));
+
+        await _copies.StopAsync(shop);
+        await ReadyAsync("shop", static queue => queue.AddSubscriber<Note>("mail", null, new() { DeadLetters = "unsent" }), declared);
+        await Task.Delay(s_round, Stop);
+        Assert.Equal(declared with { DeadLetters = "unsent" }, await OptionsAsync("orders.mail"));
+    }
+
+    [Fact]
     public async Task A_rejected_message_reaches_the_dead_letter_queue_of_a_queue_without_a_limit_on_attempts()
     {
         var shop = await ReadyAsync("shop", static queue => queue.AddHandler<Note>(), new() { DeadLetters = "gone" });
