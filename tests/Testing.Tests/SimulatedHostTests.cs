@@ -1,5 +1,8 @@
 using System.Net.Sockets;
+using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
+using System.Threading.Channels;
 using static Wetware.Testing.Tests.Simulated;
 
 namespace Wetware.Testing.Tests;
@@ -98,31 +101,86 @@ public class SimulatedHostTests
         Assert.InRange(found[2], 3 << 14, (1 << 16) - 1);
     }
 
-    private static async Task PauseAndKillAsync(SimulatedCluster cluster)
+    private static Task PauseAndKillAsync(SimulatedCluster cluster)
+    {
+        Func<Func<ValueTask>, Action, Task>[] kinds = [WithStateMachineAsync, WithRuntimeAsync];
+        string[] waits = ["task", "queued task", "nested", "channel"];
+        Assert.Equal([false, true], kinds.Select(static kind => kind.Method.MethodImplementationFlags.HasFlag(MethodImplAttributes.Async)));
+        return Task.WhenAll(kinds.SelectMany(kind => waits.Select(wait => PauseAndKillAsync(cluster, kind, wait))));
+    }
+
+    /// <summary>Another host completes what the method awaits.</summary>
+    private static async Task PauseAndKillAsync(SimulatedCluster cluster, Func<Func<ValueTask>, Action, Task> repeat, string wait)
     {
         var steps = 0;
-        var signals = new[] { new TaskCompletionSource(), new TaskCompletionSource() };
-        var host = cluster.StartHost("waiter", async (_, _) =>
-        {
-            foreach (var signal in signals)
-            {
-                await signal.Task;
-                steps += DateTime.UtcNow.Year == 2031 ? 1 : 100;
-            }
-        });
+        var signal = new TaskCompletionSource();
+        var channel = Channel.CreateUnbounded<int>(new() { AllowSynchronousContinuations = true });
+        var host = cluster.StartHost(
+            $"{repeat.Method.Name}-{wait.Replace(' ', '-')}".ToLowerInvariant(),
+            (_, _) => repeat(Wait, () => steps += DateTime.UtcNow.Year == 2031 ? 1 : 100)
+        );
         await Task.Delay(1_000);
         host.StepClock(TimeSpan.FromDays(400));
         host.Pause();
-        signals[0].SetResult();
+        Signal();
         await Task.Delay(1_000);
-        Assert.Equal(0, steps);
+        Assert.Equal((wait, 0), (wait, steps));
         host.Resume();
         await Task.Delay(1_000);
         host.Kill();
-        signals[1].SetResult();
+        Signal();
         await Task.Delay(1_000);
-        Assert.Equal((1, 2030), (steps, DateTime.UtcNow.Year));
+        Assert.Equal((wait, 1, 2030), (wait, steps, DateTime.UtcNow.Year));
+
+        ValueTask Wait()
+        {
+            signal = new(wait == "queued task" ? TaskCreationOptions.RunContinuationsAsynchronously : TaskCreationOptions.None);
+            return wait switch
+            {
+                "channel" => ReadAsync(channel),
+                "nested" => NestAsync(signal.Task),
+                _ => new(signal.Task),
+            };
+        }
+
+        void Signal()
+        {
+            if (wait == "channel")
+            {
+                Assert.True(channel.Writer.TryWrite(0));
+            }
+            else
+            {
+                signal.SetResult();
+            }
+        }
     }
+
+    [RuntimeAsyncMethodGeneration(false)]
+    private static async Task WithStateMachineAsync(Func<ValueTask> wait, Action step)
+    {
+        while (true)
+        {
+            await wait();
+            step();
+        }
+    }
+
+    [RuntimeAsyncMethodGeneration(true)]
+    private static async Task WithRuntimeAsync(Func<ValueTask> wait, Action step)
+    {
+        while (true)
+        {
+            await wait();
+            step();
+        }
+    }
+
+    [RuntimeAsyncMethodGeneration(true)]
+    private static async ValueTask NestAsync(Task task) => await task.ConfigureAwait(false);
+
+    [RuntimeAsyncMethodGeneration(true)]
+    private static async ValueTask ReadAsync(Channel<int> channel) => await channel.Reader.ReadAsync();
 
     private static async Task CutAsync(SimulatedCluster cluster)
     {

@@ -12,6 +12,9 @@ namespace Wetware.Testing.Deterministic.Hooks;
 internal static class ThreadHooks
 {
     private const BindingFlags Private = BindingFlags.Instance | BindingFlags.NonPublic;
+    private const string Frame = "System.Runtime.CompilerServices.Continuation";
+
+    private static readonly FieldInfo s_callerOfFrame = Type.GetType(Frame, throwOnError: true)!.GetField("Next")!;
 
     [Hook("ThreadPoolWorkQueue::Enqueue(Object,Boolean)", "ThreadPoolWorkQueue::EnqueueAtHighPriority(Object)")]
     public static long Enqueue(object _, object item)
@@ -24,7 +27,7 @@ internal static class ThreadHooks
     /// <summary>
     /// Resumes an async method in the simulated process that owns it. On another process's thread, it would pause or die with that process.
     /// </summary>
-    [Hook("AsyncStateMachineBox`1::MoveNext(Thread)")]
+    [Hook("AsyncStateMachineBox`1::MoveNext(Thread)", "RuntimeAsyncTask`1::DispatchContinuations()")]
     public static long Continue(Task method)
     {
         if (OwnerOf(method) is not { } owner || owner == OsProcess.Current)
@@ -97,7 +100,7 @@ internal static class ThreadHooks
 
     private static OsProcess? OwnerOf(Task task)
     {
-        if (StateOf(task) is not ExecutionContext context || IsDefault(context))
+        if (ContextOf(task) is not { } context || IsDefault(context))
         {
             return null;
         }
@@ -110,6 +113,27 @@ internal static class ThreadHooks
         current = before;
         return owner;
     }
+
+    /// <summary>
+    /// The context in which a suspended async method continues. The task of a state machine holds it. With runtime async, the task holds a
+    /// chain of frames, and those of the runtime's own helpers have none.
+    /// </summary>
+    private static ExecutionContext? ContextOf(Task task)
+    {
+        var state = StateOf(task);
+        for (; s_callerOfFrame.DeclaringType!.IsInstanceOfType(state); state = s_callerOfFrame.GetValue(state))
+        {
+            if (TryGetExecutionContext(state, out var context))
+            {
+                return context;
+            }
+        }
+
+        return state as ExecutionContext;
+    }
+
+    [UnsafeAccessor(UnsafeAccessorKind.Method)]
+    private static extern bool TryGetExecutionContext([UnsafeAccessorType(Frame)] object frame, out ExecutionContext? context);
 
     [UnsafeAccessor(UnsafeAccessorKind.Method)]
     private static extern void ExecuteDirectly(Task task, Thread thread);

@@ -17,6 +17,8 @@ internal sealed class ModulePatcher
     /// <summary>The private members of the core library that handlers use.</summary>
     private static readonly (string Type, string Member)[] s_used =
     [
+        ("System.Runtime.CompilerServices.Continuation", "Next"),
+        ("System.Runtime.CompilerServices.Continuation", "TryGetExecutionContext"),
         ("System.Threading.Thread", "_startHelper"),
         ("System.Threading.Thread", "_executionContext"),
         ("System.Threading.Thread/StartHelper", "_start"),
