@@ -6,7 +6,7 @@ namespace Wetware.Linearizability.Tests;
 
 /// <summary>
 /// Generated classes, each with and without a planted race, judged by the checker and by a <see cref="Witness"/>. <c>WW_SUBJECTS</c> sets
-/// their number; 170 for each entry point give each combination of a result and an awaitable once.
+/// their number; 273 for each entry point give each combination of a result and an awaitable once.
 /// </summary>
 public sealed class GeneratedSubjectTests
 {
@@ -24,28 +24,29 @@ public sealed class GeneratedSubjectTests
 
     [Fact]
     [Medium]
-    public void Under_controlled_schedules_no_wrong_result_passes_in_silence_and_no_correct_class_fails()
-    {
-        var outcomes = Check([Entry.Explore, Entry.Property]);
-        Assert.InRange(outcomes.Count(static one => one != Outcome.Found), 0, Math.Max(1, outcomes.Count / 20));
-    }
+    public void Under_controlled_schedules_no_wrong_result_passes_in_silence_and_no_correct_class_fails() =>
+        AssertMostFound(Check([Entry.Explore, Entry.Property], Wetware.Testing.Property.Seed()));
 
     [Fact]
     [Long]
-    public void Nor_with_runtime_async()
+    public void Runtime_async_gets_the_same_verdicts()
     {
-        var outcomes = Check([Entry.Explore, Entry.Property], isRuntimeAsync: true);
-        Assert.InRange(outcomes.Count(static one => one != Outcome.Found), 0, Math.Max(1, outcomes.Count / 20));
+        var seed = Wetware.Testing.Property.Seed();
+        var outcomes = Check([Entry.Explore, Entry.Property], seed, isRuntimeAsync: true);
+        AssertMostFound(outcomes);
+        Assert.Equal(Check([Entry.Explore, Entry.Property], seed), outcomes);
     }
 
     /// <summary>The share of races that real threads show depends on the computer and its load.</summary>
     [Fact]
     [Long]
-    public void Nor_on_real_threads() => Assert.Contains(Outcome.Found, Check([Entry.Fuzz]));
+    public void Nor_on_real_threads() => Assert.Contains(Outcome.Found, Check([Entry.Fuzz], Wetware.Testing.Property.Seed()));
 
-    private static List<Outcome> Check(Entry[] entries, bool isRuntimeAsync = false)
+    private static void AssertMostFound(List<Outcome> outcomes) =>
+        Assert.InRange(outcomes.Count(static one => one != Outcome.Found), 0, Math.Max(1, outcomes.Count / 20));
+
+    private static List<Outcome> Check(Entry[] entries, ulong seed, bool isRuntimeAsync = false)
     {
-        var seed = Wetware.Testing.Property.Seed();
         var count = int.Parse(Environment.GetEnvironmentVariable("WW_SUBJECTS") ?? "17", CultureInfo.InvariantCulture);
         var subjects = Enumerable.Range(0, count).Select(number => Subject.Draw(seed, number, entries));
         var outcomes = subjects.Chunk(SubjectsPerAssembly).SelectMany(some => Check(some, seed, isRuntimeAsync)).ToList();

@@ -21,6 +21,12 @@ internal sealed record Subject(
     /// <summary>Where <see cref="Update.Bounded"/> stops.</summary>
     public int Limit { get; init; }
 
+    /// <summary>Unless this is <see cref="Check.None"/>, the test has no operation that reads, and only its invariant can show the race.</summary>
+    public Check Check { get; init; }
+
+    /// <summary>How a read copies a dictionary that each update adds to, if the fault is <see cref="Fault.UnsafeCopy"/>.</summary>
+    public Copy Copy { get; init; }
+
     /// <summary>Whether its results are the object that holds the cell, which later calls change.</summary>
     public bool IsLive => Show is Show.LiveEntity or Show.LiveCollection;
 
@@ -32,7 +38,8 @@ internal sealed record Subject(
         && (Show != Show.LiveEntity || Storage == Storage.Entity)
         && (Show != Show.LiveCollection || Storage == Storage.ConcurrentDictionary)
         && (Fault is not (Fault.DropLock or Fault.ReadBefore) || HasLock)
-        && (Fault != Fault.ReadAfter || (Answer == Answer.New && !IsLive));
+        && (Fault != Fault.ReadAfter || (Answer == Answer.New && !IsLive))
+        && (Check == Check.None || (Answer == Answer.None && Update != Update.Mix && Fault != Fault.UnsafeCopy));
 
     /// <summary>Consecutive numbers go through all ways to show a result, to wait for it, and to run the test, and in time all their combinations.</summary>
     public static Subject Draw(ulong seed, int number, Entry[] entries)
@@ -40,6 +47,7 @@ internal sealed record Subject(
         var random = new Prng(seed + (ulong)number);
         var turn = (int)(seed % 1_000) + number;
         var entry = entries[turn / Enum.GetValues<Wait>().Length % entries.Length];
+        var check = random.Chance(0.25) ? Any<Check>() : Check.None;
         while (true)
         {
             var subject = new Subject(
@@ -55,6 +63,8 @@ internal sealed record Subject(
             )
             {
                 Limit = random.Between(3, 30),
+                Check = check,
+                Copy = Any<Copy>(),
             };
             if (subject.IsValid)
             {
@@ -127,6 +137,10 @@ internal enum Show
     MemoryStream,
     ClaimsIdentity,
     JsonNode,
+    PatternSequence,
+    ExtensionSequence,
+    RandomKeys,
+    RandomOrder,
 }
 
 internal enum Wait
@@ -141,6 +155,31 @@ internal enum Wait
     ExtensionAwaitable,
     FSharpAsync,
     Stream,
+    ConfiguredStream,
+    PatternStream,
+
+    /// <summary>Another thread makes the call, and leaves its result in a plain field.</summary>
+    Handover,
+}
+
+/// <summary>How an invariant gives its verdict.</summary>
+internal enum Check
+{
+    None,
+    Bool,
+    Property,
+    Exception,
+    AwaitedBool,
+}
+
+/// <summary>A method of the base library that reads the count of a collection, and then its items.</summary>
+internal enum Copy
+{
+    ToList,
+    OrderBy,
+    Constructor,
+    AddRange,
+    Spread,
 }
 
 internal enum Fault
@@ -156,6 +195,9 @@ internal enum Fault
 
     /// <summary>The update reads its answer after its atomic step.</summary>
     ReadAfter,
+
+    /// <summary>The read copies a concurrent dictionary, and not its snapshot.</summary>
+    UnsafeCopy,
 }
 
 internal enum Entry

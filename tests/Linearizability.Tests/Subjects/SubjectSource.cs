@@ -21,8 +21,26 @@ internal sealed class SubjectSource(Subject subject, bool isPlanted)
         public sealed record Receipt(int Value, Cell Customer);
         public sealed class Promise<T>(Task<T> task) { public TaskAwaiter<T> GetAwaiter() => task.GetAwaiter(); }
         public sealed record Future<T>(Task<T> Task);
+        public sealed class Job<T> { public T Result; public int IsDone; }
+        public sealed class Pair(int first, int second) { public Cursor GetEnumerator() => new([first, second]); }
+        public sealed class Packed(int value) { internal Cursor Unpack() => new([value]); }
+        public struct Cursor(int[] items) { int _taken; public int Current => items[_taken - 1]; public bool MoveNext() => ++_taken <= items.Length; }
+        public sealed class Feed<T>(Func<T> call)
+        {
+            bool _hasEnded;
+            public T Current { get; private set; }
+            public Feed<T> GetAsyncEnumerator() => this;
+            public async Task<bool> MoveNextAsync() { await Task.Yield(); if (_hasEnded) return false; Current = call(); return _hasEnded = true; }
+        }
         public static class Later
         {
+            public static Cursor GetEnumerator(this Packed packed) => packed.Unpack();
+            public static async Task<T> HandOver<T>(Func<T> call)
+            {
+                var job = new Job<T> { IsDone = 0 };
+                await Task.Run(() => { job.Result = call(); job.IsDone = 1; });
+                return job.IsDone == 1 ? job.Result : default;
+            }
             public static TaskAwaiter<T> GetAwaiter<T>(this Future<T> future) => future.Task.GetAwaiter();
             public static async Task<T> Run<T>(Func<T> call) { await Task.Yield(); return call(); }
             public static async ValueTask<T> RunValue<T>(Func<T> call) { await Task.Yield(); return call(); }
@@ -34,6 +52,8 @@ internal sealed class SubjectSource(Subject subject, bool isPlanted)
     public string Name => $"{(isPlanted ? "Racy" : "Correct")}{subject.Number}";
 
     private Fault? Fault => isPlanted ? subject.Fault : null;
+
+    private bool HasJournal => subject.Fault == Subjects.Fault.UnsafeCopy;
 
     private string Cell =>
         subject.Storage switch
@@ -90,8 +110,51 @@ internal sealed class SubjectSource(Subject subject, bool isPlanted)
             Show.HttpResponse => "new System.Net.Http.HttpResponseMessage { Content = new System.Net.Http.StringContent($\"{value}\") }",
             Show.MemoryStream => "new System.IO.MemoryStream(BitConverter.GetBytes(value))",
             Show.ClaimsIdentity => "new System.Security.Claims.ClaimsIdentity([new(\"value\", $\"{value}\")])",
+            Show.PatternSequence => "new Pair(1, value)",
+            Show.ExtensionSequence => "new Packed(value)",
+            Show.RandomKeys => "new Dictionary<Guid, int> { [Guid.NewGuid()] = value, [Guid.NewGuid()] = -1 }",
+            Show.RandomOrder => "new[] { (Id: Guid.NewGuid(), value), (Id: Guid.NewGuid(), -1) }.OrderBy(item => item.Id).ToList()",
             _ => "new System.Text.Json.Nodes.JsonObject { [\"value\"] = value }",
         };
+
+    /// <summary>What a cell must hold after <c>count</c> updates whose steps add up to <c>sum</c>.</summary>
+    private string Expected =>
+        subject.Update switch
+        {
+            Update.Add => "sum",
+            Update.Bounded => $"Math.Min(count, {subject.Limit})",
+            Update.Wrap => "count % 5",
+            _ => "count",
+        };
+
+    /// <summary>What follows the update in the test: the read, or the invariant.</summary>
+    private string Observer =>
+        subject.Check switch
+        {
+            Check.None => $".Operation(({Name} one, int argument) => {Awaitable("one.Read(argument)")})",
+            Check.Bool => ".Invariant(one => one.Holds())",
+            Check.Property => ".Invariant(one => FsCheck.Fluent.Prop.ToProperty(one.Holds()))",
+            Check.Exception => ".Invariant(one => { if (!one.Holds()) throw new FormatException(); })",
+            _ => ".Invariant(one => Later.Run(one.Holds))",
+        };
+
+    /// <summary>The statement that copies the journal. A copy that throws tells the witness a value that no cell has.</summary>
+    private string Copying
+    {
+        get
+        {
+            var source = isPlanted ? "_journal" : "_journal.ToArray()";
+            var copy = subject.Copy switch
+            {
+                Copy.ToList => $"_ = {source}.ToList();",
+                Copy.OrderBy => $"_ = {source}.OrderBy(pair => pair.Key).ToArray();",
+                Copy.Constructor => $"_ = new List<KeyValuePair<int, int>>({source});",
+                Copy.AddRange => $"new List<KeyValuePair<int, int>>(1).AddRange({source});",
+                _ => $"List<KeyValuePair<int, int>> copy = [.. {source}];",
+            };
+            return $"try {{ {copy} }} catch (ArgumentException) {{ _note(_log, false, key, 0, -1); throw; }}";
+        }
+    }
 
     /// <summary>The statements that set <c>old</c> and <c>next</c>, and change the cell.</summary>
     private string Change
@@ -121,12 +184,17 @@ internal sealed class SubjectSource(Subject subject, bool isPlanted)
                 readonly object _log = ((Func<object, object>)AppContext.GetData("{{Witness.BeginKey}}"))(AppContext.GetData(witness));
                 readonly Action<object, bool, int, int, int> _note = (Action<object, bool, int, int, int>)AppContext.GetData("{{Witness.NoteKey}}");
                 readonly Cell _customer = new();
+                readonly ConcurrentDictionary<int, int> _journal = new();
+                readonly int[] _counts = new int[2], _sums = new int[2];
+                int _entries;
                 {{Fields}}
 
                 public object Update(int argument)
                 {
                     int key = argument % 4 == 3 ? 1 : 0, step = 1 + Math.Abs(argument % 3), old, next;
                     var given = step;
+                    {{(HasJournal ? "_journal.TryAdd(Interlocked.Increment(ref _entries), 0);" : "")}}
+                    {{(subject.Check == Check.None ? "" : "Interlocked.Increment(ref _counts[key]); Interlocked.Add(ref _sums[key], step);")}}
                     {{Change}}
                     {{(Fault == Subjects.Fault.ReadAfter ? $"Thread.SpinWait(10); {Load("next")}" : "")}}
                     {{(subject.Show == Show.RecordWithLivePart ? "Interlocked.Increment(ref _customer.Value);" : "")}}
@@ -138,9 +206,20 @@ internal sealed class SubjectSource(Subject subject, bool isPlanted)
                 public object Read(int argument)
                 {
                     int key = argument % 4 == 3 ? 1 : 0, value;
+                    {{(HasJournal ? Copying : "")}}
                     {{Load("value")}}
                     _note(_log, false, key, 0, value);
                     return {{Shown}};
+                }
+
+                public bool Holds() => Holds(0) & Holds(1);
+
+                bool Holds(int key)
+                {
+                    int count = _counts[key], sum = _sums[key], value;
+                    {{Load("value")}}
+                    _note(_log, false, key, 0, value);
+                    return value == {{Expected}};
                 }
 
                 public static object Run(string witness, object options)
@@ -148,7 +227,7 @@ internal sealed class SubjectSource(Subject subject, bool isPlanted)
                     var test = Linearizable
                         .Of(() => new {{Name}}(witness))
                         .Operation(({{Name}} one, int argument) => {{Awaitable("one.Update(argument)")}})
-                        .Operation(({{Name}} one, int argument) => {{Awaitable("one.Read(argument)")}});
+                        {{Observer}};
                     return {{Start}};
                 }
             }
@@ -178,7 +257,10 @@ internal sealed class SubjectSource(Subject subject, bool isPlanted)
             // Not from a task: F# wraps its exceptions, which would make them all one result.
             Wait.FSharpAsync =>
                 $"Microsoft.FSharp.Core.ExtraTopLevelOperators.DefaultAsyncBuilder.Delay(Microsoft.FSharp.Core.FuncConvert.FromFunc(() => Microsoft.FSharp.Core.ExtraTopLevelOperators.DefaultAsyncBuilder.Return({call})))",
-            _ => $"Later.Stream(() => {call})",
+            Wait.Stream => $"Later.Stream(() => {call})",
+            Wait.ConfiguredStream => $"Later.Stream(() => {call}).ConfigureAwait(false)",
+            Wait.PatternStream => $"new Feed<object>(() => {call})",
+            _ => $"Later.HandOver(() => {call})",
         };
 
     private string Load(string variable) =>
