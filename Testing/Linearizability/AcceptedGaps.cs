@@ -18,12 +18,14 @@ public readonly record struct AcceptedGaps
         _named = named;
     }
 
+    internal Gap[] Named => [.. _named ?? ValueList<Gap>.None];
+
     /// <summary>Accepts all gaps of these kinds.</summary>
     public static implicit operator AcceptedGaps(GapKinds kinds) => new(kinds, null);
 
     /// <summary>Accepts what either side accepts.</summary>
     public static AcceptedGaps operator |(AcceptedGaps left, AcceptedGaps right) =>
-        new(left._kinds | right._kinds, new([.. left._named ?? ValueList<Gap>.None, .. right._named ?? ValueList<Gap>.None]));
+        new(left._kinds | right._kinds, new([.. left.Named, .. right.Named]));
 
     /// <summary>Whether all gaps of these kinds are accepted.</summary>
     public bool HasFlag(GapKinds kinds) => _kinds.HasFlag(kinds);

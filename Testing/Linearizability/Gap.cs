@@ -55,7 +55,7 @@ public sealed record Gap(GapKinds Kind, string Name)
             Advice = "; if time must not change that result, check it in an Invariant",
         };
 
-    internal static string Remedy(GapKinds kind) => $"to accept that, set Accepts = {nameof(GapKinds)}.{kind} in the options";
+    internal static Gap OfCaught(Exception assertion) => new(GapKinds.CaughtAssertion, assertion.GetType().Name);
 
     /// <summary>Whether that is its own name, or one of its places.</summary>
     internal bool IsNamed(string name) =>

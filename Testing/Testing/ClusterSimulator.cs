@@ -40,7 +40,7 @@ public static class ClusterSimulator
         // That the faults of one run miss a host is chance.
         foreach (var (gap, count) in runs.SelectMany(static run => run.Unchecked).CountBy(static gap => gap))
         {
-            if (!options.Accepts.HasFlag(gap.Kind) && (gap.Kind != GapKinds.HostWithoutFault || count == runs.Count))
+            if (!options.Accepts.Covers(gap) && (gap.Kind != GapKinds.HostWithoutFault || count == runs.Count))
             {
                 TestOutput.WriteLine($"unchecked in {count} of {runs.Count} runs: {gap}");
             }

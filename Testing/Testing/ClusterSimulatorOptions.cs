@@ -56,9 +56,10 @@ public sealed record ClusterSimulatorOptions
     public bool WaitsForDebugger { get; init; }
 
     /// <summary>
-    /// The kinds of unchecked behaviour (gaps) that do not fail a run, and are only listed in <see cref="ClusterRun.Unchecked"/>.
+    /// The unchecked behaviour (gaps) that does not fail a run, and is only listed in <see cref="ClusterRun.Unchecked"/>.
     /// </summary>
-    public GapKinds Accepts { get; init; }
+    [JsonIgnore]
+    public AcceptedGaps Accepts { get; init; }
 
     /// <summary>
     /// Whether gaps that could hide a bug fail the test, instead of being listed, and faults also hit hosts that do not use Wetware.

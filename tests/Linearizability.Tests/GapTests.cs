@@ -103,7 +103,14 @@ public sealed class GapTests
         var summary = Passes(() => DropAsync(new IOException())).ToString();
         Assert.Matches(@"the task that nobody awaits at GapTests\.cs:\d+ threw IOException", summary);
         Assert.Matches(@"the task that nobody awaits at GapTests\.cs:\d+ had not ended", summary);
-        Assert.Contains("Accepts = GapKinds.UnobservedWork", Fails(() => DropAsync(new KeyNotFoundException())), StringComparison.Ordinal);
+        var report = Fails(
+            () => DropAsync(new KeyNotFoundException()),
+            Small with
+            {
+                Accepts = GapKinds.UnobservedWork.For("GapTests.cs:1"),
+            }
+        );
+        Passes(() => DropAsync(new KeyNotFoundException()), Small with { Accepts = Classes.AdviceOf(report) });
         Passes(() => DropAsync(new KeyNotFoundException()), Small with { Accepts = GapKinds.UnobservedWork });
 
         static async Task DropAsync(Exception failure)
@@ -129,8 +136,9 @@ public sealed class GapTests
     [InlineData("of Throws")]
     public void A_failed_assertion_fails_the_run_whoever_catches_it(string way)
     {
-        Assert.Contains("Accepts = GapKinds.CaughtAssertion", Fails(() => SwallowAsync(way)), StringComparison.Ordinal);
-        var summary = Passes(() => SwallowAsync(way), Small with { Accepts = GapKinds.CaughtAssertion });
+        var report = Fails(() => SwallowAsync(way), Small with { Accepts = GapKinds.CaughtAssertion.For("OtherException") });
+        Assert.Contains("Accepts = GapKinds.CaughtAssertion", report, StringComparison.Ordinal);
+        var summary = Passes(() => SwallowAsync(way), Small with { Accepts = Classes.AdviceOf(report) });
         Assert.Contains(summary.Unchecked, gap => gap.Kind == GapKinds.CaughtAssertion);
     }
 

@@ -132,9 +132,12 @@ public class ApplicationTests
     {
         var options = Once with { Runs = 10, Strict = true };
         await RunAsync(WorkAsync, options with { Strict = false });
-        Assert.Matches("^no fault hit job in 10 runs.*Accepts = GapKinds.HostWithoutFault", (await FailsAsync(WorkAsync, options)).Message);
+        Assert.Matches(
+            @"^no fault hit job in 10 runs.*Accepts = GapKinds.HostWithoutFault.For\(""job""\)",
+            (await FailsAsync(WorkAsync, options with { Accepts = GapKinds.HostWithoutFault.For("other") })).Message
+        );
         await RunAsync(WorkAsync, options with { Argument = "spared" });
-        await RunAsync(WorkAsync, options with { Accepts = GapKinds.HostWithoutFault });
+        await RunAsync(WorkAsync, options with { Accepts = GapKinds.HostWithoutFault.For("job") });
 
         static async Task WorkAsync(SimulatedCluster cluster)
         {
@@ -268,8 +271,9 @@ public class ApplicationTests
             @"^the task that nobody awaits at ApplicationTests\.cs:\d+ had not ended; a request to node1 threw NotSupportedException$",
             string.Join("; ", runs[0].Unchecked.Except([s_package]))
         );
-        Assert.Contains("Accepts = GapKinds.UnobservedWork", (await FailsAsync(DropAsync)).Message, StringComparison.Ordinal);
-        await RunAsync(DropAsync, Once with { Accepts = GapKinds.UnobservedWork });
+        var report = (await FailsAsync(DropAsync, Once with { Accepts = GapKinds.UnobservedWork.For("ApplicationTests.cs:1") })).Message;
+        var place = report.Split("Accepts = GapKinds.UnobservedWork.For(\"")[1].Split('"')[0];
+        await RunAsync(DropAsync, Once with { Accepts = GapKinds.UnobservedWork.For(place) });
 
         static Task DropAsync(SimulatedCluster cluster)
         {
@@ -298,10 +302,11 @@ public class ApplicationTests
     public async Task A_native_library_fails_only_a_strict_run()
     {
         Assert.Contains(
-            "Accepts = GapKinds.ExternalCall",
+            "Accepts = GapKinds.ExternalCall.For(\"the native library libc\")",
             (await FailsAsync(CallAsync, Once with { Strict = true })).Message,
             StringComparison.Ordinal
         );
+        await RunAsync(CallAsync, Once with { Strict = true, Accepts = GapKinds.ExternalCall.For("the native library libc") });
         var runs = await RunAsync(CallAsync);
         Assert.Equal([new(GapKinds.ExternalCall, "the native library libc"), s_package], runs[0].Unchecked);
 

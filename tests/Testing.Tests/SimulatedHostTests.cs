@@ -115,9 +115,8 @@ public class SimulatedHostTests
         var steps = 0;
         var signal = new TaskCompletionSource();
         var channel = Channel.CreateUnbounded<int>(new() { AllowSynchronousContinuations = true });
-        var host = cluster.StartHost(
-            $"{repeat.Method.Name}-{wait.Replace(' ', '-')}".ToLowerInvariant(),
-            (_, _) => repeat(Wait, () => steps += DateTime.UtcNow.Year == 2031 ? 1 : 100)
+        var host = cluster.StartHost($"{repeat.Method.Name}-{wait.Replace(' ', '-')}".ToLowerInvariant(), (_, _) =>
+            repeat(Wait, () => steps += DateTime.UtcNow.Year == 2031 ? 1 : 100)
         );
         await Task.Delay(1_000);
         host.StepClock(TimeSpan.FromDays(400));

@@ -55,9 +55,9 @@ internal sealed class BarrierDetector(Func<SiteId, IAccessSite?> findSite, Accep
     /// <summary>The first finding of the current run that the test does not accept.</summary>
     public Gap? Found { get; private set; }
 
-    /// <summary>The detector of the calling thread; null if this run has none, and in an atomic section or an aborted run.</summary>
+    /// <summary>The detector of the calling thread; null if this run has none, while the thread is not watched, and in an aborted run.</summary>
     public static BarrierDetector? Current =>
-        ControlledThread.Current is { Scheduler: { Memory: BarrierDetector detector, IsAborting: false }, AtomicDepth: 0 }
+        ControlledThread.Current is { Scheduler: { Memory: BarrierDetector detector, IsAborting: false }, IsWatched: true }
             ? detector
             : null;
 

@@ -38,11 +38,8 @@ internal sealed class ControlledRun<TInput, TOutput>(
     /// <summary>The calls in the order of their invocation. A call in progress has the return time <see cref="long.MaxValue"/>.</summary>
     public List<Operation<TInput, TOutput>> History { get; } = [];
 
-    /// <summary>
-    /// The first exception of an unawaited task whose type indicates a bug, such as a null reference; null if there is none. See
-    /// <see cref="DiscardedTasks.FirstBug"/>.
-    /// </summary>
-    public Exception? Unawaited { get; set; }
+    /// <inheritdoc cref="DiscardedTasks.FindBug"/>
+    public (Exception Failure, Gap Gap)? Unawaited { get; set; }
 
     /// <summary>The idle times up to the last return.</summary>
     public List<Wait> Waits { get; } = [];
@@ -84,7 +81,9 @@ internal sealed class ControlledRun<TInput, TOutput>(
     private void Lead(ConcurrentProgram<PlannedCall<TInput>> program)
     {
         var thread = ControlledThread.Current!;
+        scheduler.SetUp.Begin(scheduler.Steps);
         _system = subject.Create();
+        scheduler.SetUp.End(scheduler.Steps);
         IsCreated = true;
         if (FirstWait > TimeSpan.Zero)
         {

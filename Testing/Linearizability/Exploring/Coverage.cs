@@ -85,13 +85,10 @@ internal sealed class Coverage(Sandbox sandbox, RaceDetector races, CodeGenerato
 
     public void BeginRun() => Assertions = new();
 
-    /// <summary>
-    /// Ends a run; call it before the run's threads are unwound. Returns the exception of an unawaited task if it indicates a bug, or else
-    /// null.
-    /// </summary>
-    public Exception? EndRun()
+    /// <summary>Ends a run; call it before the run's threads are unwound. Returns what <see cref="DiscardedTasks.FindBug"/> does.</summary>
+    public (Exception Failure, Gap Gap)? EndRun(AcceptedGaps accepted)
     {
-        var bug = _discarded?.FirstBug;
+        var bug = _discarded?.FindBug(accepted);
         _others.UnionWith(_discarded?.Gaps ?? []);
         _discarded = null;
         _timersOfRun.Clear();
@@ -162,7 +159,7 @@ internal sealed class Coverage(Sandbox sandbox, RaceDetector races, CodeGenerato
 
     public void OnGeneratedCode(SiteId site) => _generators.Add(site);
 
-    public void OnCompilation() => generators.Note();
+    public void OnCompilation(ControlledThread thread) => generators.Note(thread.Scheduler.SetUp.IsUnderWay);
 
     public void OnFSharpCall(SiteId site) => FSharpCall ??= $"{sandbox.Find(site)?.Action} at {PlaceOf(site)}";
 

@@ -46,7 +46,7 @@ internal sealed class Exploration<TInput, TOutput>(ProgramRunner<TInput, TOutput
     private bool IsSpent => _shrunk is null && _budget?.IsSpent(runner.Steps) == true;
 
     /// <summary>The steps that limit the schedules of one program. A budget also counts what a run costs besides its schedule.</summary>
-    private long SearchSteps => _budget is null ? runner.Scheduler.Steps : runner.Steps;
+    private long SearchSteps => _budget is null ? StepBudget.Charge(runner.Scheduler.Steps, runner.Scheduler.SetUp.Steps) : runner.Steps;
 
     /// <param name="draw">Generates the test program with the given sequence number.</param>
     /// <param name="shrinker">Returns simpler variants of a call; null if the program must not be shrunk.</param>

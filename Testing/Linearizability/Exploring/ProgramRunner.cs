@@ -142,16 +142,18 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
     public int FillCallsMax =>
         _options.ExplicitPrograms is not null
             ? _options.FillCallsMax
-            : Math.Min(_options.FillCallsMax, StepBudget.CallsOfRunMax(Summary.Calls.Known, Scheduler.Steps));
+            : Math.Min(_options.FillCallsMax, StepBudget.CallsOfRunMax(Summary.Calls.Known, Scheduler.Steps - Scheduler.SetUp.Steps));
 
     /// <summary>The work so far, for the <see cref="StepBudget"/>.</summary>
     public long Steps =>
-        Scheduler.Steps
-        + _alone.Steps
-        + _overheadSteps
-        + _generators.Steps
-        + StepBudget.OfRewriting(Sandbox.PackageBytes)
-        + ((_captured.Restored + (Sandbox.Statics?.Restored ?? 0)) / 4);
+        StepBudget.Charge(
+            Scheduler.Steps
+                + _alone.Steps
+                + _overheadSteps
+                + _generators.Steps
+                + ((_captured.Restored + (Sandbox.Statics?.Restored ?? 0)) / 4),
+            Scheduler.SetUp.Steps + _alone.SetUp.Steps + _generators.SetUpSteps
+        );
 
     /// <summary>Whether a run fails for a missing barrier.</summary>
     public bool RejectsBarriers { get; set; }
@@ -189,7 +191,7 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
             return null;
         }
 
-        var lost = _options.Accepts.HasFlag(GapKinds.UnobservedWork) ? null : run.Unawaited;
+        var lost = run.Unawaited?.Failure;
         var thrown = caught ?? Scheduler.Failure ?? lost;
         hang = hang is not null && thrown is null && _judge.ExplainsHang(history) ? null : hang;
         var isOfDisposal =
@@ -263,11 +265,11 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
                 ),
                 BrokenInvariantException or MissingBarrierException => new(thrown.Message),
                 not null when thrown == caught => new(
-                    $"an assertion failed, and {thrown.GetType().Name} did not reach the test: {trace.Describe(thrown)}\n{Gap.Remedy(GapKinds.CaughtAssertion)}",
+                    $"an assertion failed, and {thrown.GetType().Name} did not reach the test: {trace.Describe(thrown)}\n{Gap.OfCaught(thrown).Acceptance}",
                     Exception: run.Outside(thrown)
                 ),
                 not null when thrown == lost => new(
-                    $"a task that nobody awaits threw {thrown.GetType().Name}: {trace.Describe(thrown)}\n{Gap.Remedy(GapKinds.UnobservedWork)}",
+                    $"a task that nobody awaits threw {thrown.GetType().Name}: {trace.Describe(thrown)}\n{run.Unawaited?.Gap.Acceptance}",
                     Exception: run.Outside(thrown)
                 ),
                 not null => new($"{thrower} threw {thrown.GetType().Name}: {trace.Describe(thrown)}", Exception: run.Outside(thrown)),
@@ -423,8 +425,8 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
             return null;
         }
 
-        Coverage.Add(GapKinds.CaughtAssertion, any.GetType().Name);
-        return _options.Accepts.HasFlag(GapKinds.CaughtAssertion) ? null : Coverage.Assertions.FindUnexpected(_options.Strict);
+        Coverage.Add(Gap.OfCaught(any));
+        return Coverage.Assertions.FindUnexpected(_options.Strict, _options.Accepts);
     }
 
     /// <summary>Lets the threads run to the end, and unwinds those that remain. Returns a hang that the model does not allow.</summary>
@@ -457,7 +459,7 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
         }
         finally
         {
-            run.Unawaited = Coverage.EndRun();
+            run.Unawaited = Coverage.EndRun(_options.Accepts);
             isControlled &= scheduler.Abort(keepsStacks: hang is not null);
         }
 

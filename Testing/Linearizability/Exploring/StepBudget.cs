@@ -24,7 +24,12 @@ internal sealed class StepBudget
     private const long QuietStepsMax = 16_000_000;
 
     private const long StepsMax = 22_000_000;
-    private const long RewritingStepsMax = 13_000_000;
+
+    /// <summary>
+    /// The budget for creating objects is so many times that of the search. That is about 10,000 objects with a console logger, and ends a
+    /// test whose object takes much longer.
+    /// </summary>
+    private const int SetUpFactor = 16;
 
     /// <summary>The steps that the calls which fill an object may take in one run.</summary>
     private const long FillStepsMax = 100_000;
@@ -35,8 +40,10 @@ internal sealed class StepBudget
     private long _progressAt;
     private int _progress;
 
-    /// <summary>What it costs to rewrite and compile packages. Even the largest leave a part of the budget for runs.</summary>
-    public static long OfRewriting(long bytes) => Math.Min(2 * bytes, RewritingStepsMax);
+    /// <summary>The steps that count. Set-up has a budget of its own, so it takes nothing from the search until that one is spent.</summary>
+    /// <param name="steps">All steps.</param>
+    /// <param name="ofSetUp">The part of them that has created objects.</param>
+    public static long Charge(long steps, long ofSetUp) => Math.Max(steps - ofSetUp, ofSetUp / SetUpFactor);
 
     /// <summary>How many calls may fill an object, given the calls so far and their steps.</summary>
     public static int CallsOfRunMax(long calls, long steps) => (int)Math.Min(FillStepsMax, FillStepsMax * (calls + 1) / (steps + 1));
@@ -46,8 +53,8 @@ internal sealed class StepBudget
     /// <summary>Returns the advice for a test that has spent its budget on a few runs; null for any other test.</summary>
     public string? DescribeShortSearch(long steps, long runs, int programs) =>
         IsSpent(steps) && runs < UsualRunsMin
-            ? $"the budget was used up after {runs} runs, at {steps / Math.Max(runs, 1)} steps each, so a race is easily missed; "
-                + $"set Programs = {programs} to search without a budget, or replace costly parts such as a real logger"
+            ? $"the budget was used up after {runs} runs, so a race is easily missed; "
+                + $"set Programs = {programs} to search without a budget, or replace costly parts such as a real database"
             : null;
 
     /// <summary>Returns whether the coverage has grown since the last call.</summary>

@@ -22,6 +22,7 @@ internal static class Probes
     {
         if (ControlledThread.Current is { Scheduler.IsAborting: false } thread)
         {
+            thread.Scheduler.WatchSetUp(thread, isStatement: true);
             thread.Scheduler.Observer?.OnStatement(thread, new(site));
         }
     }
@@ -123,7 +124,15 @@ internal static class Probes
     {
         if (ControlledThread.Current is { } thread)
         {
-            RaceDetector.Of(thread)?.Call(thread, new(site), isPoint);
+            if (RaceDetector.Of(thread) is { } races)
+            {
+                races.Call(thread, new(site), isPoint);
+            }
+            else if (isPoint && thread.Scheduler.SetUp.IsQuiet)
+            {
+                thread.Scheduler.Point(thread, new(site));
+            }
+
             WrapperLocks.Await(thread);
         }
     }
@@ -154,7 +163,7 @@ internal static class Probes
     {
         if (ControlledThread.Current is { AtomicDepth: 0 } thread)
         {
-            thread.Scheduler.Observer?.OnCompilation();
+            thread.Scheduler.Observer?.OnCompilation(thread);
         }
     }
 

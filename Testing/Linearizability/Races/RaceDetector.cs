@@ -74,10 +74,10 @@ internal sealed class RaceDetector(Predicate<Assembly> isRewritten, Predicate<Ac
     public HashSet<(Type Type, SiteId Site)> Unfollowed { get; } = [];
 
     /// <summary>
-    /// The race detector of a controlled thread; null during an atomic section or an aborted run, whose accesses are not checked.
+    /// The race detector of a controlled thread; null while it is not watched, and in an aborted run, whose accesses are not checked.
     /// </summary>
     public static RaceDetector? Of(ControlledThread? thread) =>
-        thread is { AtomicDepth: 0, Scheduler.IsAborting: false } ? thread.Scheduler.Detector as RaceDetector : null;
+        thread is { IsWatched: true, Scheduler.IsAborting: false } ? thread.Scheduler.Detector as RaceDetector : null;
 
     public void Reset()
     {

@@ -71,6 +71,9 @@ internal sealed class ControlledThread(Scheduler scheduler, int id, string name,
     /// <summary>Above zero while it must not be preempted, as in a static constructor, for which the runtime holds a lock.</summary>
     public int AtomicDepth { get; set; }
 
+    /// <summary>Whether its steps are traced and checked: it is neither in an atomic section nor in a quiet <see cref="SetUp"/>.</summary>
+    public bool IsWatched => AtomicDepth == 0 && !scheduler.SetUp.IsQuiet;
+
     /// <summary>The concurrent dictionary that it has called last. See <see cref="DictionaryLocks"/>.</summary>
     public object? Dictionary { get; set; }
 

@@ -18,17 +18,25 @@ internal sealed class DiscardedTasks
     public IEnumerable<Gap> Gaps =>
         from one in _tasks
         where !one.Task.IsCompleted || (FailureOf(one.Task) is { } failure && !FailedAssertions.IsAssertion(failure.GetType()))
-        select new Gap(
-            GapKinds.UnobservedWork,
-            $"the task that nobody awaits at {one.Place} {(FailureOf(one.Task) is { } failure ? $"threw {failure.GetType().Name}" : "had not ended")}"
-        );
+        select GapOf(one.Task, one.Place);
 
     /// <summary>
-    /// The first exception of a type that indicates a bug. Other types may be intended: a test's fake service can throw
-    /// <see cref="IOException"/> to show that the code under test works without that service.
+    /// The first exception of a type that indicates a bug, unless its place is accepted. Other types may be intended: a test's fake service
+    /// can throw <see cref="IOException"/> to show that the code under test works without that service.
     /// </summary>
-    public Exception? FirstBug =>
-        _tasks.Select(static one => FailureOf(one.Task)).FirstOrDefault(static failure => IndicatesBug(failure?.GetType()));
+    public (Exception Failure, Gap Gap)? FindBug(AcceptedGaps accepted)
+    {
+        foreach (var (task, place) in _tasks.Where(static one => IndicatesBug(FailureOf(one.Task)?.GetType())))
+        {
+            var gap = GapOf(task, place) with { Subject = place };
+            if (!accepted.Covers(gap))
+            {
+                return (FailureOf(task)!, gap);
+            }
+        }
+
+        return null;
+    }
 
     public static bool IndicatesBug(Type? thrown) =>
         thrown is not null
@@ -52,6 +60,12 @@ internal sealed class DiscardedTasks
 
         _tasks.Add((task, place));
     }
+
+    private static Gap GapOf(Task task, string place) =>
+        new(
+            GapKinds.UnobservedWork,
+            $"the task that nobody awaits at {place} {(FailureOf(task) is { } failure ? $"threw {failure.GetType().Name}" : "had not ended")}"
+        );
 
     private static Exception? FailureOf(Task task) => task.Exception?.GetBaseException();
 }

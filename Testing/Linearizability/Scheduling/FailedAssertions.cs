@@ -21,8 +21,9 @@ internal sealed class FailedAssertions
     private readonly Dictionary<Exception, object?> _attempts = [with(ReferenceEqualityComparer.Instance)];
 
     /// <param name="isStrict">Whether to include the failures that were only probably polled.</param>
-    public Exception? FindUnexpected(bool isStrict) =>
-        _failed.Find(one => !_expected.Contains(one) && (isStrict || !_retried.Contains(one)));
+    /// <param name="accepted">The failures to leave out.</param>
+    public Exception? FindUnexpected(bool isStrict, AcceptedGaps accepted = default) =>
+        _failed.Find(one => !_expected.Contains(one) && (isStrict || !_retried.Contains(one)) && !accepted.Covers(Gap.OfCaught(one)));
 
     /// <param name="caught">What a polling loop, or a helper that makes one attempt, has caught.</param>
     /// <param name="earlier">What the same execution of the loop has caught before, if anything. For a helper, its name.</param>

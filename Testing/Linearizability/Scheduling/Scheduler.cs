@@ -127,6 +127,8 @@ internal sealed class Scheduler : IDisposable
     /// <summary>Null in a run that is not checked for missing barriers.</summary>
     public IMemoryObserver? Memory { get; set; }
 
+    public SetUp SetUp { get; } = new();
+
     public VirtualHost Host { get; private set; } = new(default, 0);
 
     /// <summary>
@@ -207,6 +209,7 @@ internal sealed class Scheduler : IDisposable
         _couldJump = false;
         _isRescuing = false;
         _isTimeStopped = false;
+        SetUp.End(Steps);
         Skipped = default;
         _clock.Steps = 0;
         _carriers.ForEach(static carrier => carrier.Assigned = null);
@@ -321,6 +324,13 @@ internal sealed class Scheduler : IDisposable
         Collect(thread);
         thread.Site = site;
         _idleRounds = site.IsWrite ? 0 : _idleRounds;
+        WatchSetUp(thread, isStatement: false);
+        if (SetUp.IsQuiet)
+        {
+            thread.IsBetweenCalls = false;
+            return;
+        }
+
         var atWork = (site.Traits & SiteTraits.Awaits) == 0 ? 1 : 0;
         HasOverlap |= atWork > 0 && _stoppedAtWork > 0;
         if (Threads.Count + Timers.Count > 1 && !_isRescuing && _strategy.Preempts(thread) && !HoldsHiddenLock(thread))
@@ -340,6 +350,20 @@ internal sealed class Scheduler : IDisposable
         if (!IsAborting)
         {
             Memory?.OnStep(thread, site);
+        }
+
+        if (SetUp.Resume())
+        {
+            Memory?.OnSynchronized(thread);
+        }
+    }
+
+    /// <summary>Ends the quiet of the set-up if a race is possible. Quiet steps may have had any barrier, so they count as one.</summary>
+    public void WatchSetUp(ControlledThread thread, bool isStatement)
+    {
+        if (SetUp.IsUnderWay && SetUp.Interrupt(Threads.Count + Timers.Count, isStatement))
+        {
+            Memory?.OnSynchronized(thread);
         }
     }
 
@@ -458,7 +482,7 @@ internal sealed class Scheduler : IDisposable
     /// <summary>Records the value that the thread has read or written in its last step of the trace.</summary>
     public void Annotate(ControlledThread thread, long? number, object? reference)
     {
-        if (Trace.Count is > 0 and < Limits.TraceStepsMax && !IsAborting && Failure is null && thread.AtomicDepth == 0)
+        if (thread.IsWatched && Trace.Count is > 0 and < Limits.TraceStepsMax && !IsAborting && Failure is null)
         {
             ref var step = ref CollectionsMarshal.AsSpan(Trace)[^1];
             step = step with { Number = number, Reference = reference, HasReference = number is null };

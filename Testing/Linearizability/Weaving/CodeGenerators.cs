@@ -48,10 +48,14 @@ internal sealed class CodeGenerators(Predicate<Assembly> isPackage, bool hasBudg
     /// <summary>What all generated code has cost.</summary>
     public long Steps => _generated * GenerationSteps;
 
+    /// <summary>The part of that which was generated while objects were created.</summary>
+    public long SetUpSteps { get; private set; }
+
     /// <summary>The calling thread generates code. Each package on its stack may cache the result.</summary>
-    public void Note()
+    public void Note(bool isSetUp)
     {
         _generated++;
+        SetUpSteps += isSetUp ? GenerationSteps : 0;
         var callers = new StackTrace().GetFrames().Select(static frame => frame.GetMethod()?.Module.Assembly).OfType<Assembly>();
         foreach (var caller in callers.Where(one => _callers.Add(one) && isPackage(one)))
         {

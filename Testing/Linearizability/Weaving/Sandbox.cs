@@ -75,9 +75,6 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
     /// </summary>
     public IEnumerable<Assembly> NotRewritten => _notRewritten.Keys;
 
-    /// <summary>The size of the rewritten packages that it has loaded.</summary>
-    public long PackageBytes { get; private set; }
-
     /// <inheritdoc cref="WovenImage.Statements"/>
     public IEnumerable<Site> Statements => _woven.Values.SelectMany(static woven => woven.Image.Statements);
 
@@ -194,7 +191,6 @@ internal sealed class Sandbox : AssemblyLoadContext, IDisposable
                 var image = WovenImage.Of(original, isLibrary);
                 _loaded[name] = copy = image.LoadInto(this);
                 _woven[copy] = (original, image);
-                PackageBytes += IsPackage(copy) ? image.Bytes : 0;
             }
 
             return copy;

@@ -63,8 +63,6 @@ internal sealed class WovenImage
     /// <inheritdoc cref="IsBuiltHere"/>
     public bool IsUsers { get; }
 
-    public int Bytes => _code.Length;
-
     /// <summary>The statements of the user's code.</summary>
     public IEnumerable<Site> Statements => _sites.Where(static site => site.Action == Site.Statement);
 

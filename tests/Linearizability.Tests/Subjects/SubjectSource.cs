@@ -194,7 +194,9 @@ internal sealed class SubjectSource(Subject subject, bool isPlanted)
                     int key = argument % 4 == 3 ? 1 : 0, step = 1 + Math.Abs(argument % 3), old, next;
                     var given = step;
                     {{(HasJournal ? "_journal.TryAdd(Interlocked.Increment(ref _entries), 0);" : "")}}
-                    {{(subject.Check == Check.None ? "" : "Interlocked.Increment(ref _counts[key]); Interlocked.Add(ref _sums[key], step);")}}
+                    {{(
+                subject.Check == Check.None ? "" : "Interlocked.Increment(ref _counts[key]); Interlocked.Add(ref _sums[key], step);"
+            )}}
                     {{Change}}
                     {{(Fault == Subjects.Fault.ReadAfter ? $"Thread.SpinWait(10); {Load("next")}" : "")}}
                     {{(subject.Show == Show.RecordWithLivePart ? "Interlocked.Increment(ref _customer.Value);" : "")}}

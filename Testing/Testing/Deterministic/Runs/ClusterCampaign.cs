@@ -100,9 +100,9 @@ internal sealed class ClusterCampaign : IDisposable
             _options.OnRun?.Invoke(run);
         }
 
-        if (IsOfUser && _options.Strict && !_options.Accepts.HasFlag(GapKinds.HostWithoutFault))
+        if (IsOfUser && _options.Strict)
         {
-            coverage.Require(first);
+            coverage.Require(first, _options.Accepts);
         }
 
         return runs;

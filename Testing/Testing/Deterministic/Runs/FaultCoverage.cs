@@ -32,14 +32,20 @@ internal sealed class FaultCoverage
     }
 
     /// <exception cref="SimulationException">A host's program always ended before the faults began.</exception>
-    public void Require(ulong seed)
+    public void Require(ulong seed, AcceptedGaps accepted)
     {
-        if (_missed.FirstOrDefault(one => one.Value >= RunsMin && !_reached.Contains(one.Key)) is ({ } host, var runs))
+        foreach (var (host, runs) in _missed.Where(one => one.Value >= RunsMin && !_reached.Contains(one.Key)))
         {
+            var gap = new Gap(GapKinds.HostWithoutFault, host);
+            if (accepted.Covers(gap))
+            {
+                continue;
+            }
+
             throw new SimulationException(
                 SimulationProblem.Escape,
-                $"{new Gap(GapKinds.HostWithoutFault, host)} in {runs} runs, because its program had always ended before a fault began; "
-                    + $"give it more work, or set its {nameof(SimulatedHost.IsSpared)}; {Gap.Remedy(GapKinds.HostWithoutFault)}"
+                $"{gap} in {runs} runs, because its program had always ended before a fault began; "
+                    + $"give it more work, or set its {nameof(SimulatedHost.IsSpared)}; {gap.Acceptance}"
             )
             {
                 Seed = seed,

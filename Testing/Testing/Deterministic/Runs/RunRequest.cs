@@ -1,3 +1,5 @@
+using Wetware.Linearizability;
+
 namespace Wetware.Testing.Deterministic.Runs;
 
 /// <summary>
@@ -12,6 +14,12 @@ internal sealed record RunRequest(string Type, string Method, ClusterSimulatorOp
 {
     /// <summary>The base directory of the parent process, so that the scenario finds the files beside its assembly.</summary>
     public string BaseDirectory { get; init; } = AppContext.BaseDirectory;
+
+    /// <summary>The two parts of the option <c>Accepts</c>, which has no public members to serialize.</summary>
+    public GapKinds AcceptedKinds { get; init; } = Options.Accepts.Among(~GapKinds.None);
+
+    /// <inheritdoc cref="AcceptedKinds"/>
+    public Gap[] AcceptedNames { get; init; } = Options.Accepts.Named;
 
     /// <summary>Whether the static fields of the application are reset for each run.</summary>
     public bool ResetsStatics { get; init; }

@@ -73,7 +73,8 @@ internal static class Worker
 
     private static RunResult Run(RunRequest request, nint setSimulated, StaticFields? statics)
     {
-        var (_, _, options, plan) = request;
+        var options = request.Options with { Accepts = new(request.AcceptedKinds, new(request.AcceptedNames)) };
+        var plan = request.Plan;
         var scenario = Find(request);
         RuntimeSwitches.Apply(RuntimeSwitches.Of(scenario.Method.Module.Assembly));
         using var processor = new OneProcessor();
@@ -94,10 +95,8 @@ internal static class Worker
             Unchecked =
             [
                 .. cluster.HostsWithoutFault.Select(static host => new Gap(GapKinds.HostWithoutFault, host.Name)),
-                .. kernel.Runtime.Assertions.FindUnexpected(isStrict: true) is { } caught
-                    ? [new(GapKinds.CaughtAssertion, caught.GetType().Name)]
-                    : Array.Empty<Gap>(),
-                .. kernel.Runtime.NativeLibraries.Select(static name => new Gap(GapKinds.ExternalCall, $"the native library {name}")),
+                .. kernel.Runtime.Assertions.FindUnexpected(isStrict: true) is { } caught ? [Gap.OfCaught(caught)] : Array.Empty<Gap>(),
+                .. kernel.Runtime.NativeLibraries.Select(GapOfLibrary),
                 .. options.Accepts.HasFlag(GapKinds.StaticFields) ? [new(GapKinds.StaticFields, "all types")] : Array.Empty<Gap>(),
                 .. kernel.Runtime.Discarded.Gaps.Distinct(),
                 .. FailedRequests.Describe(kernel.Runtime).Select(static text => new Gap(GapKinds.UnobservedWork, text)),
@@ -162,27 +161,24 @@ internal static class Worker
     /// Returns an exception if the run has left something unchecked that could hide a bug, and that the test's options do not accept;
     /// otherwise null.
     /// </summary>
-    private static Exception? FindGap(RuntimeState runtime, GapKinds accepted, bool isStrict)
+    private static Exception? FindGap(RuntimeState runtime, AcceptedGaps accepted, bool isStrict)
     {
-        if (!accepted.HasFlag(GapKinds.CaughtAssertion) && runtime.Assertions.FindUnexpected(isStrict) is { } caught)
+        if (runtime.Assertions.FindUnexpected(isStrict, accepted) is { } caught)
         {
-            return new HiddenException(
-                $"an assertion failed, and did not reach the scenario; {Gap.Remedy(GapKinds.CaughtAssertion)}",
-                caught
-            );
+            return new HiddenException($"an assertion failed, and did not reach the scenario; {Gap.OfCaught(caught).Acceptance}", caught);
         }
 
-        if (!accepted.HasFlag(GapKinds.UnobservedWork) && runtime.Discarded.FirstBug is { } lost)
+        if (runtime.Discarded.FindBug(accepted) is var (lost, gap))
         {
-            return new HiddenException($"a task that nobody awaits has failed; {Gap.Remedy(GapKinds.UnobservedWork)}", lost);
+            return new HiddenException($"a task that nobody awaits has failed; {gap.Acceptance}", lost);
         }
 
-        return isStrict && !accepted.HasFlag(GapKinds.ExternalCall) && runtime.NativeLibraries.Count > 0
-            ? new EscapeException(
-                $"the run called the native library {runtime.NativeLibraries.Min}, whose files, sockets and clock no fault reaches; {Gap.Remedy(GapKinds.ExternalCall)}"
-            )
+        return isStrict && runtime.NativeLibraries.Select(GapOfLibrary).FirstOrDefault(one => !accepted.Covers(one)) is { } library
+            ? new EscapeException($"the run called {library.Name}, whose files, sockets and clock no fault reaches; {library.Acceptance}")
             : null;
     }
+
+    private static Gap GapOfLibrary(string name) => new(GapKinds.ExternalCall, $"the native library {name}");
 
     private static EscapeException Stuck(Kernel kernel, TimeSpan watchdog) =>
         new(
