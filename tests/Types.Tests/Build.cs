@@ -28,7 +28,7 @@ internal sealed record Build(string Cases, string Release, int Level)
 
     public static Build Current(string cases) => new(cases, AppContext.BaseDirectory, Protocol.ClusterLevel.Max);
 
-    /// <summary>Compiles some types. The IL of a debug build differs, and Wetware reads IL, so the tests use both.</summary>
+    /// <summary>Compiles some types. The IL of a debug build differs, and Wetware reads IL below cluster level 11, so the tests use both.</summary>
     public static Build Compile(IEnumerable<string> sources, DirectoryInfo folder, bool isDebug, bool isRemedied)
     {
         var options = new CSharpCompilationOptions(

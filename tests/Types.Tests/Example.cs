@@ -68,10 +68,7 @@ internal sealed partial record Example(string Case, string Declarations, string 
             "ConstructorThatAdds",
             "public sealed class M { public M(List<int> lines) { lines.Add(9); Lines = lines; } public List<int> Lines { get; set; } }",
             "new M([1])"
-        )
-        {
-            Refusal = ".Lines",
-        },
+        ),
         new(
             "ConstructorThatChecks",
             "public sealed class M { public M(int count) { ArgumentOutOfRangeException.ThrowIfZero(count); Count = count; } public int Count { get; set; } }",
@@ -79,6 +76,50 @@ internal sealed partial record Example(string Case, string Declarations, string 
         )
         {
             Refusal = "count",
+        },
+        new(
+            "RecordThatChecks",
+            "public sealed record M(int Count) { public int Count { get; init; } = Count > 0 ? Count : throw new ArgumentException(nameof(Count)); }",
+            "new M(1) with { Count = 0 }"
+        )
+        {
+            Refusal = "Count",
+        },
+        new(
+            "ConstructorThatScales",
+            "public sealed class M(int size) { private readonly int _size = 2 * size; public int Size => _size; }",
+            "new M(3)"
+        )
+        {
+            Refusal = "M.Size",
+        },
+        new(
+            "LambdaInTwoConstructors",
+            "public sealed class M { public M() { } internal M(int n) => All.UnionWith([n, n + 1]);"
+                + "public SortedSet<int> All { get; } = new(Comparer<int>.Create((a, b) => b.CompareTo(a))); }",
+            "new M(1)"
+        ),
+        new(
+            "OtherLambdaInEachConstructor",
+            "public sealed class M { public M() => All = new(Comparer<int>.Create((a, b) => a.CompareTo(b)));"
+                + "internal M(int n) => All = new(Comparer<int>.Create((a, b) => b.CompareTo(a))) { n }; public SortedSet<int> All { get; } }",
+            "new M(1)"
+        )
+        {
+            Refusal = "comparer",
+        },
+        new(
+            "WithoutConstructor",
+            "public sealed class M(decimal euros) { [JsonInclude] private readonly long _cents = (long)(100 * euros); [JsonIgnore] private string? _text; public List<int> All { get; } = [1]; }",
+            "new M(5.95m)"
+        ),
+        new(
+            "LockWithoutConstructor",
+            "public sealed class M(int seed) { [NoData] private readonly object _gate = new(); public int N { get; } = seed; }",
+            "new M(3)"
+        )
+        {
+            Refusal = "M._gate needs its initial value",
         },
         new(
             "RequiredAndOmitted",
@@ -161,7 +202,7 @@ internal sealed partial record Example(string Case, string Declarations, string 
             "new M(\"abc\", 1)"
         )
         {
-            Refusal = "._hash is its hash code",
+            Refusal = "._hash may be its hash code",
         },
         new(
             "UnionOfHierarchy",
@@ -184,6 +225,30 @@ internal sealed partial record Example(string Case, string Declarations, string 
         )
         {
             Shown = "M { A = 3, B = 7, C = System.Int32[] }",
+        },
+        new(
+            "RecordGainsInitializer",
+            "public sealed record M(int A) { ‹public string Old { get; init; } = \"a\";¦public int B { get; init; } = 7;› }",
+            "new M(3)"
+        )
+        {
+            Shown = "M { A = 3, B = 7 }",
+        },
+        new(
+            "GainsMemberWithoutConstructor",
+            "public sealed class M(int seed) { public int A { get; } = seed; ‹¦public int B { get; } = 7;› }",
+            "new M(3)"
+        )
+        {
+            Refusal = "give M one without parameters",
+        },
+        new(
+            "GainsMemberAndConstructor",
+            "public sealed class M(int seed) { public int A { get; } = seed; ‹¦public int B { get; } = 7; private M() : this(0) { } public override string ToString() => $\"{A} {B}\";› }",
+            "new M(3)"
+        )
+        {
+            Shown = "3 7",
         },
         new(
             "RenamedInStruct",

@@ -265,6 +265,7 @@ internal sealed class SourceWriter(TypeSpec spec)
             _ when parts.Count == 0 => "",
             Creation.Empty => $"public {Name}() {{ }}",
             Creation.Two when !IsStruct => $"private {Name}() {{ }}",
+            Creation.OtherNames when !IsStruct => $"«private {Name}() {{ }}»",
             _ => "",
         };
         var fills = own.Except(Arguments).Select(one => Fill(one, one.Form.Assignment, "", Cast(one)));

@@ -24,7 +24,7 @@ internal enum Creation
     /// <summary>It is private, behind a factory.</summary>
     Private,
 
-    /// <summary>Its parameters have other names, and one belongs to no member.</summary>
+    /// <summary>Its parameters have other names, and one belongs to no member. The remedy for a class is one without parameters.</summary>
     OtherNames,
 
     /// <summary>A private one without parameters is beside it.</summary>

@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using Wetware.Client.Serialization;
-using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client;
 

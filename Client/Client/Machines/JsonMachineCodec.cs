@@ -1,6 +1,5 @@
 using System.Buffers;
 using Wetware.Client.Serialization;
-using Wetware.Client.Serialization.Code;
 using Wetware.Client.Serialization.Messages;
 using Wetware.Client.Serialization.Rule;
 using Wetware.Protocol;
@@ -277,7 +276,10 @@ internal sealed class JsonMachineCodec<TState, TCommand, TQuery, TReply> : IObje
     /// </summary>
     private bool TryHash<T>(string root, T value, MachineContext context)
     {
-        var shape = Types.Lossless.Whole!.Shapes.Of(typeof(T) == typeof(object) && value is not null ? value.GetType() : typeof(T));
+        var whole = Types.Lossless.Whole!;
+        var shape = (HasClosedTypes ? whole.Shapes : whole.Level10Shapes).Of(
+            typeof(T) == typeof(object) && value is not null ? value.GetType() : typeof(T)
+        );
         var hasMembers = shape.IsUnion && context.EntryLevel >= FeatureLevel.JudgedFields;
         if (!hasMembers && shape is { Kind: ShapeKind.Leaf or ShapeKind.Opaque, Type.IsEnum: false })
         {

@@ -1,7 +1,7 @@
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Wetware.Client.Serialization;
-using Wetware.Client.Serialization.Code;
 using Wetware.Client.Serialization.Released;
 using Wetware.Client.Serialization.Snapshots;
 using Wetware.Core.Files;
@@ -26,7 +26,7 @@ internal sealed class JsonMachineState<TState>
 
     // The digests of a new state. They are subtracted, so that a new machine has the digest 0 in both formats.
     private readonly Lazy<ulong?> _earlierInitial;
-    private ulong? _wholeInitial;
+    private (StateJson? Format, ulong Digest) _wholeInitial;
 
     /// <exception cref="InvalidOperationException">With the application's own options, JSON does not restore a field.</exception>
     public JsonMachineState(PayloadJson types, LossLog log)
@@ -52,7 +52,7 @@ internal sealed class JsonMachineState<TState>
     public bool HasClosedTypes { get; set; }
 
     /// <inheritdoc cref="IObjectCodec.CanHashFields"/>
-    public bool CanHashFields => IsWhole && JudgesFields && Whole.CanHashFields;
+    public bool CanHashFields => IsWhole && JudgesFields && RuntimeFeature.IsDynamicCodeSupported;
 
     private JsonTypeInfo<TState> Earlier => field ??= _types.TypeOf<TState>();
 
@@ -60,10 +60,9 @@ internal sealed class JsonMachineState<TState>
 
     private StateJson Closed => field ??= new(_types.Whole!.Snapshots, typeof(TState), isClosed: true);
 
-    private StateJson Level10 => field ??= new(_types.Lossless.Whole!.Snapshots, typeof(TState), isClosed: false);
+    private StateJson Level10 => field ??= new(_types.Lossless.Whole!.Level10Snapshots, typeof(TState), isClosed: false);
 
-    public ulong? DigestOf(TState state) =>
-        IsWhole ? WholeHashOf(state) - (_wholeInitial ??= WholeHashOf(new()) ?? 0) : EarlierHashOf(state) - _earlierInitial.Value;
+    public ulong? DigestOf(TState state) => IsWhole ? WholeHashOf(state) - WholeInitial() : EarlierHashOf(state) - _earlierInitial.Value;
 
     /// <summary>Returns null if a converter throws. The verification of the state reports that.</summary>
     public MemberDigest[]? HashMembers(TState state)
@@ -98,7 +97,7 @@ internal sealed class JsonMachineState<TState>
         catch (Exception failure) when (failure is not OutOfMemoryException && UnsupportedMembers.SetterOf(failure) is { } setter)
         {
             throw new JsonException(
-                $"{setter} refuses its stored value ({failure.Message}); let its setter accept the value, or its getter only return a field",
+                $"{setter} refuses its stored value ({failure.Message}); let its setter accept the value, or name its field after it",
                 failure
             );
         }
@@ -160,6 +159,16 @@ internal sealed class JsonMachineState<TState>
             },
             copy
         );
+
+    private ulong WholeInitial()
+    {
+        if (_wholeInitial.Format != Whole)
+        {
+            _wholeInitial = (Whole, WholeHashOf(new()) ?? 0);
+        }
+
+        return _wholeInitial.Digest;
+    }
 
     private ulong? WholeHashOf(TState state) =>
         HashMembers(state)?.Aggregate(0UL, static (sum, member) => sum + JsonDigest.Mix(member.Id + member.Hash));

@@ -2,9 +2,9 @@ using System.Buffers;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Wetware.Client.Serialization;
-using Wetware.Client.Serialization.Code;
 using Wetware.Client.Serialization.Messages;
 using Wetware.Client.Serialization.Released;
+using Wetware.Protocol;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.Client;
@@ -56,22 +56,20 @@ internal sealed class Level10Serializer<T>(PayloadJson types, JsonUse use, LossL
     {
         var json = Json.ForOwnTypeOf(value);
         var names = use == JsonUse.Message ? null : json.Enums;
-        if (!json.IsAlikeAtLevel10)
-        {
-            WriteAnyway(json, value, output, names);
-            return;
-        }
+        WriteAnyway(json, value, output, names);
 
+        // The warning gives the developer time for the remedy.
+        var unused = PooledBuffer.Rent();
         try
         {
-            // A value that the present rules accept has the same bytes under both.
-            types.MessagesOf(typeof(T))!.ForOwnTypeOf(value).Write(value, output, names);
+            types.MessagesOf(typeof(T))!.ForOwnTypeOf(value).Write(value, unused, names: null);
         }
         catch (Exception refusal) when (refusal is not OutOfMemoryException)
         {
-            WriteAnyway(json, value, output, names);
             log.Warn($"{MessageJson.Explain(refusal)}. From cluster level 11 on, such a value is refused");
         }
+
+        unused.Return();
     }
 
     private JsonPayloadSerializer<T> ReaderWith(RenameRule renames) =>
@@ -88,7 +86,7 @@ internal sealed class Level10Serializer<T>(PayloadJson types, JsonUse use, LossL
     {
         try
         {
-            json.Write(value, output, names, readBack: isQuery ? ReadBack.IfNeeded : ReadBack.Never);
+            json.Write(value, output, names, isChecked: isQuery);
         }
         catch (Exception failure) when (!isQuery && failure is not OutOfMemoryException)
         {

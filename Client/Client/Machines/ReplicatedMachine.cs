@@ -113,7 +113,7 @@ public abstract class ReplicatedMachine<TCommand, TQuery, TReply>(MachineContrac
         if (typeof(TReply) == typeof(object) && request is IReturns declared && TypedPayloads.JsonOf(contract.Replies) is { } replies)
         {
             var json = replies.For(declared.ReplyType);
-            json.Write(result, output, json.Enums, readBack: json.HasUnseenConstructors ? ReadBack.Always : ReadBack.IfNeeded);
+            json.Write(result, output, json.Enums);
         }
         else
         {

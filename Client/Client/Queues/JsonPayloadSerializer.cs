@@ -13,17 +13,11 @@ namespace Wetware.Client;
 /// </param>
 public sealed class JsonPayloadSerializer<T>(JsonTypeInfo<T> type) : IPayloadSerializer<T>, IReplySerializer
 {
-    /// <summary>Under Native AOT, this many values of a record are read back, because nothing else shows what its constructor does.</summary>
-    private const int TrialsMax = 64;
-
     /// <summary>
     /// The cached serializers for the reply types that a machine's requests declare with <c>IReturns</c>. They are needed only if T is
     /// object, because each reply is then written as its runtime type. Otherwise, this field is null.
     /// </summary>
     private readonly ConcurrentDictionary<Type, object>? _replies = typeof(T) == typeof(object) ? new() : null;
-
-    // Threads may lose updates of this. That only causes further trials.
-    private int _trials;
 
     internal JsonUse Use { get; init; }
 
@@ -33,8 +27,8 @@ public sealed class JsonPayloadSerializer<T>(JsonTypeInfo<T> type) : IPayloadSer
     /// <summary>Is told of the stored data for which this build has no member.</summary>
     internal LossLog? Log { get; init; }
 
-    /// <summary>Decides whether a value looks renamed.</summary>
-    internal RenameRule Renames { get; init; } = Serialization.Messages.Renames.Find;
+    /// <summary>Decides whether a value looks renamed; null for the present rule.</summary>
+    internal RenameRule? Renames { get; init; }
 
     /// <inheritdoc/>
     public void Serialize(T value, IBufferWriter<byte> output)
@@ -49,14 +43,7 @@ public sealed class JsonPayloadSerializer<T>(JsonTypeInfo<T> type) : IPayloadSer
         }
         else
         {
-            // Replicas must refuse the same replies, so each is tried. A machine has a new serializer for each of its messages.
-            var isTried = Whole.HasUnseenConstructors && (Use == JsonUse.Reply || _trials < TrialsMax);
-            var names = Use == JsonUse.Message ? null : Whole.Enums;
-            Whole.Write(value, output, names, isRequest: Use == JsonUse.Request, isTried ? ReadBack.Always : ReadBack.IfNeeded);
-            if (isTried && _trials < TrialsMax)
-            {
-                _trials++;
-            }
+            Whole.Write(value, output, Use == JsonUse.Message ? null : Whole.Enums, isRequest: Use == JsonUse.Request);
         }
     }
 

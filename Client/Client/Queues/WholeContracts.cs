@@ -8,7 +8,7 @@ using Wetware.Client.Serialization.Snapshots;
 
 namespace Wetware.Client;
 
-/// <summary>The contracts with which an application's values stay whole. They share one description of its types. Safe for concurrent use.</summary>
+/// <summary>The contracts with which an application's values stay whole.  Safe for concurrent use.</summary>
 internal sealed class WholeContracts
 {
     private readonly IJsonTypeInfoResolver _validated;
@@ -31,18 +31,25 @@ internal sealed class WholeContracts
         plain.NumberHandling |= JsonNumberHandling.AllowNamedFloatingPointLiterals;
         plain.MakeReadOnly();
         _validated = types.WithAddedModifier(validate);
-        Shapes = new(plain, registered);
+        Shapes = new(plain, registered, static shape => new(shape));
+        Level10Shapes = new(plain, registered, static shape => new Level10Behavior(shape));
         _writing = new(Shapes, _validated, settings.NumberHandling, ContractUse.Write);
         _reading = new(Shapes, _validated, settings.NumberHandling, ContractUse.Read);
-        _level10 = new(Shapes, _validated, settings.NumberHandling, ContractUse.Level10);
+        _level10 = new(Level10Shapes, _validated, settings.NumberHandling, ContractUse.Level10);
         Snapshots = new(Shapes, types);
+        Level10Snapshots = new(Level10Shapes, types);
     }
 
     public Shapes Shapes { get; }
 
     public SnapshotContracts Snapshots { get; }
 
-    public Level9Messages Level9 => field ??= new(Shapes, _validated);
+    /// <summary>The types as a machine sees them below cluster level 11.</summary>
+    public Shapes Level10Shapes { get; }
+
+    public SnapshotContracts Level10Snapshots { get; }
+
+    public Level9Messages Level9 => field ??= new(Level10Shapes, _validated);
 
     public MessageJson NewMessages(Type type, bool isLevel10) => isLevel10 ? new(_level10, _level10, type) : new(_writing, _reading, type);
 }

@@ -31,7 +31,7 @@ internal static class CollectionTypes
     /// Whether a collection has nothing but its items, so that it may stand behind an interface. That holds for those of .NET, and for
     /// those that the compiler makes, such as an iterator.
     /// </summary>
-    public static bool HasOnlyItems(Type type) => !Code.Declarations.IsOfApplication(type) || type.Name[0] == '<' || Contains(type);
+    public static bool HasOnlyItems(Type type) => !Declarations.IsOfApplication(type) || type.Name[0] == '<' || Contains(type);
 
     private static IEnumerable<string> In(string space, string names) => names.Split(' ').Select(name => $"{space}.{name}");
 }

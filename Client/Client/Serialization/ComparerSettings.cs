@@ -1,7 +1,7 @@
 using System.Collections;
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Reflection;
-using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization;
 
@@ -36,10 +36,18 @@ internal static class ComparerSettings
     private static IEnumerable<object?> PartsOf(object value) =>
         value switch
         {
-            Delegate handler => [handler.Method, handler.Target],
+            Delegate handler => [IdentityOf(handler.Method), handler.Target],
             ICollection items => items.Cast<object?>(),
             _ => FieldsOf(value.GetType()).Select(field => field.GetValue(value)),
         };
+
+    /// <summary>The compiler copies the lambda of an initializer for each constructor. Copies have the same bytes, which are only compared.</summary>
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Without a body, the method itself is compared.")]
+    private static object IdentityOf(MethodInfo method) =>
+        method.Name.StartsWith("<.ctor>", StringComparison.Ordinal)
+        && Declarations.Try(method.GetMethodBody)?.GetILAsByteArray() is { } body
+            ? $"{method.DeclaringType} {Convert.ToHexString(body)}"
+            : method;
 
     private static IEnumerable<FieldInfo> FieldsOf(Type type)
     {

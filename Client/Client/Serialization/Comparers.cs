@@ -1,6 +1,5 @@
 using System.Collections;
 using System.Text;
-using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization;
 

@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
-using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization;
 
@@ -61,18 +60,22 @@ internal sealed class ContractEditor(JsonTypeInfo type, Shape shape, bool mayBeO
 
     public bool IsArgument(Member member) => type.CreateObject is null && member.Property?.AssociatedParameter is not null;
 
-    public void AddSetter(Member member, JsonPropertyInfo property)
+    /// <param name="member">The member.</param>
+    /// <param name="property">Its contract.</param>
+    /// <param name="mayPopulate">Whether a constructor may run now, to find out if the member starts with an empty collection.</param>
+    public void AddSetter(Member member, JsonPropertyInfo property, bool mayPopulate = false)
     {
         var stored = shape.Of(member.StoredType);
         var hasItems = stored.HasItems && !member.HasConverter;
-        if (hasItems && CanPopulate(member, property))
+        if (hasItems && mayPopulate && CanPopulate(member, property))
         {
             property.ObjectCreationHandling = JsonObjectCreationHandling.Populate;
             return;
         }
 
         var set = member.FindSetter();
-        if (hasItems && (member.Role != MemberRole.Settable || Comparers.CanHave(stored) || property.PropertyType != member.Type))
+        var hasSetter = member.Role == MemberRole.Settable && (member.IsAutomatic || member.Setter is not null);
+        if (hasItems && (!hasSetter || Comparers.CanHave(stored) || property.PropertyType != member.Type))
         {
             // A view or an event handler that the constructor has made refers to the initial collection, so that one must stay.
             var isObserved = mayBeObserved || stored.Type.Namespace != "System.Collections.Generic";
@@ -91,9 +94,7 @@ internal sealed class ContractEditor(JsonTypeInfo type, Shape shape, bool mayBeO
     }
 
     /// <summary>Adds the property that names the comparers of a member's collection, if they are not those of its initial value.</summary>
-    /// <param name="member">The member.</param>
-    /// <param name="name">Its name in this contract.</param>
-    public void AddComparerName(Member member, string name)
+    public void AddComparerName(Member member)
     {
         var stored = shape.Of(member.StoredType);
         if (
@@ -106,19 +107,18 @@ internal sealed class ContractEditor(JsonTypeInfo type, Shape shape, bool mayBeO
             return;
         }
 
-        var initial = Comparers.Of(stored, shape.Initial.Of(member));
         Func<object, object?> get = member.GetStored;
 
         // A hand-written setter has had the items already, and must not run twice.
-        var field = member.IsAutomatic ? null : member.Field ?? MethodEffects.FieldReturnedBy(member.Getter);
+        var field = member.IsAutomatic ? null : shape.Behavior.FieldBehind(member);
         if (field?.FieldType == member.StoredType)
         {
             (get, set) = (field.GetValue, field.SetValue);
         }
 
-        var names = Replace(null, typeof(string), name + Comparers.Suffix);
+        var names = Replace(null, typeof(string), member.Name + Comparers.Suffix);
         names.Order = int.MaxValue;
-        names.Get = owner => Comparers.Describe(stored, get(owner), initial);
+        names.Get = owner => Comparers.Describe(stored, get(owner), shape.Behavior.InitialItemsOf(member, owner).Comparer);
         names.Set = (owner, text) => set(owner, Comparers.Apply(stored, get(owner), (string?)text ?? "", conversions));
         names.ShouldSerialize = static (_, text) => text is not null;
     }
@@ -154,9 +154,13 @@ internal sealed class ContractEditor(JsonTypeInfo type, Shape shape, bool mayBeO
         && type.Options.ReferenceHandler is null
         && shape.Info!.CreateObject is not null
         && !type.Type.IsValueType
-        && shape.Initial.Of(member) is { } initial
+        && shape.Behavior.InitialOf(member) is { } initial
         && Items.Count(initial) == 0
-        && shape.Initial.ConstantOf(member, ReferenceEquals) is null;
+        && shape.Behavior.ConstantOf(member, ReferenceEquals) is null;
+
+    /// <summary>Whether other objects start with the very same collection, so that it must not be filled.</summary>
+    private bool IsShared(Member member, object owner, object items) =>
+        ReferenceEquals(items, Items.Unwrap(shape.Behavior.InitialItemsOf(member, owner).Items));
 
     private void SetItems(Member member, object owner, object? items, Action<object, object?>? set, bool keepsInitial)
     {
@@ -170,7 +174,7 @@ internal sealed class ContractEditor(JsonTypeInfo type, Shape shape, bool mayBeO
         {
             set?.Invoke(owner, items);
         }
-        else if (keepsInitial && initial is not null && Items.IsFillable(initial) && !shape.Initial.IsShared(member, initial))
+        else if (keepsInitial && initial is not null && Items.IsFillable(initial) && !IsShared(member, owner, initial))
         {
             var filled = (set is null ? Conversions.Separate : conversions).Fill(initial, Comparers.Of(shape, initial), items);
             if (!ReferenceEquals(filled, initial))

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization;
 

@@ -3,7 +3,6 @@ using System.Reflection;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization;
 

@@ -1,7 +1,6 @@
 using System.Collections;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
-using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization;
 
@@ -137,14 +136,6 @@ internal sealed class FieldComparison(bool isState, bool isClosed = false)
             }
         }
 
-        foreach (var field in shape.Construction.IgnoredHashes)
-        {
-            if (field.GetValue(copy) is 0 && field.GetValue(value) is int hash and not 0 && hash == value.GetHashCode())
-            {
-                return Loss.OfHash.In($".{Declarations.NameOf(field)}");
-            }
-        }
-
         return null;
     }
 
@@ -165,7 +156,7 @@ internal sealed class FieldComparison(bool isState, bool isClosed = false)
 
         return null;
 
-        object? Read(object owner) => Declarations.Try(() => member.Get(owner));
+        object? Read(object owner) => member.Role == MemberRole.Filled ? member.GetKept(owner) : Declarations.Try(() => member.Get(owner));
     }
 
     private Loss? CompareCollections(Shape declared, object value, object copy)
@@ -188,6 +179,12 @@ internal sealed class FieldComparison(bool isState, bool isClosed = false)
             return Loss.OfComparer;
         }
 
+        return CompareContents(declared, value, copy);
+    }
+
+    /// <summary>Compares only the items of two collections.</summary>
+    public Loss? CompareContents(Shape declared, object value, object copy)
+    {
         if (Items.Count(value) != Items.Count(copy))
         {
             return Loss.OfValue;

@@ -4,7 +4,6 @@ using System.Collections.ObjectModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization;
 

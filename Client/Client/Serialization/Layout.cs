@@ -1,7 +1,5 @@
 using System.Text;
 using System.Text.Json;
-using System.Text.Json.Serialization;
-using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization;
 
@@ -18,19 +16,6 @@ internal sealed class Layout(Shape shape)
     /// <summary>Whether the application has said what happens to an unknown member.</summary>
     public bool HandlesUnknown { get; } =
         shape.Info!.UnmappedMemberHandling is not null || shape.Info.Properties.Any(static one => one.IsExtensionData);
-
-    /// <summary>Each computed property that shows a field with <c>[JsonInclude]</c>, and that field.</summary>
-    public (Member View, Member Field)[] Views { get; } = HandWrittenMembers.ViewsOf(shape);
-
-    /// <summary>Each computed property that only returns a needed member, and that member.</summary>
-    public (Member View, Member Field)[] Aliases =>
-        field ??= [
-            .. from slot in Slots
-            where slot.IsNeeded
-            from view in shape.Members
-            where HandWrittenMembers.IsAliasOf(view, slot.Member)
-            select (view, slot.Member),
-        ];
 
     /// <summary>Returns a reader at the first token of JSON that is valid under the application's settings, which can be lenient.</summary>
     public static Utf8JsonReader Open(ReadOnlySpan<byte> json)
@@ -120,21 +105,30 @@ internal sealed class Layout(Shape shape)
     /// <summary>One property.</summary>
     internal sealed class Slot
     {
+        private readonly Lazy<string?> _initial;
+        private readonly Lazy<ulong> _id;
+        private readonly Lazy<JsonTokenType> _needs;
+
         public Slot(Shape owner, Member member)
         {
+            // An initial value may need a constructor, which must not run at the start.
+            const LazyThreadSafetyMode Mode = LazyThreadSafetyMode.PublicationOnly;
             var type = owner.Of(member.Type);
             Member = member;
             Name = Encoding.UTF8.GetBytes(member.Name);
             IsRead = owner.Sent.Contains(member);
             Value = IsRead && !member.HasConverter ? type : null;
-            Needs = Value is null || IsOptional(owner, member) ? JsonTokenType.None : TokenOf(type);
-            Initial = IsRead ? InitialOf(owner, member) : null;
-            IsNeeded =
+            MayBeNeeded =
                 IsRead
                 && member is { IsOneWay: false, Property.IsExtensionData: false }
                 && !IsNullable(member, type)
-                && !HasDefault(owner, type);
-            Id = JsonDigest.Hash($"{member.Name} {member.Property!.CustomConverter?.GetType().Name} {Initial} {Describe(type)}");
+                && owner.Construction.ParameterOf(member) is not { HasDefaultValue: true };
+            _needs = new(() => Value is null || owner.Behavior.IsOptional(member) ? JsonTokenType.None : TokenOf(type), Mode);
+            _initial = new(() => IsRead ? InitialOf(owner, member) : null, Mode);
+            _id = new(
+                () => JsonDigest.Hash($"{member.Name} {member.Property!.CustomConverter?.GetType().Name} {Initial} {Describe(type)}"),
+                Mode
+            );
         }
 
         public Member Member { get; }
@@ -147,16 +141,16 @@ internal sealed class Layout(Shape shape)
         public Shape? Value { get; }
 
         /// <summary>The first token of its value; None if its declaration allows JSON to leave it out.</summary>
-        public JsonTokenType Needs { get; }
+        public JsonTokenType Needs => _needs.Value;
 
-        /// <summary>Whether it is read, and is neither nullable nor has a declared default.</summary>
-        public bool IsNeeded { get; }
+        /// <summary>Whether it is read, and is neither nullable nor a parameter with a default.</summary>
+        public bool MayBeNeeded { get; }
 
         /// <summary>The JSON of its initial value; null unless it has a constant one.</summary>
-        public string? Initial { get; }
+        public string? Initial => _initial.Value;
 
         /// <summary>Two builds have the same id if they write the same JSON for the member, given the same call.</summary>
-        public ulong Id { get; }
+        public ulong Id => _id.Value;
 
         /// <summary>Names how single values are written. The members of objects have ids of their own.</summary>
         public static string Describe(Shape type)
@@ -175,28 +169,6 @@ internal sealed class Layout(Shape shape)
             type.IsOption
             || (member.Property!.IsGetNullable && (member.Type.IsValueType || !Declarations.HasBareTypeParameter(member.Field)));
 
-        /// <summary>An initial <c>""</c>, <c>[]</c> or <c>new()</c> only satisfies the compiler.</summary>
-        private bool HasDefault(Shape owner, Shape type) =>
-            Member.Property!.AssociatedParameter is { IsMemberInitializer: false } parameter
-                ? parameter.HasDefaultValue
-                : type.Kind != ShapeKind.Object && (Initial ?? owner.StructDefaults.TextOf(Member)) is not (null or "\"\"" or "[]" or "{}");
-
-        private static bool IsOptional(Shape owner, Member member) =>
-            member.Property is { IsGetNullable: true } or { ShouldSerialize: not null }
-            || (!member.IsAutomatic && new MethodEffects(owner.Type, member.Getter).Throws)
-            || owner.Info!.Options.DefaultIgnoreCondition == JsonIgnoreCondition.WhenWritingDefault
-            || (
-                member.Property!.AssociatedParameter is { IsMemberInitializer: false } parameter
-                    ? parameter.HasDefaultValue
-                    : HasChosenDefault(owner, member)
-            );
-
-        /// <summary>An initial <c>""</c> only satisfies the compiler, and a value from an argument is no default.</summary>
-        private static bool HasChosenDefault(Shape owner, Member member) =>
-            owner.Initial.Has(member)
-            && owner.Initial.Of(member) is not ""
-            && !(member.Field is { } field && owner.Construction.Code.Computed.Contains(field));
-
         private static JsonTokenType TokenOf(Shape type) =>
             type.Kind switch
             {
@@ -213,16 +185,11 @@ internal sealed class Layout(Shape shape)
 
         private static string? InitialOf(Shape owner, Member member)
         {
-            // Two readings of a clock can be equal.
             var type = owner.Of(member.StoredType);
             return
-                !type.InMessages().Exists(static one => IsTime(one.Type))
-                && owner.Initial.ConstantOf(member, (one, other) => type.TextOf(one) == type.TextOf(other)) is { } initial
+                !type.HasTimes && owner.Behavior.ConstantOf(member, (one, other) => type.TextOf(one) == type.TextOf(other)) is { } initial
                 ? type.TextOf(initial)
                 : null;
         }
-
-        private static bool IsTime(Type type) =>
-            type.Name is nameof(DateTime) or nameof(DateTimeOffset) or nameof(DateOnly) or nameof(TimeOnly);
     }
 }

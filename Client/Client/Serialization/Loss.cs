@@ -1,5 +1,3 @@
-using Wetware.Client.Serialization.Code;
-
 namespace Wetware.Client.Serialization;
 
 /// <summary>What a value would lose on its way through JSON.</summary>
@@ -17,9 +15,6 @@ internal sealed record Loss(string Problem, string Remedy)
             "would come back with another value",
             $"make it a public auto-property that no constructor changes, or mark it with [JsonIgnore] if it holds no data, or {AddConverter} for its class"
         );
-
-    public static Loss OfHash { get; } =
-        new("is its hash code, and would come back as 0, because no constructor takes only stored members", "compute it in GetHashCode");
 
     public static Loss OfComparer { get; } =
         new(

@@ -1,6 +1,6 @@
 using System.Reflection;
+using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
-using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization;
 
@@ -11,9 +11,6 @@ namespace Wetware.Client.Serialization;
 /// <param name="Role">How it is read.</param>
 internal sealed record Member(string Name, string SourceName, Type Type, MemberRole Role)
 {
-    /// <summary>Its name in a snapshot.</summary>
-    public string StoredName { get; init; } = Name;
-
     /// <summary>Its unchanged contract; null for a hidden field.</summary>
     public JsonPropertyInfo? Property { get; init; }
 
@@ -27,9 +24,6 @@ internal sealed record Member(string Name, string SourceName, Type Type, MemberR
     /// <summary>Whether it is a field or an auto-property, so that no code of the application runs when it is used.</summary>
     public bool IsAutomatic { get; init; }
 
-    /// <summary>Whether it is one of the <see cref="HashFields"/>.</summary>
-    public bool IsHash { get; init; }
-
     /// <summary>Whether JSON has it only because of <c>[JsonInclude]</c>.</summary>
     public bool IsIncluded => Property?.AttributeProvider is FieldInfo { IsPublic: false } or PropertyInfo { GetMethod.IsPublic: false };
 
@@ -38,11 +32,24 @@ internal sealed record Member(string Name, string SourceName, Type Type, MemberR
     /// <summary>Whether the application has said that a message does not write it, or does not read it.</summary>
     public bool IsOneWay { get; init; }
 
+    /// <summary>Whether it is the reading that is skipped.</summary>
+    public bool IsUnread { get; init; }
+
     /// <summary>
     /// Like <see cref="IsOneWay"/>, as release 0.9 has judged it: by the attribute of the member or of what it overrides, and not by that
     /// of its class. That decides the digests, and the bytes of cluster level 10.
     /// </summary>
     public bool WasOneWay { get; init; }
+
+    /// <summary>Whether a message may leave it out if it is null or zero.</summary>
+    public bool IsOmittedIfEmpty =>
+        Property is { ShouldSerialize: not null } or { Options.DefaultIgnoreCondition: not JsonIgnoreCondition.Never };
+
+    /// <summary>Whether its contract comes from reflection, and not from a generated context.</summary>
+    public bool IsReflected { get; init; }
+
+    /// <summary>Whether a hand-written getter stands for its field, which the reader sets.</summary>
+    public bool HasOwnGetter => this is { Role: MemberRole.Backed, IsAutomatic: false };
 
     /// <summary>The type in which a snapshot stores it.</summary>
     public Type StoredType => IsStoredAsField ? Field!.FieldType : Type;
@@ -55,6 +62,8 @@ internal sealed record Member(string Name, string SourceName, Type Type, MemberR
         {
             // For other members, a generated context has a setter that throws.
             { Property: { Set: { } set, AssociatedParameter: null }, Setter: null or { IsPublic: true } } => set,
+            { IsReflected: true, Property.Set: { } set } => set,
+            { IsAutomatic: true, Field: { } own } => own.SetValue,
             { Setter: { } setter } => (owner, value) => setter.Invoke(owner, BindingFlags.DoNotWrapExceptions, null, [value], null),
             { Field: { } backing } => backing.SetValue,
             _ => null,

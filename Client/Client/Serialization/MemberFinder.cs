@@ -2,17 +2,15 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
-using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization;
 
 /// <summary>
-/// Pairs the JSON properties of a type with the fields that hold their values: by name, or else because a getter returns the field.
+/// Pairs the JSON properties of a type with the fields that hold their values, by name.
 /// Invariant: each field that is not ignored belongs to exactly one member.
 /// </summary>
 internal sealed class MemberFinder(Shape shape)
 {
-    private readonly HashSet<FieldInfo> _hashes = [.. HashFields.LazyOf(shape.Type), .. HashFields.EagerOf(shape.Type)];
     private readonly List<FieldInfo> _transient = [];
     private readonly List<FieldInfo> _unpaired =
     [
@@ -57,8 +55,12 @@ internal sealed class MemberFinder(Shape shape)
         var name = SourceNameOf(property);
         var isSettable = IsSettable(property);
 
-        // F# names the field of a property Name@.
-        var own = Take(field => Declarations.NameOf(field).TrimEnd('@') == name && (isSettable || !_hashes.Contains(field)));
+        // F# names the field of a property Name@. A getter that overrides an auto-property need not show its field.
+        var source = property.AttributeProvider as PropertyInfo;
+        var own = Take(field =>
+            Declarations.NameOf(field).TrimEnd('@') == name
+            && (isSettable || source is null || !Declarations.IsBacking(field) || field.DeclaringType == source.DeclaringType)
+        );
 
         // A constructor can also make a view once: Lines = _lines.AsReadOnly(). The data is then in _lines.
         if (own is not null && (isSettable || !shape.Of(property.PropertyType).HasItems))
@@ -76,7 +78,7 @@ internal sealed class MemberFinder(Shape shape)
         }
 
         var named = Take(field =>
-            Declarations.IsNamedAfter(field, name) && Fits(shape, field, property) && (isSettable || !_hashes.Contains(field))
+            (own is not null || !Declarations.IsBacking(field)) && Declarations.IsNamedAfter(field, name) && Fits(shape, field, property)
         );
         if (named is not null && own is not null)
         {
@@ -96,7 +98,9 @@ internal sealed class MemberFinder(Shape shape)
         {
             Property = property,
             Field = field,
+            IsReflected = shape.Info!.OriginatingResolver is DefaultJsonTypeInfoResolver,
             IsOneWay = IsOneWay(ignore),
+            IsUnread = ignore?.Condition == JsonIgnoreCondition.WhenReading,
             WasOneWay = IsOneWay(source?.GetCustomAttribute<JsonIgnoreAttribute>()),
             IsAutomatic =
                 property.AttributeProvider is not PropertyInfo declared
@@ -109,52 +113,17 @@ internal sealed class MemberFinder(Shape shape)
             return member;
         }
 
-        var hasItems = shape.Of(property.PropertyType).HasItems;
-        var returned = field ?? (hasItems ? CollectionOf(property, member.Getter) : MethodEffects.FieldReturnedBy(member.Getter));
-        if (field is not null || Take(one => one == returned && Fits(shape, one, property) && IsData(one)) is not null)
+        if (field is not null)
         {
-            // Snapshots have always had a single value under the name of its field, unless the names pair the two.
-            var name = field is null && !hasItems ? NameOf(returned!, []) : member.Name;
-            return member with { Role = MemberRole.Backed, Field = returned, StoredName = name };
+            return member with { Role = MemberRole.Backed };
         }
 
-        return member with
-        {
-            Role = hasItems && MayKeep(member) ? MemberRole.Filled : MemberRole.Computed,
-        };
-    }
-
-    /// <summary>Whether a getter hands out a collection from within a field that JSON does not have, as in <c>_helper.Items</c>.</summary>
-    private bool MayKeep(Member member)
-    {
-        if (!RuntimeFeature.IsDynamicCodeSupported)
-        {
-            return member.Type is { Namespace: "System.Collections.Generic", IsClass: true };
-        }
-
-        var effects = new MethodEffects(shape.Type, member.Getter);
-        return effects.Reads.Any(one => _unpaired.Contains(one) || Declarations.IsIgnored(one))
-            && (effects.Writes.Any(static one => !one.IsStatic) || effects.Calls.All(OnlyReads));
-
-        static bool OnlyReads(MethodBase called) => called is MethodInfo { IsSpecialName: true, IsStatic: false } || MakesView(called);
-    }
-
-    private static bool MakesView(MethodBase called) => Items.IsView((called as MethodInfo)?.ReturnType ?? called.DeclaringType!);
-
-    private bool IsData(FieldInfo field) => !Declarations.IsTool(field.FieldType) && !_hashes.Contains(field);
-
-    /// <summary>The field whose collection a getter returns, wraps as read-only, or creates on demand.</summary>
-    private FieldInfo? CollectionOf(JsonPropertyInfo property, MethodInfo? getter)
-    {
-        var code = Instruction.Of(getter);
-        var effects = new MethodEffects(shape.Type, code);
-        var onlyWraps = code.Select(static one => one.Operand).OfType<MethodBase>().All(MakesView);
-        var fields = onlyWraps && effects.Reads.Except(effects.Writes).Any() ? effects.Reads.Except(effects.Writes) : effects.Writes;
-        return fields.Where(one => Fits(shape, one, property)).ToArray() is [var only] ? only : null;
+        var mayKeep = shape.Of(property.PropertyType).HasItems && shape.Behavior.MayKeep(member, _unpaired);
+        return member with { Role = mayKeep ? MemberRole.Filled : MemberRole.Computed };
     }
 
     private Member Describe(FieldInfo field, MemberRole role, List<Member> others) =>
-        new(NameOf(field, others), Declarations.NameOf(field), field.FieldType, role) { Field = field, IsHash = _hashes.Contains(field) };
+        new(NameOf(field, others), Declarations.NameOf(field), field.FieldType, role) { Field = field };
 
     /// <summary>The name under which a snapshot stores a field. It has the name of its class too, if another member has its own.</summary>
     private string NameOf(FieldInfo field, List<Member> others)
@@ -163,8 +132,8 @@ internal sealed class MemberFinder(Shape shape)
         var name = chosen ?? Declarations.NameOf(field);
         var taken = others.Where(static one => one.Role != MemberRole.Transient);
         var names = chosen is null
-            ? shape.Info!.Properties.Select(static one => one.Name).Concat(taken.Select(static one => one.StoredName))
-            : taken.Where(static one => one.Role != MemberRole.Computed).Select(static one => one.StoredName);
+            ? shape.Info!.Properties.Select(static one => one.Name).Concat(taken.Select(static one => one.Name))
+            : taken.Where(static one => one.Role != MemberRole.Computed).Select(static one => one.Name);
         return names.Contains(name, StringComparer.OrdinalIgnoreCase) ? $"{field.DeclaringType!.Name}.{name}" : name;
     }
 

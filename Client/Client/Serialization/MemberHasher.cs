@@ -1,5 +1,4 @@
 using System.Collections;
-using Wetware.Client.Serialization.Code;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.Client.Serialization;
@@ -72,12 +71,11 @@ internal sealed class MemberHasher(bool isResult)
         member.GetTypeCode() == TypeCode.UInt64 ? member.ToUInt64(provider: null) : (ulong)member.ToInt64(provider: null);
 
     /// <summary>The initial value of a member, if it is a constant.</summary>
-    private static string InitialOf(Shape owner, Member member)
-    {
-        var isSimple =
-            owner.Of(member.Type).Kind == ShapeKind.Leaf && owner.Initial.Of(member) is (IConvertible and not DateTime) or TimeSpan;
-        return isSimple && owner.Initial.ConstantOf(member, Equals) is { } initial ? $"{HashOf(owner.Of(member.Type), initial)}" : "";
-    }
+    private static string InitialOf(Shape owner, Member member) =>
+        owner.Of(member.Type) is { Kind: ShapeKind.Leaf } type
+        && owner.Behavior.ConstantOf(member, Equals) is ((IConvertible and not DateTime) or TimeSpan) and var initial
+            ? $"{HashOf(type, initial)}"
+            : "";
 
     /// <summary>A getter that throws for this object has no value, like that of a failed result.</summary>
     private static object? ValueOf(Member member, object owner) =>
@@ -194,7 +192,7 @@ internal sealed class MemberHasher(bool isResult)
         private (Member, Node)[] List(Shape actual) =>
             [
                 .. from member in actual.Kind == ShapeKind.Object ? actual.Sent : []
-                where (!member.HasConverter || member.Type.IsEnum) && member.StoredName == member.Name
+                where !member.HasConverter || member.Type.IsEnum
                 let variant = $"{(actual == Shape ? "" : actual.Name)} {InitialOf(actual, member)}"
                 select (member, new Node(this, $".{member.Name}", actual.Of(member.Type), variant)),
             ];

@@ -11,23 +11,20 @@ internal sealed record Rename(Shape Shape, string Gone, Member Added)
     /// <summary>Other programs choose the names of unknown members. A longer one is cut.</summary>
     private const int NameCharsMax = 128;
 
-    /// <summary>A snapshot has some members under the names of their fields.</summary>
-    private string NameToMark => Added.StoredName == Added.Name ? Added.SourceName : $"its field {Added.Field!.Name}";
-
     public JsonException ToException()
     {
         if (Array.Find(Shape.Members, one => one.Role == MemberRole.Computed && one.Name == Gone) is { } view)
         {
             var remedy =
                 Added.Field is { } field && MemberFinder.Fits(Shape, field, view.Property!)
-                    ? $"mark {NameToMark} with [JsonPropertyName(\"{Gone}\")], and {view.SourceName} with [JsonIgnore]"
+                    ? $"mark {Added.SourceName} with [JsonPropertyName(\"{Gone}\")], and {view.SourceName} with [JsonIgnore]"
                     : $"give {view.SourceName} a private setter that fills it";
             return new($"the stored {Shape.Name}.{Gone} would leave {Shape.Name}.{Added.SourceName} empty; {remedy}");
         }
 
         var gone = string.Concat(Gone.Take(NameCharsMax).Select(static one => char.IsControl(one) ? ' ' : one));
         return new(
-            $"{Shape.Name}.{gone} is gone and {Shape.Name}.{Added.SourceName} is new. For a rename, mark {NameToMark} with "
+            $"{Shape.Name}.{gone} is gone and {Shape.Name}.{Added.SourceName} is new. For a rename, mark {Added.SourceName} with "
                 + $"[JsonPropertyName(\"{gone}\")]. To drop the data, keep a member {gone} with [JsonIgnore]"
         );
     }

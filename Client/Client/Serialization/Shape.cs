@@ -4,7 +4,6 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
-using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization;
 
@@ -104,21 +103,13 @@ internal sealed class Shape
     /// <summary>The members that a snapshot has.</summary>
     public Member[] Stored => field ??= Array.FindAll(Members, one => Kind == ShapeKind.Object && CanRestore(one, one.StoredType));
 
-    /// <summary>Those that are read from it. A hash code is read only if nothing can compute it.</summary>
-    public Member[] Loaded => field ??= Array.FindAll(Stored, one => !Construction.FreshHashes.Contains(one));
-
-    /// <inheritdoc cref="HandWrittenMembers.ShadowedOf"/>
-    public Member[] Shadowed => field ??= HandWrittenMembers.ShadowedOf(this);
-
     public Subclasses Subclasses => field ??= new(this, _all);
 
     public JsonDerivedType[] Derived => Subclasses.All;
 
     public Construction Construction => field ??= new(this);
 
-    public InitialValues Initial => field ??= new(this);
-
-    public StructDefaults StructDefaults => field ??= new(this);
+    public Behavior Behavior => field ??= _all.BehaviorOf(this);
 
     /// <summary>The properties of an object in a message.</summary>
     public Layout Layout => field ??= new(this);
@@ -152,7 +143,15 @@ internal sealed class Shape
     /// <summary>Whether it is a class or a struct of the application, whose members JSON has one by one.</summary>
     public bool IsApplicationObject => Kind == ShapeKind.Object && Declarations.IsOfApplication(Type);
 
-    public bool HasExtensionData => Array.Exists(Members, static one => one.Property is { IsExtensionData: true });
+    /// <summary>The member that takes all unknown names; null if there is none.</summary>
+    public Member? ExtensionData => Array.Find(Members, static one => one.Property is { IsExtensionData: true });
+
+    /// <summary>Whether its values can have a time. Two readings of a clock can be equal, so such a value is never taken for a constant.</summary>
+    public bool HasTimes =>
+        InMessages().Exists(static one => one.Name is nameof(DateTime) or nameof(DateTimeOffset) or nameof(DateOnly) or nameof(TimeOnly));
+
+    /// <summary>Whether a snapshot with shared references can give one of its parts an id.</summary>
+    public bool CanHaveIdsWithin => SnapshotParts().Any(static one => one.Kind != ShapeKind.Leaf || one.CanHaveIdsWithin);
 
     private bool HasMembers => (Info?.Kind == JsonTypeInfoKind.Object && !IsOption && !IsFSharpUnion) || (HasItems && Type.Name[0] != '<');
 
@@ -165,8 +164,6 @@ internal sealed class Shape
             .ToHashSet(StringComparer.OrdinalIgnoreCase);
 
     private IEnumerable<Type> SentTypes => Sent.Where(static one => !one.HasConverter).Select(static one => one.Type);
-
-    private MethodEffects Callback => field ??= new(Type, Declarations.CallbackOf(Type));
 
     public Shape Of(Type type) => type == Type ? this : _all.Of(type);
 
@@ -202,19 +199,12 @@ internal sealed class Shape
     /// <summary>Whether the type has other fields than those of some members, such as ignored ones.</summary>
     public bool HasFieldsBeside(Member[] members) => Declarations.FieldsOf(Type).Except(members.Select(static one => one.Field)).Any();
 
-    /// <summary>Whether the application's <c>OnDeserialized</c> works with a field. Without its IL, it may work with each.</summary>
-    public bool IsRebuilt(FieldInfo field) =>
-        Type.IsAssignableTo(typeof(IJsonOnDeserialized))
-        && (!RuntimeFeature.IsDynamicCodeSupported || Callback.Writes.Contains(field) || Callback.Reads.Contains(field));
-
     /// <summary>Whether the type knows a name in JSON, if only as a computed or ignored member.</summary>
     public bool Declares(string name) =>
-        Ignores(name) || Array.Exists(Members, one => IsSame(name, one.Name) || IsSame(name, one.StoredName));
+        Ignores(name) || Array.Exists(Members, one => name.Equals(one.Name, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>Whether the application drops the JSON of a name on purpose, or takes each name as extension data.</summary>
-    public bool Ignores(string name) => HasExtensionData || IgnoredNames.Contains(name);
-
-    private static bool IsSame(string name, string other) => name.Equals(other, StringComparison.OrdinalIgnoreCase);
+    public bool Ignores(string name) => ExtensionData is not null || IgnoredNames.Contains(name);
 
     private IEnumerable<Shape> PartsOf(IEnumerable<Type> members, bool isClosed = false) =>
         Kind switch
@@ -232,7 +222,7 @@ internal sealed class Shape
         member.Role switch
         {
             MemberRole.Computed or MemberRole.Transient => false,
-            MemberRole.Hidden => !IsRebuilt(member.Field!) && Of(type).IsStorable(),
+            MemberRole.Hidden => Of(type).IsStorable(),
             MemberRole.Settable when member.Property is { Set: not null } or { AssociatedParameter: not null } => true,
             _ => member.HasConverter || Of(type).IsReadable,
         };

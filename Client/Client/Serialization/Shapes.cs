@@ -1,14 +1,14 @@
 using System.Collections.Concurrent;
 using System.Reflection;
 using System.Text.Json;
-using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization;
 
 /// <summary>The shapes of all types, under one application's JSON settings. Safe for concurrent use.</summary>
 /// <param name="options">Gives the contracts as System.Text.Json makes them.</param>
 /// <param name="registered">What the application has registered.</param>
-internal sealed class Shapes(JsonSerializerOptions options, JsonRegistrations registered)
+/// <param name="behaviorOf">Describes the code of a type.</param>
+internal sealed class Shapes(JsonSerializerOptions options, JsonRegistrations registered, Func<Shape, Behavior> behaviorOf)
 {
     private readonly ConcurrentDictionary<Type, Shape> _shapes = new();
     private readonly ConcurrentDictionary<Assembly, Type[]> _types = new();
@@ -16,6 +16,8 @@ internal sealed class Shapes(JsonSerializerOptions options, JsonRegistrations re
     public JsonSerializerOptions Options => options;
 
     public JsonRegistrations Registered => registered;
+
+    public Behavior BehaviorOf(Shape shape) => behaviorOf(shape);
 
     /// <summary>Returns the shape of a type. A nullable value type has the shape of its underlying type.</summary>
     public Shape Of(Type type) =>

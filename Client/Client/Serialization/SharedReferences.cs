@@ -1,5 +1,4 @@
 using System.Collections;
-using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization;
 
@@ -79,7 +78,7 @@ internal sealed class SharedReferences
         foreach (var (member, type, isShadowed) in PartsOf(shape, owner).Members)
         {
             Visit(type, member.Role == MemberRole.Filled ? member.GetKept(owner) : Declarations.Try(() => member.GetStored(owner)));
-            if (isShadowed)
+            if (isShadowed && PartsOf(shape, owner).Shape.Behavior.StoresField(member, owner))
             {
                 Visit(shape.Of(member.Field!.FieldType), member.Field.GetValue(owner));
             }
@@ -138,11 +137,12 @@ internal sealed class SharedReferences
             from member in actual.Stored
             let type = declared.Of(member.StoredType)
             where !IsPlain(type) && !member.HasConverter
-            select (member, type, actual.Shadowed.Contains(member));
-        return new(ReferenceEquals(IdentityOf(value), value), [.. members]);
+            select (member, type, actual.Behavior.Shadowed.Contains(member));
+        return new(actual, ReferenceEquals(IdentityOf(value), value), [.. members]);
     }
 
+    /// <param name="Shape">The type.</param>
     /// <param name="IsOwnIdentity">Whether <see cref="IdentityOf"/> returns each object of the type itself.</param>
     /// <param name="Members">Its members that can refer to objects.</param>
-    private sealed record Parts(bool IsOwnIdentity, (Member Member, Shape Type, bool IsShadowed)[] Members);
+    private sealed record Parts(Shape Shape, bool IsOwnIdentity, (Member Member, Shape Type, bool IsShadowed)[] Members);
 }

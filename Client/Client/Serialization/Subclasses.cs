@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
-using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization;
 
@@ -141,10 +140,8 @@ internal sealed class Subclasses
     private static bool LacksMemberOf(JsonElement json, Shape shape) =>
         Array.Exists(shape.Layout.Slots, slot =>
             slot is { Needs: not JsonTokenType.None, Member.Property.IsExtensionData: false }
-            && !json.EnumerateObject().Any(one => IsSame(one.Name, slot.Member.Name) || IsSame(one.Name, slot.Member.StoredName))
+            && !json.EnumerateObject().Any(one => one.Name.Equals(slot.Member.Name, StringComparison.OrdinalIgnoreCase))
         );
-
-    private static bool IsSame(string name, string other) => name.Equals(other, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>In a polymorphic type, System.Text.Json reserves the discriminator, and the names that start with a dollar sign.</summary>
     private bool TakesDiscriminator(Shape shape) =>

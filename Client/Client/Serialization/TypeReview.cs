@@ -3,7 +3,6 @@ using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
-using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization;
 
@@ -28,10 +27,30 @@ internal static class TypeReview
             _ => shape is { IsApplicationObject: true, Type.IsAbstract: false }
                 && (
                     shape.Type.IsAssignableTo(typeof(IJsonOnDeserialized))
-                    || shape.Construction.MayLoseHash
+                    || shape.Construction.IsInDoubt
+                    || (shape.Construction is { CanRemake: true, IsChosen: false } && shape.HasFieldsBeside(shape.Sent))
                     || shape.Info.Options is { IgnoreReadOnlyFields: true } or { IgnoreReadOnlyProperties: true }
                     || Array.Exists(shape.Members, one => NeedsReadBack(shape, one))
                 ),
+        };
+
+    /// <summary>
+    /// Whether a write can show that a member arrives, without reading it back. That holds for an auto-property, for a getter that shows its
+    /// field, and for a single value that the constructor takes. A list, an array, a set or a dictionary can be shown through an interface,
+    /// because those are filled in the order in which they are enumerated.
+    /// </summary>
+    public static bool IsGuarded(Shape owner, Member member) =>
+        member switch
+        {
+            { IsAutomatic: true } => true,
+            { Role: MemberRole.Backed, Field.FieldType: var type } => type == member.Type
+                || (
+                    !member.HasConverter
+                    && (type.IsSZArray || Declarations.Is(type, typeof(List<>), typeof(HashSet<>), typeof(Dictionary<,>)))
+                ),
+            { Role: MemberRole.Settable, Setter: null, Field: { } field } => owner.Construction is { CanRemake: true, IsPositional: false }
+                && owner.Of(field.FieldType).Kind == ShapeKind.Leaf,
+            _ => false,
         };
 
     /// <summary>Whether a message could have NaN, an infinity, or the JSON of an application's converter.</summary>
@@ -120,7 +139,7 @@ internal static class TypeReview
             && (member.Role == MemberRole.Computed || member is { Property.AssociatedParameter: not null, Setter: null })
         )
         {
-            // Under Native AOT, any getter can hide a field, and no IL shows what a class's constructor does with an argument.
+            // Under Native AOT, any getter can hide a field.
             return true;
         }
 
@@ -128,12 +147,6 @@ internal static class TypeReview
             ?? owner.Info!.PreferredPropertyObjectCreationHandling
             ?? owner.Info.Options.PreferredObjectCreationHandling;
         return member.Role != MemberRole.Computed
-            && (
-                !HandWrittenMembers.IsPlain(member)
-                || handling == JsonObjectCreationHandling.Populate
-                || !owner.Sent.Contains(member)
-                || owner.Construction.MayChange(member)
-                || owner.Construction.MayInterfere(member)
-            );
+            && (!IsGuarded(owner, member) || handling == JsonObjectCreationHandling.Populate || !owner.Sent.Contains(member));
     }
 }

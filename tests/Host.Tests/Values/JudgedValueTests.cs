@@ -44,8 +44,17 @@ public sealed class JudgedValueTests
     [InlineData("""{"Kind":null,"Version":null,"Tag":null,"N":1}""")]
     [InlineData("""{"Kind":7,"Version":"two","Tag":{},"N":1}""")]
     [InlineData("""{"Tag":null,"N":1}""")]
-    public void Another_program_cannot_spoil_a_constant(string json) =>
-        Assert.True(Receive<Constants>(json) is { Kind: "order", Version: 2, Tag: "tag", N: 1 });
+    public void Another_program_cannot_spoil_a_constant_at_level_10(string json)
+    {
+        var command = new Level10Serializer<Constants>(PayloadJson.Default, JsonUse.Request, Log).Deserialize(Encoding.UTF8.GetBytes(json));
+        Assert.True(command is { Kind: "order", Version: 2, Tag: "tag", N: 1 });
+    }
+
+    [Theory]
+    [InlineData("""{"Kind":null}""")]
+    [InlineData("""{"Version":"two"}""")]
+    public void A_wrong_value_for_a_member_without_a_setter_is_unreadable(string json) =>
+        Assert.Throws<FormatException>(() => Receive<Constants>(json));
 
     [Fact]
     public void An_untyped_reply_has_no_names_of_comparers()

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Wetware.Client;
+using Wetware.Protocol;
 using Wetware.Protocol.Machines;
 
 namespace Wetware.Host.Tests.Values;
@@ -46,10 +47,19 @@ public sealed class NamedMemberTests
         var gauge = Load<Gauge>("""{"Max":4,"Level":5,"Level:field":5}""");
         Assert.Equal((4, 5), (gauge.Max, gauge.Level));
 
-        var replica = Replica.Start(() => new Echo<int, Gauge>(_ => gauge, publishes: false));
+        var replica = Replica.Start(() => new Echo<int, Gauge>(_ => gauge, publishes: false), ClusterLevel.Tenth);
         ((Echo<int, Gauge>)replica.Core.Machine).State.Value = gauge;
         Assert.Null(replica.Loss);
         Assert.Equal(5, ((Echo<int, Gauge>)replica.Reload().Core.Machine).State.Value.Level);
+
+        // From level 11 on, only the name pairs a field with its property.
+        replica.Level = ClusterLevel.Eleventh;
+        replica.Checkpoint();
+        Assert.Contains("Gauge.Level throws", replica.Loss, StringComparison.Ordinal);
+        var named = Replica.Start(static () => new Echo<int, NamedGauge>(static _ => default, publishes: false));
+        ((Echo<int, NamedGauge>)named.Core.Machine).State.Value = new NamedGauge { Max = 5, Level = 5 } with { Max = 4 };
+        Assert.Null(named.Loss);
+        Assert.Equal(5, ((Echo<int, NamedGauge>)named.Reload().Core.Machine).State.Value.Level);
     }
 
     [Fact]
@@ -57,7 +67,7 @@ public sealed class NamedMemberTests
     {
         const string Stored = """{"Max":4,"Level":5}""";
         Assert.Equal(
-            "ScaledGauge.Level refuses its stored value (too high); let its setter accept the value, or its getter only return a field",
+            "ScaledGauge.Level refuses its stored value (too high); let its setter accept the value, or name its field after it",
             Assert.Throws<JsonException>(static () => Load<ScaledGauge>(Stored)).Message
         );
         Assert.Equal(5, Load<LenientGauge>(Stored).Level);
@@ -110,6 +120,19 @@ public sealed class NamedMemberTests
         {
             readonly get => _reading;
             set => _reading = value <= Max ? value : throw new InvalidOperationException("too high");
+        }
+    }
+
+    public struct NamedGauge
+    {
+        private int _level;
+
+        public int Max { get; set; }
+
+        public int Level
+        {
+            readonly get => _level;
+            set => _level = value <= Max ? value : throw new InvalidOperationException("too high");
         }
     }
 

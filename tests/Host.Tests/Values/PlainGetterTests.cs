@@ -16,7 +16,7 @@ public sealed class PlainGetterTests
         items.ForEach(view.Add);
 
         Assert.InRange(BytesToWrite(cart), 0, BytesToWrite(new Order("ann", items)) + 100);
-        Assert.True(BytesToWrite(view) > 200 * 24, "a getter with other code is no longer read back");
+        Assert.True(BytesToWrite(view) > 200 * 24, "a hand-written setter is no longer read back");
         Assert.Equal(items, Copy(cart).Items);
     }
 
@@ -59,7 +59,11 @@ public sealed class PlainGetterTests
     {
         private readonly List<Item> _items = [];
 
-        public IReadOnlyList<Item> Items => [.. _items];
+        public IReadOnlyList<Item> Items
+        {
+            get => _items;
+            init => _items.AddRange(value);
+        }
 
         public void Add(Item item) => _items.Add(item);
     }

@@ -268,7 +268,7 @@ public sealed class ShapeTableTests
             {
                 // A snapshot is stored without the comparison if the hashes of the fields agree, so they must not.
                 var hash = replica.Codec.CanHashFields ? replica.Codec.HashFields(int.MaxValue) : null;
-                var reloaded = Client.Serialization.Code.Declarations.Try(() => replica.Reload());
+                var reloaded = Client.Serialization.Declarations.Try(() => replica.Reload());
                 Assert.True(hash is null || hash != reloaded?.Codec.HashFields(int.MaxValue));
                 Assert.Contains(stateRefusal, replica.Loss, StringComparison.Ordinal);
                 return;

@@ -6,7 +6,7 @@ internal enum ContractUse
     /// <summary>They know only the listed subclasses, and have the <see cref="WriteGuards"/>.</summary>
     Write,
 
-    /// <summary>They also know the unlisted subclasses that earlier releases have written, and have <see cref="StoredArguments"/>.</summary>
+    /// <summary>They also know the unlisted subclasses that earlier releases have written.</summary>
     Read,
 
     /// <summary>They write and read exactly as release 0.9 does.</summary>

@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
-using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization.Messages;
 
@@ -81,24 +80,19 @@ internal sealed class MessageContracts
         }
         else if (shape.Kind == ShapeKind.Object && _use == ContractUse.Write)
         {
-            Array.ForEach(shape.Sent, part => WriteGuards.RequireComparers(type, shape, part, hasNames: false, isSet: false));
+            Array.ForEach(shape.Sent, part => WriteGuards.RequireComparers(type, shape, part));
         }
     }
 
     private void ModifyMembers(JsonTypeInfo type, Shape shape, bool isTolerant)
     {
-        var construction = shape.Construction;
-        var keepsArguments = _use == ContractUse.Read && StoredArguments.AreNeeded(type, shape);
-        if (keepsArguments)
+        var reader = shape.Behavior.RestoresArguments()
+            ? new ObjectReader(type, shape, isState: false, mayFail: _use == ContractUse.Read && !isTolerant)
+            : null;
+        var isGuarded = _use == ContractUse.Write && !isTolerant;
+        if (isGuarded)
         {
-            type.CreateObject = () => Declarations.Blank(shape.Type);
-        }
-        else
-        {
-            var bypasses =
-                Array.Exists(construction.Arguments, one => SurrogateOf(shape, one) is not null)
-                || (!shape.HasFieldsBeside(shape.Sent) && construction.OverwritesInitialValue());
-            construction.ApplyTo(type, shape.Sent, bypasses);
+            WriteGuards.RequireConstructor(type, shape);
         }
 
         var mayBeObserved = shape.Members.Length > shape.Sent.Length || shape.HasFieldsBeside(shape.Sent);
@@ -108,11 +102,17 @@ internal sealed class MessageContracts
             var property = editor.Find(member)!;
             if (shape.Sent.Contains(member))
             {
-                property = Restore(editor, shape, member, property, isTolerant);
+                // A blank object has no initial collection for an argument to adopt, so the typed setter can stay.
+                var isSet = reader is { IsChecked: true } && member.IsAutomatic && shape.Construction.ParameterOf(member) is not null;
+                property = Restore(editor, shape, member, property, isTolerant, isSet);
                 if (_use == ContractUse.Write)
                 {
-                    var hasNames = type.Properties.Any(one => one.Name == member.Name + Comparers.Suffix);
-                    WriteGuards.RequireComparers(type, shape, member, hasNames, isSet: !editor.IsArgument(member));
+                    WriteGuards.RequireComparers(type, shape, member);
+                }
+
+                if (isGuarded && member.HasOwnGetter && TypeReview.IsGuarded(shape, member))
+                {
+                    WriteGuards.RequireField(property, shape, member);
                 }
             }
 
@@ -128,26 +128,15 @@ internal sealed class MessageContracts
             }
         }
 
-        if (keepsArguments)
+        // Without such a member, the exact reader fails. The tolerant one then looks whether a getter has its data.
+        foreach (var (_, shown) in _use == ContractUse.Write || isTolerant ? [] : shape.Behavior.Views)
         {
-            new StoredArguments(shape).ApplyTo(type);
+            var property = editor.Find(shown)!;
+            property.Set ??= static (_, _) => { };
+            property.IsRequired = true;
         }
 
-        if (_use == ContractUse.Read)
-        {
-            shape.StructDefaults.ApplyTo(type);
-        }
-
-        if (_use != ContractUse.Write && !isTolerant)
-        {
-            // Without that member, the exact reader fails. The tolerant one then looks whether a getter has its data.
-            foreach (var (_, shown) in shape.Layout.Views.Concat(shape.Layout.Aliases))
-            {
-                var property = editor.Find(shown)!;
-                property.Set ??= static (_, _) => { };
-                property.IsRequired = true;
-            }
-        }
+        reader?.Complete();
     }
 
     private bool IsOneWay(Member member) => _use == ContractUse.Level10 ? member.WasOneWay : member.IsOneWay;
@@ -162,36 +151,50 @@ internal sealed class MessageContracts
 
     private static Type? SurrogateOf(Shape shape, Member member) => member.HasConverter ? null : Items.SurrogateOf(shape.Of(member.Type));
 
-    private static JsonPropertyInfo Restore(ContractEditor editor, Shape shape, Member member, JsonPropertyInfo property, bool isTolerant)
+    private JsonPropertyInfo Restore(
+        ContractEditor editor,
+        Shape shape,
+        Member member,
+        JsonPropertyInfo property,
+        bool isTolerant,
+        bool isSet
+    )
     {
         var isArgument = editor.IsArgument(member);
         if (!isArgument && SurrogateOf(shape, member) is { } surrogate)
         {
             property = editor.Replace(property, surrogate, member.Name);
             property.Get = member.Get;
+            isSet = false;
         }
 
-        if (property.ShouldSerialize is not null || property.Options.DefaultIgnoreCondition != JsonIgnoreCondition.Never)
+        if (_use != ContractUse.Read && (property.ShouldSerialize is not null || MayBeOmitted(property)))
         {
-            if (shape.Initial.Has(member))
-            {
-                editor.AlwaysWrite(property);
-            }
+            // A zero that is left out would be read as the initial value.
+            var (should, none) = (property.ShouldSerialize, Declarations.DefaultOf(member.Type));
+            property.ShouldSerialize = (owner, value) =>
+                (should?.Invoke(owner, value) ?? !Equals(value, none)) || shape.Behavior.HasInitial(member, owner);
         }
 
-        if (!isArgument)
+        if (!isArgument && !isSet)
         {
-            editor.AddSetter(member, property);
+            editor.AddSetter(member, property, mayPopulate: _use != ContractUse.Write);
         }
 
         if (shape.SkipsUnknownMembers)
         {
-            editor.AddComparerName(member, member.Name);
+            editor.AddComparerName(member);
         }
 
-        if (property.Set is { } set && (member.Role == MemberRole.Filled || shape.Initial.IsFixed(member)))
+        if (property.Set is { } set && (member.Role == MemberRole.Filled || shape.Behavior.IsFixed(member)))
         {
             return ReadIfValid(editor, property, set, isTolerant && RuntimeFeature.IsDynamicCodeSupported);
+        }
+
+        if (_use == ContractUse.Read && member.Role == MemberRole.Backed && !property.IsGetNullable)
+        {
+            // A member without a setter says only in its getter that it takes no null.
+            property.IsSetNullable = false;
         }
 
         return property;

@@ -50,11 +50,7 @@ internal sealed class MessageJson
         _isReadBack = Shape
             .InNewMessages()
             .Exists(part => TypeReview.NeedsReadBack(part) || (_isLevel10 && Array.Exists(part.Sent, static one => !one.IsAutomatic)));
-        HasUnseenConstructors =
-            !RuntimeFeature.IsDynamicCodeSupported
-            && _parts.Exists(static one => one.IsApplicationObject && one.Construction.Arguments.Length > 0);
-
-        IsAlikeAtLevel10 = _parts.TrueForAll(static part => Array.TrueForAll(part.Members, static one => one.IsOneWay == one.WasOneWay));
+        Renames = new Renames(reading).Find;
         Enums = new(Shape, isStrict: !_isLevel10);
     }
 
@@ -64,11 +60,8 @@ internal sealed class MessageJson
 
     public MessageEnums Enums { get; }
 
-    /// <summary>Whether a constructor could change an argument unnoticed, because Native AOT has no IL.</summary>
-    public bool HasUnseenConstructors { get; }
-
-    /// <summary>Whether each value that both cluster levels accept has the same bytes at both.</summary>
-    public bool IsAlikeAtLevel10 { get; }
+    /// <summary>The rule of cluster level 11.</summary>
+    public RenameRule Renames { get; }
 
     public MessageDigest Digest => field ??= new(Shape);
 
@@ -102,24 +95,18 @@ internal sealed class MessageJson
     /// <param name="output">Receives its JSON.</param>
     /// <param name="names">The names of its enums that go with it; null for none.</param>
     /// <param name="isRequest">Whether it is a command or a query.</param>
-    /// <param name="readBack">Whether it is compared with its copy.</param>
+    /// <param name="isChecked">Whether it is compared with its copy if that is needed.</param>
     /// <exception cref="WetwareException">It would not arrive whole.</exception>
-    public void Write<T>(
-        T value,
-        IBufferWriter<byte> output,
-        MessageEnums? names,
-        bool isRequest = false,
-        ReadBack readBack = ReadBack.IfNeeded
-    )
+    public void Write<T>(T value, IBufferWriter<byte> output, MessageEnums? names, bool isRequest = false, bool isChecked = true)
     {
         if (names?.Header is null && output is PooledBuffer direct)
         {
-            Serialize(value, direct, readBack);
+            Serialize(value, direct, isChecked);
             return;
         }
 
         var buffer = PooledBuffer.Rent();
-        Serialize(value, buffer, readBack);
+        Serialize(value, buffer, isChecked);
         if (names is null)
         {
             output.Write(buffer.Written.Span);
@@ -135,10 +122,11 @@ internal sealed class MessageJson
     /// <summary>Reads JSON whose enums have the numbers of this build.</summary>
     /// <param name="json">The JSON.</param>
     /// <param name="log">Is told of the data for which this build has no member.</param>
-    /// <param name="findRename">Decides whether an object looks renamed.</param>
+    /// <param name="findRename">Decides whether an object looks renamed; null for the present rule.</param>
     /// <exception cref="JsonException">It is invalid, or looks renamed.</exception>
-    public T? Read<T>(ReadOnlySpan<byte> json, LossLog? log, RenameRule findRename)
+    public T? Read<T>(ReadOnlySpan<byte> json, LossLog? log, RenameRule? findRename)
     {
+        using var scope = PendingValues.Current.Enter();
         if (_tolerantReadsLeft > 0)
         {
             _tolerantReadsLeft--;
@@ -155,7 +143,7 @@ internal sealed class MessageJson
             }
         }
 
-        return ReadTolerantly<T>(json, log, findRename);
+        return ReadTolerantly<T>(json, log, findRename ?? Renames);
     }
 
     private T? ReadTolerantly<T>(ReadOnlySpan<byte> json, LossLog? log, RenameRule findRename)
@@ -177,7 +165,7 @@ internal sealed class MessageJson
         catch (Exception failure) when (failure is JsonException or NullReferenceException or ArgumentException)
         {
             // A check or a constructor may have failed on the empty value of a renamed member.
-            if (UnplacedData.FindRename(json, Shape, Renames.Find) is { } cause)
+            if (UnplacedData.FindRename(json, Shape, Renames) is { } cause)
             {
                 throw cause.ToException();
             }
@@ -208,9 +196,10 @@ internal sealed class MessageJson
         return value;
     }
 
-    private void Serialize<T>(T value, PooledBuffer output, ReadBack readBack)
+    private void Serialize<T>(T value, PooledBuffer output, bool isChecked)
     {
         var start = output.Written.Length;
+        var isReadBack = _isReadBack;
         try
         {
             JsonWriterSlot.Serialize(value, _writer, output, skipsValidation: !_hasFloatsOrConverters);
@@ -218,9 +207,10 @@ internal sealed class MessageJson
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
             SerializeTolerantly(value, output, start);
+            isReadBack = true;
         }
 
-        if (readBack != ReadBack.Never && FindLoss(value, output.Written.Span[start..], readBack) is { } loss)
+        if (isChecked && FindLoss(value, output.Written.Span[start..], isReadBack) is { } loss)
         {
             output.Truncate(start);
             throw Refuse(loss.In(Shape));
@@ -254,7 +244,7 @@ internal sealed class MessageJson
         }
     }
 
-    private Loss? FindLoss<T>(T value, ReadOnlySpan<byte> json, ReadBack readBack)
+    private Loss? FindLoss<T>(T value, ReadOnlySpan<byte> json, bool isReadBack)
     {
         if (!_isLevel10 && Shape.HoldsComparers && WriteGuards.FindLoss(Shape, value, names: default, initial: null) is { } loss)
         {
@@ -262,14 +252,13 @@ internal sealed class MessageJson
         }
 
         // System.Text.Json writes U+FFFD in the place of invalid text.
-        return _isReadBack || readBack == ReadBack.Always || (json.Contains((byte)'\\') && json.IndexOf("\\uFFFD"u8) >= 0)
-            ? CompareWithCopy(value, json)
-            : null;
+        return isReadBack || (json.Contains((byte)'\\') && json.IndexOf("\\uFFFD"u8) >= 0) ? CompareWithCopy(value, json) : null;
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
     private Loss? CompareWithCopy(object? value, ReadOnlySpan<byte> json)
     {
+        using var scope = PendingValues.Current.Enter();
         try
         {
             return new FieldComparison(isState: false).Compare(Shape, value, JsonSerializer.Deserialize(json, TolerantReader));

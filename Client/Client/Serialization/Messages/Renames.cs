@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace Wetware.Client.Serialization.Messages;
 
@@ -8,11 +9,19 @@ namespace Wetware.Client.Serialization.Messages;
 /// <param name="shape">Its type.</param>
 internal delegate Rename? RenameRule(ReadOnlySpan<byte> json, Shape shape);
 
-/// <summary>The rules by which a message looks renamed.</summary>
-internal static class Renames
+/// <summary>The rule by which a message looks renamed.</summary>
+/// <param name="contracts">Read an object that lacks a member, which then shows its initial value.</param>
+internal sealed class Renames(MessageContracts contracts)
 {
-    /// <summary>An object looks renamed if it has an unknown member, and lacks one that is neither nullable nor has a declared default.</summary>
-    public static Rename? Find(ReadOnlySpan<byte> json, Shape shape)
+    /// <summary>Whether a computed property has data, although a member that it may show is missing.</summary>
+    public static bool HasOnlyView(ReadOnlySpan<byte> json, Member view, Member shown) =>
+        ValueOf(json, shown.Name).IsEmpty && !IsDefault(ValueOf(json, view.Name));
+
+    /// <summary>
+    /// An object looks renamed if it has an unknown member, and lacks one that is neither nullable nor has a declared default. A computed
+    /// property counts as unknown if it would show another value than the stored one, as <c>Amount =&gt; Total</c> does after a rename.
+    /// </summary>
+    public Rename? Find(ReadOnlySpan<byte> json, Shape shape)
     {
         if (shape.Cases.Union is { } union)
         {
@@ -45,32 +54,11 @@ internal static class Renames
             reader.Skip();
         }
 
-        for (var i = 0; gone is not null && i < slots.Length; i++)
+        for (var i = 0; i < slots.Length; i++)
         {
-            if (!isPresent[i] && slots[i].IsNeeded)
+            if (!isPresent[i] && (gone is not null && IsNeeded(json, shape, slots[i]) ? gone : FindView(json, shape, slots[i])) is { } old)
             {
-                return new(shape, gone, slots[i].Member);
-            }
-        }
-
-        return FindMovedView(json, shape) ?? FindShown(json, shape, layout.Aliases);
-    }
-
-    /// <summary>
-    /// Release 0.9 has sent <c>Items =&gt; _list</c> as "Items". If the field has got <c>[JsonInclude]</c> since, but not that name, its
-    /// data would be skipped as that of a computed property.
-    /// </summary>
-    public static Rename? FindMovedView(ReadOnlySpan<byte> json, Shape shape) =>
-        shape.Kind == ShapeKind.Object ? FindShown(json, shape, shape.Layout.Views) : null;
-
-    /// <summary>Finds a computed property that has data, although the member that it shows is missing.</summary>
-    private static Rename? FindShown(ReadOnlySpan<byte> json, Shape shape, (Member View, Member Field)[] pairs)
-    {
-        foreach (var (view, field) in pairs)
-        {
-            if (ValueOf(json, field.Name).IsEmpty && !IsDefault(ValueOf(json, view.Name)))
-            {
-                return new(shape, view.Name, field);
+                return new(shape, old, slots[i].Member);
             }
         }
 
@@ -103,22 +91,70 @@ internal static class Renames
     private static Rename? FindInCase(ReadOnlySpan<byte> json, Shape shape, FSharpUnion union)
     {
         var fields = union.FieldsOf(Layout.Open(json)) ?? [];
-        var names = NamesOf(json);
-        var gone = names.FirstOrDefault(name => !union.IsMetadata(name) && name != "ww:enums" && FSharpUnion.Find(fields, name) is null);
-        var added = Array.Find(fields, one => !names.Contains(one.Name) && !one.Shape.IsOption);
+        var reader = Layout.Open(json);
+        var names = JsonElement.ParseValue(ref reader).EnumerateObject().Select(static one => one.Name).ToArray();
+        var gone = Array.Find(names, name => !union.IsMetadata(name) && name != "ww:enums" && FSharpUnion.Find(fields, name) is null);
+        var added = Array.Find(fields, one => !names.Contains(one.Name, StringComparer.OrdinalIgnoreCase) && !one.Shape.IsOption);
         return gone is null || added is null ? null : new(shape, gone, new(added.Name, added.Name, added.Shape.Type, MemberRole.Settable));
     }
 
-    private static HashSet<string> NamesOf(ReadOnlySpan<byte> json)
+    /// <summary>An initial <c>""</c>, <c>[]</c> or <c>new()</c> only satisfies the compiler, and a new id or the time is no default either.</summary>
+    private bool IsNeeded(ReadOnlySpan<byte> json, Shape shape, Layout.Slot slot)
     {
-        HashSet<string> names = [with(StringComparer.OrdinalIgnoreCase)];
-        var reader = Layout.Open(json);
-        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+        var (member, type) = (slot.Member, shape.Of(slot.Member.StoredType));
+        if (!slot.MayBeNeeded || shape.Construction.ParameterOf(member) is not null || type.Kind == ShapeKind.Object || type.HasTimes)
         {
-            names.Add(reader.GetString()!);
-            reader.Skip();
+            return slot.MayBeNeeded;
         }
 
-        return names;
+        var (first, second) = (Read(json, shape), Read(json, shape));
+        var initial = Declarations.Try(() => type.TextOf(member.GetStored(first!)));
+        return initial is null or "null" or "\"\"" or "[]" or "{}"
+            || initial == type.TextOf(Declarations.DefaultOf(member.StoredType))
+            || initial != Declarations.Try(() => type.TextOf(member.GetStored(second!)));
+    }
+
+    /// <summary>
+    /// Release 0.9 has sent <c>Items =&gt; _list</c> as "Items". If the field has got <c>[JsonInclude]</c> since, but not that name, its
+    /// data would be skipped as that of a computed property.
+    /// </summary>
+    private string? FindView(ReadOnlySpan<byte> json, Shape shape, Layout.Slot slot)
+    {
+        foreach (var (view, shown) in shape.Behavior.Views)
+        {
+            if (
+                !ReferenceEquals(shown, slot.Member)
+                || !HasOnlyView(json, view, shown)
+                || !(shown.IsIncluded || IsNeeded(json, shape, slot))
+            )
+            {
+                continue;
+            }
+
+            var read = Read(json, shape);
+            var again = Declarations.Try(() => JsonSerializer.SerializeToUtf8Bytes(read!, contracts.Tolerant.GetTypeInfo(shape.Type)));
+            if (
+                again is null
+                || ValueOf(again, view.Name) is not [_, ..] now
+                || !JsonElement.DeepEquals(JsonElement.Parse(now), JsonElement.Parse(ValueOf(json, view.Name)))
+            )
+            {
+                return view.Name;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns null if the object cannot be read.</summary>
+    private object? Read(ReadOnlySpan<byte> json, Shape shape)
+    {
+        var reader = Layout.Open(json);
+        var members = JsonObject.Create(JsonElement.ParseValue(ref reader))!;
+        return Declarations.Try(() =>
+        {
+            members.Remove(shape.Subclasses.Discriminator);
+            return members.Deserialize(contracts.Tolerant.GetTypeInfo(shape.Type));
+        });
     }
 }

@@ -105,7 +105,7 @@ internal struct UnplacedData
     {
         var layout = shape.Layout;
         var start = (int)reader.TokenStartIndex;
-        var isSuspect = layout.Views.Length + layout.Aliases.Length > 0;
+        var isSuspect = shape.Behavior.Views.Length > 0;
         var found = -1;
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
         {

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Wetware.Client.Serialization.Messages;
 
-/// <summary>Makes a contract refuse, while it writes, each runtime type and each comparer that its reader would not get.</summary>
+/// <summary>Makes a contract refuse, while it writes, each runtime type, comparer and field that its reader would not get.</summary>
 internal static class WriteGuards
 {
     /// <summary>Refuses a subclass that is written as its base, and a collection of another class than the declared one.</summary>
@@ -27,37 +27,103 @@ internal static class WriteGuards
         }
     }
 
-    /// <summary>Refuses the comparers in a field or a plain property. A value with other accessors is read back instead.</summary>
-    /// <param name="type">The contract of its owner.</param>
-    /// <param name="shape">The type of its owner.</param>
-    /// <param name="member">The member.</param>
-    /// <param name="hasNames">Whether the JSON names its comparers.</param>
-    /// <param name="isSet">Whether the reader puts its items into a collection like its initial value, and not into an argument.</param>
-    public static void RequireComparers(JsonTypeInfo type, Shape shape, Member member, bool hasNames, bool isSet)
+    /// <summary>Gives up on a value whose getter does not show its field. The value is then written tolerantly, and read back.</summary>
+    public static void RequireField(JsonPropertyInfo property, Shape shape, Member member)
     {
-        var stored = shape.Of(member.StoredType);
-        if (!HandWrittenMembers.IsPlain(member) || member.HasConverter || !stored.HoldsComparers)
+        var (get, field) = (property.Get!, member.Field!);
+        var type = shape.Of(field.FieldType);
+        property.Get = owner =>
+        {
+            var shown = get(owner);
+            var stored = field.GetValue(owner);
+            return ReferenceEquals(stored, shown) || Shows(type, stored, shown) ? shown : throw new LossException(Loss.OfValue);
+        };
+    }
+
+    /// <summary>Like <see cref="RequireField"/>, for a value that its reader's constructor would refuse, or would give another field.</summary>
+    /// <remarks>
+    /// A record with further members is left out. Their initializers, such as <c>Id = NextId()</c>, would run again for each write.
+    /// </remarks>
+    public static void RequireConstructor(JsonTypeInfo type, Shape shape)
+    {
+        var construction = shape.Construction;
+        Member[] arguments = [.. construction.Arguments.OfType<Member>()];
+        var hasFurther = shape.Sent.Length > arguments.Length || shape.HasFieldsBeside(arguments);
+        if (!construction.IsChosen || !construction.CanRemake || (construction.IsPositional && hasFurther))
         {
             return;
         }
 
-        var initial = shape.IsApplicationObject ? shape.Initial.Of(member) : null;
-        var initialComparer = Comparers.Of(stored, initial);
-        var adopted = isSet && (member.Role != MemberRole.Settable || Comparers.CanHave(stored)) ? initial : null;
-        var isSimple = initialComparer is null && !stored.Item.HoldsComparers && !Items.IsView(stored.Type);
-        var takesList = adopted is null || !stored.Of(adopted.GetType()).HoldsComparers;
-        var get = member.Role == MemberRole.Settable ? member.Property!.Get! : member.GetStored;
+        // The reader puts back each other argument.
+        var kept = Array.FindAll(arguments, one => one.Field is not null && (!one.IsAutomatic || Comparers.CanHave(shape.Of(one.Type))));
+        var hasSets = Array.Exists(shape.Sent, one => construction.ParameterOf(one) is null && Comparers.CanHave(shape.Of(one.StoredType)));
+
+        // The initial comparers come from the first object that is remade.
+        var isPlain = !hasSets && Array.TrueForAll(arguments, static one => one.IsAutomatic) ? construction.KeepsArguments : null;
         type.OnSerializing += owner =>
         {
-            // Most members have their declared class with the default comparer, or a list behind an interface.
-            var items = get(owner);
-            if (items is null || (isSimple && IsPlain(stored, items, takesList)))
+            if (isPlain is not null && (isPlain(owner) || kept.Length == 0))
             {
                 return;
             }
 
-            var names = hasNames ? Comparers.Describe(stored, items, initialComparer) : null;
-            if (FindLoss(stored, items, names, adopted) is { } loss)
+            var made = shape.Behavior.Remake(owner);
+            foreach (var member in kept)
+            {
+                var (stored, again) = (member.Field!.GetValue(owner), member.Field.GetValue(made));
+                if (
+                    !Equals(stored, again)
+                    && !(member.IsAutomatic && Comparers.AreEqual(Comparers.Of(shape, stored), Comparers.Of(shape, again)))
+                )
+                {
+                    throw new LossException(Loss.OfValue);
+                }
+            }
+        };
+    }
+
+    /// <summary>Refuses the comparers in a member that is not read back.</summary>
+    /// <param name="type">The contract of its owner.</param>
+    /// <param name="shape">The type of its owner.</param>
+    /// <param name="member">The member.</param>
+    public static void RequireComparers(JsonTypeInfo type, Shape shape, Member member)
+    {
+        var stored = shape.Of(member.StoredType);
+        if (
+            !TypeReview.IsGuarded(shape, member)
+            || member.HasConverter
+            || !stored.HoldsComparers
+            || (shape.IsApplicationObject && shape.Construction.IsInDoubt)
+        )
+        {
+            return;
+        }
+
+        var hasNames = type.Properties.Any(one => one.Name == member.Name + Comparers.Suffix);
+
+        // The reader puts the items of such a member into a collection like its initial value.
+        var adopts =
+            shape.IsApplicationObject
+            && shape.Construction.ParameterOf(member) is null
+            && (member.Role != MemberRole.Settable || Comparers.CanHave(stored));
+        var isSimple = !stored.Item.HoldsComparers && !Items.IsView(stored.Type);
+        var get = member.Role == MemberRole.Settable ? member.Property!.Get! : member.GetStored;
+        type.OnSerializing += owner =>
+        {
+            if (get(owner) is not { } items)
+            {
+                return;
+            }
+
+            // Most members have their declared class with the default comparer, or a list behind an interface.
+            var initial = adopts ? shape.Behavior.InitialItemsOf(member, owner) : null;
+            if (isSimple && initial?.Comparer is null && IsPlain(stored, items, initial?.Items))
+            {
+                return;
+            }
+
+            var names = hasNames ? Comparers.Describe(stored, items, initial?.Comparer) : null;
+            if (FindLoss(stored, items, names, initial?.Items) is { } loss)
             {
                 throw new LossException(loss.In(member));
             }
@@ -93,10 +159,27 @@ internal static class WriteGuards
         return declared.Item.HoldsComparers ? FindInnerLoss(declared, items, end < 0 ? default : names[(end + 1)..]) : null;
     }
 
-    private static bool IsPlain(Shape declared, object items, bool takesList) =>
+    private static bool Shows(Shape type, object? stored, object? shown)
+    {
+        if (stored is null || shown is null || type.Kind == ShapeKind.Leaf)
+        {
+            return Equals(stored, shown);
+        }
+
+        return type.HasItems
+            ? type.Of(stored.GetType()).HasOnlyItems
+                && (
+                    ReferenceEquals(stored, Items.Unwrap(shown))
+                    || new FieldComparison(isState: false).CompareContents(type, stored, shown) is null
+                )
+            : new FieldComparison(isState: false).Compare(type, stored, shown) is null;
+    }
+
+    private static bool IsPlain(Shape declared, object items, object? initial) =>
         items.GetType() == declared.Type
             ? Comparers.Of(declared, items) is null
-            : takesList && declared.Of(items.GetType()) is { HasItems: true, HoldsComparers: false };
+            : (initial is null || !declared.Of(initial.GetType()).HoldsComparers)
+                && declared.Of(items.GetType()) is { HasItems: true, HoldsComparers: false };
 
     /// <summary>All inner collections get the comparer of the first, and only if the reader can replace the items of the outer one.</summary>
     private static Loss? FindInnerLoss(Shape declared, object items, ReadOnlySpan<char> names)

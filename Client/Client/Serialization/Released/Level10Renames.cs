@@ -12,7 +12,21 @@ namespace Wetware.Client.Serialization.Released;
 internal static class Level10Renames
 {
     /// <summary>Like <see cref="FindByOrder"/>. It also finds the data that a type's new attributes would drop.</summary>
-    public static Rename? Find(ReadOnlySpan<byte> json, Shape shape) => FindByOrder(json, shape) ?? Renames.FindMovedView(json, shape);
+    public static Rename? Find(ReadOnlySpan<byte> json, Shape shape) => FindByOrder(json, shape) ?? FindMovedView(json, shape);
+
+    /// <summary>Finds the data that an earlier release has sent under the name of a getter, whose field has got <c>[JsonInclude]</c> since.</summary>
+    public static Rename? FindMovedView(ReadOnlySpan<byte> json, Shape shape)
+    {
+        foreach (var (view, shown) in shape.Kind == ShapeKind.Object ? shape.Behavior.Views : [])
+        {
+            if (Renames.HasOnlyView(json, view, shown))
+            {
+                return new(shape, view.Name, shown);
+            }
+        }
+
+        return null;
+    }
 
     /// <inheritdoc cref="RenameRule"/>
     public static Rename? FindByOrder(ReadOnlySpan<byte> json, Shape shape)

@@ -70,7 +70,7 @@ internal sealed class Level9Messages
     private Rename? FindRename(ReadOnlySpan<byte> json, Shape shape) =>
         Level10Renames.FindByOrder(json, shape) is { } rename && IsOwnForm(json, rename) && !HasDefault(rename)
             ? rename
-            : Renames.FindMovedView(json, shape);
+            : Level10Renames.FindMovedView(json, shape);
 
     private bool HasDefault(Rename rename) =>
         rename.Added.Property!.AssociatedParameter is not { IsMemberInitializer: false }

@@ -1,6 +1,6 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization.Metadata;
-using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization.Rule;
 
@@ -37,6 +37,7 @@ internal sealed class FieldRule
         var others = Declarations.StateFieldsOf(shape.Type, Declarations.Declared).Where(field => !IsMember(field)).ToList();
         others = others.FindAll(field => !IsNamedAfterProperty(field));
         Findings.AddRange(others.Select(Explain));
+        Findings.AddRange(RuntimeFeature.IsDynamicCodeSupported ? CheckConstructor() : []);
         var library = shape.Type;
         while (library is not null && Declarations.IsOfApplication(library))
         {
@@ -135,6 +136,37 @@ internal sealed class FieldRule
     private static bool IsNamedAfter(FieldInfo field, JsonPropertyInfo property) =>
         Declarations.IsNamedAfter(field, MemberFinder.SourceNameOf(property))
         || Declarations.NameOf(field).TrimEnd('@') == MemberFinder.SourceNameOf(property);
+
+    /// <summary>Finds the fields that need a constructor which the reader cannot call.</summary>
+    private IEnumerable<string> CheckConstructor()
+    {
+        var (type, construction) = (_shape.Type, _shape.Construction);
+        var converter = $"If you cannot edit the class, {Loss.AddConverter} for {_shape.Spelling}";
+        var skipsArguments =
+            (construction.Constructor is null || construction.IsBlankStruct)
+            && Array.Exists(Declarations.OwnConstructorsOf(type), static one => one.GetParameters().Length > 0);
+        foreach (var field in Declarations.FieldsOf(type))
+        {
+            var member = Array.Find(_shape.Members, one => one.Field == field);
+            var isIgnored = Declarations.IsIgnored(Declarations.DeclarationOf(field)) || member is { IsOneWay: true };
+            if (
+                isIgnored
+                && field is { IsInitOnly: true, FieldType.IsPrimitive: true }
+                && skipsArguments
+                && Declarations.HasOwnHashCode(type)
+            )
+            {
+                yield return $"{Declarations.PathOf(field)} may be its hash code, which no constructor would compute; compute it in GetHashCode. {converter}";
+            }
+            else if (construction.IsBlankClass && (isIgnored ? !IsNullable(field) : Comparers.CanHave(_shape.Of(field.FieldType))))
+            {
+                yield return $"{Declarations.PathOf(field)} needs its initial value, and no constructor takes only stored members; "
+                    + $"give {_shape.Name} one without parameters, which can be private. {converter}";
+            }
+        }
+
+        static bool IsNullable(FieldInfo field) => new NullabilityInfoContext().Create(field).ReadState == NullabilityState.Nullable;
+    }
 
     private string Explain(FieldInfo field)
     {

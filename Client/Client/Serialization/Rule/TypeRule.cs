@@ -3,7 +3,6 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
-using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization.Rule;
 

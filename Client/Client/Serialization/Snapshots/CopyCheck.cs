@@ -2,7 +2,6 @@ using System.Collections;
 using System.Collections.ObjectModel;
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization.Snapshots;
 

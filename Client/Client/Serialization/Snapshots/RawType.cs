@@ -2,7 +2,6 @@ using System.Collections;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Text.Json.Nodes;
-using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization.Snapshots;
 

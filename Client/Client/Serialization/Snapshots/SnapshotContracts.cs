@@ -2,7 +2,6 @@ using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
-using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization.Snapshots;
 
@@ -39,8 +38,8 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
     /// </summary>
     public static IEnumerable<(string, Type)> SchemaOf(Shape shape) =>
         [
-            .. shape.Stored.Select(static one => (one.StoredName, one.StoredType)),
-            .. shape.Shadowed.Select(static one => (one.StoredName + FieldSuffix, one.Field!.FieldType)),
+            .. shape.Stored.Select(static one => (one.Name, one.StoredType)),
+            .. shape.Behavior.Shadowed.Select(static one => (one.Name + FieldSuffix, one.Field!.FieldType)),
             .. from one in shape.Derived
             where one.TypeDiscriminator is string name && name != one.DerivedType.Name
             select ($"{one.TypeDiscriminator}", one.DerivedType),
@@ -81,11 +80,10 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
             return;
         }
 
-        // System.Text.Json takes no ids within arguments, and a cycle refers to an object before its constructor could run.
-        var hasIdsWithin = type.Options.ReferenceHandler is not null && shape.SnapshotParts().Any(CanHaveIds);
         if (!shape.IsApplicationObject)
         {
-            if (hasIdsWithin)
+            // System.Text.Json takes no ids within arguments.
+            if (type.Options.ReferenceHandler is not null && shape.CanHaveIdsWithin)
             {
                 ContractEditor.SetFieldsOfTuple(type);
             }
@@ -101,11 +99,9 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
 
         if (!type.Type.IsAbstract)
         {
-            ModifyMembers(type, shape, hasIdsWithin);
+            ModifyMembers(type, shape);
         }
     }
-
-    private static bool CanHaveIds(Shape shape) => shape.Kind != ShapeKind.Leaf || shape.SnapshotParts().Any(CanHaveIds);
 
     /// <summary>Refuses an object that would be stored as its base class. A proxy stands for its base.</summary>
     private static void RefuseUnlisted(object value, Shape shape)
@@ -116,29 +112,11 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
         }
     }
 
-    private void ModifyMembers(JsonTypeInfo type, Shape shape, bool hasIdsWithin)
+    private void ModifyMembers(JsonTypeInfo type, Shape shape)
     {
-        // A hand-written constructor may change or refuse a value that a state has reached later.
-        var restored = shape.Loaded;
-        var construction = shape.Construction;
-        var hasOtherFields = shape.HasFieldsBeside(restored);
-        var isHandWritten = Array.Exists(construction.Arguments, one =>
-            !one.Property!.AssociatedParameter!.IsMemberInitializer
-            && (one.Setter is not { IsPublic: true } || construction.MayChange(one) || construction.MayInterfere(one))
-        );
-        var bypasses =
-            hasIdsWithin
-            || Array.Exists(construction.Arguments, one => !one.HasConverter && Items.StoredSurrogateOf(shape.Of(one.Type)) is not null)
-            || (!hasOtherFields && (isHandWritten || construction.OverwritesInitialValue()));
-        construction.ApplyTo(type, restored, bypasses);
-
-        var editor = new ContractEditor(
-            type,
-            shape,
-            hasOtherFields,
-            type.Options.ReferenceHandler is null ? Conversions.Separate : _conversions
-        );
-
+        var reader = new ObjectReader(type, shape, isState: true);
+        var conversions = type.Options.ReferenceHandler is null ? Conversions.Separate : _conversions;
+        var editor = new ContractEditor(type, shape, mayBeObserved: shape.HasFieldsBeside(shape.Stored), conversions);
         foreach (var computed in shape.Members.Except(shape.Stored).Select(editor.Find).OfType<JsonPropertyInfo>())
         {
             type.Properties.Remove(computed);
@@ -147,46 +125,48 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
         foreach (var member in shape.Stored)
         {
             var property = Store(editor, shape, member);
-            if (!restored.Contains(member))
+            if (member is { Role: MemberRole.Settable, IsAutomatic: false } && shape.Behavior.FieldBehind(member) is { } field)
             {
-                // Each reader computes this hash code for itself.
-                property.Set = null;
-                if (HashFields.LazyOf(shape.Type).Contains(member.Field))
-                {
-                    property.ShouldSerialize = static (_, _) => false;
-                }
+                AssignIfRefused(property, field);
             }
-            else if (shape.Shadowed.Contains(member))
+
+            if (shape.Behavior.Shadowed.Contains(member))
             {
-                Shadow(editor, shape, member, property);
-            }
-            else if (member is { Role: MemberRole.Settable, Field: null } && MethodEffects.FieldReturnedBy(member.Getter) is { } returned)
-            {
-                AssignIfRefused(property, returned);
+                Shadow(editor, shape, member);
             }
         }
 
-        shape.StructDefaults.ApplyTo(type);
+        reader.Complete();
+
+        // The rule for types has not seen an unlisted subclass. A copy in this process cannot show that a hash code is wrong in the next.
+        if (Array.Find(shape.Stored, static one => one.Role == MemberRole.Hidden) is { } hidden && Declarations.HasOwnHashCode(shape.Type))
+        {
+            var loss = new Loss(
+                $"would not arrive whole, because {shape.Name}.{hidden.SourceName} is unmarked",
+                "mark it with [JsonInclude] or [JsonIgnore]"
+            );
+            type.OnSerializing = _ => throw new LossException(loss);
+            type.OnDeserialized = _ => throw new JsonException($"{loss.In("the state")}");
+        }
     }
 
     private static JsonPropertyInfo Store(ContractEditor editor, Shape shape, Member member)
     {
         var property = editor.Find(member);
-        var isArgument = editor.IsArgument(member);
+
         var written = (member.HasConverter ? null : Items.StoredSurrogateOf(shape.Of(member.StoredType))) ?? member.StoredType;
-        var isReplaced = property is null || (!isArgument && written != property.PropertyType);
+        var isReplaced = written != property?.PropertyType;
         if (isReplaced)
         {
             property = editor.Replace(property, written, member.Name);
         }
 
-        property!.Name = member.StoredName;
         if (isReplaced || !member.IsAutomatic || member.Role == MemberRole.Backed)
         {
-            property.Get = member.GetStored;
+            property!.Get = member.GetStored;
         }
 
-        if (property.IsExtensionData)
+        if (property!.IsExtensionData)
         {
             return property;
         }
@@ -203,30 +183,21 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
             ContractEditor.OmitIfThrows(property);
         }
 
-        if (!isArgument)
-        {
-            property.ObjectCreationHandling = JsonObjectCreationHandling.Replace;
-            editor.AddSetter(member, property);
-        }
-
-        editor.AddComparerName(member, member.StoredName);
+        property.ObjectCreationHandling = JsonObjectCreationHandling.Replace;
+        editor.AddSetter(member, property, mayPopulate: true);
+        editor.AddComparerName(member);
         return property;
     }
 
-    private static void Shadow(ContractEditor editor, Shape shape, Member member, JsonPropertyInfo shown)
+    private static void Shadow(ContractEditor editor, Shape shape, Member member)
     {
         var field = member.Field!;
-        if (!member.IsAutomatic)
-        {
-            AssignIfRefused(shown, field);
-        }
-
-        var own = new Member(member.StoredName + FieldSuffix, member.SourceName, field.FieldType, MemberRole.Hidden) { Field = field };
+        var own = new Member(member.Name + FieldSuffix, member.SourceName, field.FieldType, MemberRole.Hidden) { Field = field };
         var property = editor.Replace(null, Items.StoredSurrogateOf(shape.Of(field.FieldType)) ?? field.FieldType, own.Name);
         property.Order = int.MaxValue - 1;
         property.Get = field.GetValue;
         property.ObjectCreationHandling = JsonObjectCreationHandling.Replace;
-        editor.AlwaysWrite(property);
+        property.ShouldSerialize = (owner, _) => shape.Behavior.StoresField(member, owner);
         editor.AddSetter(own, property);
     }
 

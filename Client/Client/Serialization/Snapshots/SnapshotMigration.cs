@@ -1,7 +1,6 @@
 using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization.Snapshots;
 
@@ -79,14 +78,14 @@ internal sealed class SnapshotMigration(EnumNames enums, JsonSerializerOptions o
             var member = PlaceOf(name[..^suffix.Length], json, shape);
             if (member is not null && suffix.Length > 0)
             {
-                WriteProperty(member.StoredName + suffix, property.Value);
+                WriteProperty(member.Name + suffix, property.Value);
             }
             else if (member is not null)
             {
                 // A member without a setter takes the field, and not what the earlier getter has shown of it.
                 var takesField = !member.IsAutomatic && member.Role != MemberRole.Settable;
                 var value = takesField && json.TryGetProperty(name + SnapshotContracts.FieldSuffix, out var field) ? field : property.Value;
-                WriteMember(member.StoredName, value, shape, member, member.StoredType);
+                WriteMember(member.Name, value, shape, member, member.StoredType);
             }
             else if (name.EndsWith(SnapshotContracts.FieldSuffix, StringComparison.Ordinal))
             {
@@ -130,16 +129,15 @@ internal sealed class SnapshotMigration(EnumNames enums, JsonSerializerOptions o
 
     /// <summary>The member with a stored name, or else the one whose property or field has that name, as after a getter was added.</summary>
     private static Member? PlaceOf(string name, JsonElement json, Shape shape) =>
-        Array.Find(shape.Stored, one => IsSame(name, one.StoredName))
+        Array.Find(shape.Stored, one => IsSame(name, one.Name))
         ?? Array.Find(shape.Stored, one =>
             one.Field is { } field
             && (
-                IsSame(name, one.Name)
-                || name == Declarations.NameOf(field)
+                name == Declarations.NameOf(field)
                 || name == Declarations.DeclarationOf(field)?.GetCustomAttribute<JsonPropertyNameAttribute>()?.Name
                 || (one.Role == MemberRole.Hidden && Declarations.IsNamedAfter(field, name) && !shape.Declares(name))
             )
-            && !Has(json, one.StoredName)
+            && !Has(json, one.Name)
         );
 
     private static bool IsEmpty(JsonElement json) =>
@@ -180,11 +178,11 @@ internal sealed class SnapshotMigration(EnumNames enums, JsonSerializerOptions o
         var name = property.Name[..^SnapshotContracts.FieldSuffix.Length];
         var member = PlaceOf(name, json, shape);
         var hasView = json.TryGetProperty(name, out var view);
-        var shadowed = shape.Shadowed;
+        var shadowed = shape.Behavior.Shadowed;
         if (member is not null && (!hasView || shadowed.Contains(member)))
         {
             var suffix = shadowed.Contains(member) ? SnapshotContracts.FieldSuffix : "";
-            WriteMember(member.StoredName + suffix, property.Value, shape, member, member.Field?.FieldType ?? member.StoredType);
+            WriteMember(member.Name + suffix, property.Value, shape, member, member.Field?.FieldType ?? member.StoredType);
         }
         else if (
             member is null or { IsAutomatic: true } or { Role: MemberRole.Settable }
@@ -204,7 +202,7 @@ internal sealed class SnapshotMigration(EnumNames enums, JsonSerializerOptions o
         if (shape.Ignores(gone.Name))
         {
             // Extension data takes it.
-            if (shape.HasExtensionData)
+            if (shape.ExtensionData is not null)
             {
                 WriteProperty(gone.Name, gone.Value);
             }
@@ -213,11 +211,7 @@ internal sealed class SnapshotMigration(EnumNames enums, JsonSerializerOptions o
         }
 
         // Release 0.8 has stored some fields beside their properties.
-        if (
-            known is { IsHash: true }
-            || Array.Exists(shape.Stored, one => one.Field?.Name == gone.Name)
-            || (known is not null && hasComputed)
-        )
+        if (Array.Exists(shape.Stored, one => one.Field?.Name == gone.Name) || (known is not null && hasComputed))
         {
             return;
         }
@@ -228,27 +222,25 @@ internal sealed class SnapshotMigration(EnumNames enums, JsonSerializerOptions o
             RefuseBaseClass(gone.Name, shape);
         }
 
-        // If the name is now that of a computed property, the value belongs into a new field only if the getter reads that one.
-        var read = known is null ? null : new MethodEffects(shape.Type, known.Getter).Reads;
+        // A getter of that name may show a part of a new private field, as Items => _helper.Items does.
         var added = Array.Find(shape.Stored, member =>
-            member is { IsHash: false, Role: not MemberRole.Filled }
+            member.Role != MemberRole.Filled
             && !json.EnumerateObject()
                 .Any(one => PlaceOf(one.Name.Replace(SnapshotContracts.FieldSuffix, "", StringComparison.Ordinal), json, shape) == member)
-            && read?.Contains(member.Field!) != false
-            && (read is not null || CanHold(shape.Of(member.StoredType), gone.Value))
+            && (
+                CanHold(shape.Of(member.StoredType), gone.Value)
+                || (known is not null && (member.IsIncluded || member.Role == MemberRole.Hidden))
+            )
         );
-        if (
-            added is not null
-            && !isEmpty
-            && (known is null || added.Role == MemberRole.Hidden || added.IsIncluded || HandWrittenMembers.IsAliasOf(known, added))
-        )
+        if (added is not null && !isEmpty)
         {
             throw new Rename(shape, gone.Name, added).ToException();
         }
 
         // An empty value is data too if a new member starts with something else, as with null in the place of 0 or of an empty list.
         var startsOtherwise =
-            added is not null && (shape.Initial.Has(added) || (gone.Value.ValueKind != JsonValueKind.Null && StartsAsNull(shape, added)));
+            added is not null
+            && (shape.Behavior.HasInitial(added) || (gone.Value.ValueKind != JsonValueKind.Null && StartsAsNull(shape, added)));
         if (!isEmpty || startsOtherwise)
         {
             _unplaced.TryAdd((shape, gone.Name), $"{Path}.{gone.Name}");

@@ -1,8 +1,6 @@
 using System.Globalization;
-using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
-using Wetware.Client.Serialization.Code;
 
 namespace Wetware.Client.Serialization.Snapshots;
 
@@ -44,15 +42,13 @@ internal sealed class StateJson
 
     public Shape Shape { get; }
 
-    /// <summary>Whether equal fields prove that a snapshot is whole. Without dynamic code, some fields cannot be seen.</summary>
-    public bool CanHashFields => RuntimeFeature.IsDynamicCodeSupported && !FindStoredHashes().Any();
-
     public void Save(Stream output, object? state) => _ = TrySave(output, state, long.MaxValue);
 
     /// <summary>Reads a snapshot whose <see cref="Mark"/> has been read.</summary>
     /// <exception cref="JsonException">This build would lose or misread a value.</exception>
     public object? Load(Stream input, LossLog? log)
     {
+        using var scope = PendingValues.Current.Enter();
         var (layout, schema, enums) = ReadFirstLine(input);
         var names = new EnumNames(enums, _parts, _isClosed);
         return schema == _schema && !Array.Exists(_flags, names.Differs)
@@ -84,8 +80,7 @@ internal sealed class StateJson
 
             using var input = saved.OpenRead();
             _ = input.ReadByte();
-            found = new FieldComparison(isState: true, _isClosed).Compare(Shape, state, Load(input, log: null))
-                ?? FindStoredHashes().FirstOrDefault();
+            found = new FieldComparison(isState: true, _isClosed).Compare(Shape, state, Load(input, log: null));
         }
         catch (LossException refused)
         {
@@ -131,19 +126,9 @@ internal sealed class StateJson
         return true;
     }
 
-    /// <summary>A copy in this process cannot show that a stored hash code is wrong in the next one.</summary>
-    private IEnumerable<Loss> FindStoredHashes() =>
-        from shape in _parts
-        where !shape.Type.IsAbstract
-        from hash in shape.Loaded
-        where hash.IsHash
-        select new Loss(
-            $"can hold {Declarations.PathOf(hash.Field!)}, a hash code that is wrong in another process",
-            "compute it in GetHashCode"
-        );
-
     private object? Migrate(Stream json, JsonSerializerOptions options, SnapshotMigration migration, LossLog? log)
     {
+        using var scope = PendingValues.Current.Enter();
         using var document = JsonDocument.Parse(json, new() { MaxDepth = SnapshotContracts.DepthMax });
         var state = ReadRewritten(migration.Rewrite(document.RootElement, Shape), options);
         foreach (var path in migration.Unplaced)

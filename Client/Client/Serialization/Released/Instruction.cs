@@ -4,7 +4,7 @@ using System.Reflection;
 using System.Reflection.Emit;
 using System.Runtime.CompilerServices;
 
-namespace Wetware.Client.Serialization.Code;
+namespace Wetware.Client.Serialization.Released;
 
 /// <summary>One instruction of a method's IL, in its long form: <c>ldarg.1</c> is <c>ldarg</c> with the operand 1.</summary>
 /// <param name="Offset">Its position in the method.</param>

@@ -3,7 +3,7 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 
-namespace Wetware.Client.Serialization.Code;
+namespace Wetware.Client.Serialization;
 
 /// <summary>Reads the declarations of an application's types. Under Native AOT, it sees only the members that have metadata.</summary>
 [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = Trimmed)]
@@ -36,10 +36,6 @@ internal static class Declarations
     public static IEnumerable<MethodInfo> MethodsOf(Type? type) =>
         type is not null && IsOfApplication(type) ? type.GetMethods(Declared | BindingFlags.Static).Concat(MethodsOf(type.BaseType)) : [];
 
-    /// <summary>The constructors of a type and its bases.</summary>
-    public static IEnumerable<ConstructorInfo> ConstructorsOf(Type? type) =>
-        type is not null && IsOfApplication(type) ? type.GetConstructors(Declared).Concat(ConstructorsOf(type.BaseType)) : [];
-
     /// <summary>The constructors of a type, the shortest first, without the one with which a record copies itself.</summary>
     public static ConstructorInfo[] OwnConstructorsOf(Type type) =>
         [
@@ -56,20 +52,24 @@ internal static class Declarations
             ? [type, .. type.GetInterfaces().Where(IsOfApplication), .. LineageOf(type.BaseType)]
             : [];
 
-    /// <summary>The implementation of <see cref="IJsonOnDeserialized"/>; null if there is none.</summary>
-    public static MethodInfo? CallbackOf(Type type) =>
-        MethodsOf(type)
-            .FirstOrDefault(static one =>
-                one.Name.EndsWith(nameof(IJsonOnDeserialized.OnDeserialized), StringComparison.Ordinal) && one.GetParameters() is []
-            );
+    /// <summary>Whether the application has written the <c>GetHashCode</c> of a type.</summary>
+    public static bool HasOwnHashCode(Type type) =>
+        !IsGenerated(MethodsOf(type).FirstOrDefault(static one => one.Name == nameof(GetHashCode) && one.GetParameters() is []));
+
+    /// <summary>The method that a virtual call reaches on an object of a type.</summary>
+    public static MethodBase OverrideOf(MethodBase called, Type owner) =>
+        called is MethodInfo { IsVirtual: true } method
+            ? MethodsOf(owner).FirstOrDefault(one => one.GetBaseDefinition().HasSameMetadataDefinitionAs(method.GetBaseDefinition()))
+                ?? called
+            : called;
 
     /// <summary>Whether a field belongs to an auto-property that a class overrides with another, so that nothing uses it.</summary>
     public static bool IsOverridden(FieldInfo field, Type type) =>
         IsBacking(field)
         && DeclarationOf(field) is PropertyInfo { GetMethod: { IsVirtual: true } getter }
-        && MethodEffects.OverrideOf(getter, type) is var last
+        && OverrideOf(getter, type) is var last
         && last.DeclaringType != field.DeclaringType
-        && (IsGenerated(last) || !new MethodEffects(type, last).Reads.Contains(field));
+        && IsGenerated(last);
 
     public static bool IsBacking(FieldInfo field) => field.Name.EndsWith(">k__BackingField", StringComparison.Ordinal);
 
@@ -113,11 +113,11 @@ internal static class Declarations
     public static string PathOf(FieldInfo field) => $"{field.DeclaringType!.Name.Split('`')[0]}.{MemberOf(field)}";
 
     /// <summary>Whether a field is named like <c>_lines</c>, <c>m_lines</c> or <c>lines</c> for a property <c>Lines</c>.</summary>
-    public static bool IsNamedAfter(FieldInfo field, string property)
-    {
-        var name = NameOf(field).AsSpan();
-        return (name is ['m', '_', ..] ? name[2..] : name.TrimStart('_')).Equals(property, StringComparison.OrdinalIgnoreCase);
-    }
+    public static bool IsNamedAfter(FieldInfo field, string property) => IsNamedAfter(NameOf(field), property);
+
+    /// <inheritdoc cref="IsNamedAfter(FieldInfo, string)"/>
+    public static bool IsNamedAfter(ReadOnlySpan<char> name, string property) =>
+        (name is ['m', '_', ..] ? name[2..] : name.TrimStart('_')).Equals(property, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>The property of a backing field, or else the field. Null if that property has no metadata.</summary>
     public static MemberInfo? DeclarationOf(FieldInfo field) =>
@@ -175,11 +175,15 @@ internal static class Declarations
     }
 
     /// <summary>The argument of a parameter that a call leaves out.</summary>
-    public static object? DefaultOf(ParameterInfo parameter)
+    public static object? DefaultOf(ParameterInfo? parameter)
     {
+        if (parameter is not { HasDefaultValue: true, DefaultValue: { } value })
+        {
+            return null;
+        }
+
         var type = Nullable.GetUnderlyingType(parameter.ParameterType) ?? parameter.ParameterType;
-        var value = parameter.HasDefaultValue ? parameter.DefaultValue : null;
-        return value is not null && type.IsEnum ? Enum.ToObject(type, value) : value;
+        return type.IsEnum ? Enum.ToObject(type, value) : value;
     }
 
     /// <summary>The value of a field of this type that was never assigned.</summary>

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Reflection.Emit;
 
-namespace Wetware.Client.Serialization.Code;
+namespace Wetware.Client.Serialization.Released;
 
 /// <summary>
 /// A statement of a constructor that needs no argument, such as <c>_lines = []</c>. It can run alone, so an object gets its initial values

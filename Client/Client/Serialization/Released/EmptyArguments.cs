@@ -1,10 +1,10 @@
 using System.Reflection;
 
-namespace Wetware.Client.Serialization.Code;
+namespace Wetware.Client.Serialization.Released;
 
 /// <summary>
 /// Makes an object by calling its constructor with nulls and empty strings. That runs the application's code on input that it has never
-/// seen, so it serves only Native AOT, which has no other way to the initial values, and the rules of cluster level 9.
+/// seen, so it serves only the rules of cluster level 9, and those of level 10 under Native AOT.
 /// </summary>
 internal static class EmptyArguments
 {

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Reflection.Emit;
 
-namespace Wetware.Client.Serialization.Code;
+namespace Wetware.Client.Serialization.Released;
 
 /// <summary>What a constructor does to each field, with the constructors that it calls. It is read from the IL, and nothing is run.</summary>
 /// <remarks>
@@ -30,12 +30,6 @@ internal sealed class ConstructorCode
 
     /// <summary>The fields that it assigns in any other way.</summary>
     public HashSet<FieldInfo> Computed { get; } = [];
-
-    /// <summary>The static fields that it reads.</summary>
-    public HashSet<FieldInfo> Statics { get; } = [];
-
-    /// <summary>Whether it does anything but assign fields, such as check an argument, or add an item to one.</summary>
-    public bool DoesMore { get; private set; }
 
     /// <summary>Cuts code where the stack is empty, and tells which of these statements each run of the method reaches.</summary>
     private static IEnumerable<(Instruction[] Code, bool IsCertain)> StatementsOf(ConstructorInfo constructor)
@@ -82,8 +76,6 @@ internal sealed class ConstructorCode
 
         foreach (var (code, isCertain) in StatementsOf(constructor))
         {
-            var effects = new MethodEffects(_type, code);
-            Statics.UnionWith(effects.Reads.Where(static one => one.IsStatic));
             var isOnThis = isCertain && code[0].Argument == 0;
             var target = isOnThis ? TargetOf(code[^1]) : null;
             if (isOnThis && code[^1].Operand is ConstructorInfo next && _type.IsAssignableTo(next.DeclaringType))
@@ -110,8 +102,7 @@ internal sealed class ConstructorCode
             }
             else
             {
-                DoesMore |= target is null && code[0].Code != OpCodes.Ret;
-                foreach (var field in effects.Writes.Where(static one => !one.IsStatic))
+                foreach (var field in new MethodEffects(_type, code).Writes.Where(static one => !one.IsStatic))
                 {
                     Forget(field);
                     Computed.Add(field);

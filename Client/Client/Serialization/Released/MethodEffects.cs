@@ -1,12 +1,9 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Reflection.Emit;
 
-namespace Wetware.Client.Serialization.Code;
+namespace Wetware.Client.Serialization.Released;
 
 /// <summary>The fields that some code uses, directly or through the application's methods that it calls. The code is read, never run.</summary>
-[UnconditionalSuppressMessage("Trimming", "IL2070", Justification = Declarations.Unchecked)]
-[UnconditionalSuppressMessage("Trimming", "IL2075", Justification = Declarations.Unchecked)]
 internal sealed class MethodEffects
 {
     /// <summary>The most methods that are followed, so that a call into a large library does not delay the start.</summary>
@@ -30,14 +27,16 @@ internal sealed class MethodEffects
             }
             else if (next.Operand is MethodBase called)
             {
-                Hashes |= IsRandomizedHash(called);
                 if (!Declarations.IsOfApplication(called.DeclaringType!))
                 {
                     Calls.Add(called);
                 }
                 else if (next.Code != OpCodes.Newobj && seen.Count < MethodsMax && seen.Add(called))
                 {
-                    Array.ForEach(Instruction.Of(next.Code == OpCodes.Callvirt ? OverrideOf(called, owner) : called), open.Enqueue);
+                    Array.ForEach(
+                        Instruction.Of(next.Code == OpCodes.Callvirt ? Declarations.OverrideOf(called, owner) : called),
+                        open.Enqueue
+                    );
                 }
             }
         }
@@ -46,9 +45,6 @@ internal sealed class MethodEffects
     public HashSet<FieldInfo> Reads { get; } = [];
 
     public HashSet<FieldInfo> Writes { get; } = [];
-
-    /// <summary>Whether it computes a hash code that differs between processes, like that of a string.</summary>
-    public bool Hashes { get; }
 
     public bool Throws { get; }
 
@@ -65,19 +61,4 @@ internal sealed class MethodEffects
         && store.Code == OpCodes.Stfld
             ? field
             : null;
-
-    /// <summary>The method that a virtual call reaches on an object of a type.</summary>
-    public static MethodBase OverrideOf(MethodBase called, Type owner) =>
-        called is MethodInfo { IsVirtual: true } method
-            ? Declarations
-                .MethodsOf(owner)
-                .FirstOrDefault(one => one.GetBaseDefinition().HasSameMetadataDefinitionAs(method.GetBaseDefinition()))
-                ?? called
-            : called;
-
-    private static bool IsRandomizedHash(MethodBase called) =>
-        called.DeclaringType == typeof(HashCode)
-        || (
-            called.Name == nameof(GetHashCode) && called.DeclaringType is { IsValueType: false } type && !Declarations.IsOfApplication(type)
-        );
 }

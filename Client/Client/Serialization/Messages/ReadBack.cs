@@ -1,9 +1,0 @@
-namespace Wetware.Client.Serialization.Messages;
-
-/// <summary>When a value that has been written is read back and compared.</summary>
-internal enum ReadBack
-{
-    IfNeeded,
-    Always,
-    Never,
-}
