@@ -122,6 +122,77 @@ internal sealed partial record Example(string Case, string Declarations, string 
             Refusal = "M._gate needs its initial value",
         },
         new(
+            "ComparerBesideArgument",
+            "public sealed record P(int N) { public HashSet<string> Tags { get; init; } = new(StringComparer.OrdinalIgnoreCase); } public sealed record M(P A, P B);",
+            "new M(new(1) { Tags = new(StringComparer.OrdinalIgnoreCase) { \"a\" } }, new(2) { Tags = [\"b\"] })"
+        ),
+        new(
+            "OwnComparerBesideList",
+            "public sealed class M(List<int> all) { public List<int> All { get; } = all; public Dictionary<string, int> Tags { get; } = new(new AnyCase()); }",
+            "new M([1]) { Tags = { [\"a\"] = 1 } }"
+        ),
+        new(
+            "ComparerFromArgument",
+            "public sealed class P(bool any) { public bool Any { get; } = any; public HashSet<string> Tags { get; } = new(any ? StringComparer.OrdinalIgnoreCase : null); } public sealed record M(P A, P B);",
+            "new M(new(true) { Tags = { \"a\" } }, new(false) { Tags = { \"b\" } })"
+        ),
+        new(
+            "CopyOfIgnoredList",
+            "public sealed class M { [NoData] private readonly List<Action> _events = []; public int N { get; set; } public IReadOnlyList<int> Ids => [.. _events.Select(_ => 1)]; public M Raise() { _events.Add(() => { }); return this; } }",
+            "new M { N = 3 }.Raise()"
+        ),
+        new(
+            "CopyingGetter",
+            "public sealed class M(string id) { private readonly string _id = id; private readonly List<int> _all = []; public string Id => _id; public IEnumerable<int> All => _all.ToArray(); public M Add() { _all.Add(3); return this; } }",
+            "new M(\"a\").Add()"
+        ),
+        new(
+            "OwnerFromConstructor",
+            "public sealed class L { [JsonIgnore] [field: NoData] public M? Owner { get; set; } } public sealed class M { public M(List<L> all) { All = all; all.ForEach(one => one.Owner = this); } public List<L> All { get; } public HashSet<int> Ids { get; } = []; public override string ToString() => $\"{All[0].Owner == this}\"; }",
+            "new M([new()])"
+        )
+        {
+            Shown = "True",
+        },
+        new(
+            "OmittedBesideArgument",
+            "public sealed record P(int A) { [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public int B { get; init; } = A; } public sealed record M(P One, P Two);",
+            "new M(new(0), new(5) { B = 0 })"
+        ),
+        new(
+            "ManyArguments",
+            "public sealed record M(int A, long? B, decimal C, Guid D, string? E, bool F, double G, DateOnly H, int[] I, (int, string) J, int K = 4) { [JsonIgnore] public int Sum { get; } = A + K; }",
+            "new M(1, null, 2.50m, Guid.Empty, null, true, 0.5, default, [1], (1, \"a\"), 0)"
+        ),
+        new(
+            "OneWayArguments",
+            "public sealed record M(int A, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWriting)] [field: NoData] string? Secret = null, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenReading)] [field: NoData] bool IsAdmin = false);",
+            "new M(1, \"a\", true)"
+        ),
+        new(
+            "ExtensionDataBesideArgument",
+            "public sealed record M(int A) { [JsonExtensionData] [field: NoData] public Dictionary<string, System.Text.Json.JsonElement> More { get; init; } = []; public override string ToString() => $\"{More.Count}\"; }",
+            "new M(1) { More = { [\"B\"] = System.Text.Json.JsonElement.Parse(\"2\") } }"
+        )
+        {
+            Shown = "1",
+        },
+        new(
+            "OverriddenByGetter",
+            "public class B { public virtual string Kind { get; } = \"a\"; } public sealed class M : B { public int N { get; set; } public override string Kind => \"b\"; }",
+            "new M { N = 3 }"
+        ),
+        new(
+            "CheckedSince",
+            "public sealed class M { private M(int balance) => Balance = balance > 0 ? balance : throw new ArgumentException(\"empty\"); public int Balance { get; private set; } public List<int> Paid { get; } = []; public static M Emptied() => new(1) { Balance = 0, Paid = { 1 } }; }",
+            "M.Emptied()"
+        ),
+        new(
+            "SetterThatCopies",
+            "public sealed class M { private List<int> _all = [9]; public List<int> All { get => _all; set => _all = [.. value]; } }",
+            "new M { All = [1] }"
+        ),
+        new(
             "RequiredAndOmitted",
             "public sealed class M { [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] public required string? Note { get; init; } }",
             "new M { Note = null }"
@@ -249,6 +320,22 @@ internal sealed partial record Example(string Case, string Declarations, string 
         )
         {
             Shown = "3 7",
+        },
+        new("GainsMemberBesideGetter", "public sealed record M(int A‹¦, int B = 0›) { public int Twice => 2 * A; }", "new M(3)")
+        {
+            Shown = "M { A = 3, B = 0, Twice = 6 }",
+        },
+        new(
+            "GainsSetBesideArgument",
+            "public sealed class M(int a) { public int A { get; } = a; ‹¦public HashSet<string> Tags { get; } = new(StringComparer.OrdinalIgnoreCase) { \"a\" }; public override string ToString() => $\"{A} {Tags.Contains(\"A\")}\";› }",
+            "new M(3)"
+        )
+        {
+            Shown = "3 True",
+        },
+        new("RenamedBesideArgument", "public sealed record M(int A) { public Guid ‹Old¦New› { get; init; } = Guid.NewGuid(); }", "new M(3)")
+        {
+            Refusal = "M.Old",
         },
         new(
             "RenamedInStruct",
