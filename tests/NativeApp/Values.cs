@@ -21,7 +21,7 @@ internal sealed class Values(DirectoryInfo folder, CancellationToken stop)
         await SendAsync(new Notice(), static one => one.Channels.Count, mayRefuse: null);
         await SendAsync<Payment>(new Card(7, "visa"), static one => one, mayRefuse: "Card");
         await SendAsync<Payment>(new Unlisted(7, "iban"), static one => one.Amount, mayRefuse: "Unlisted");
-        await SendAsync(new Refund(7), static one => one.Amount, mayRefuse: "Amount");
+        await SendAsync(new Refund(7), static one => one.Amount, mayRefuse: null);
         await SendAsync<Figure>(new Circle(7), static one => one, mayRefuse: "Circle");
     }
 
