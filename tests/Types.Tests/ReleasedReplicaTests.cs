@@ -96,7 +96,8 @@ public sealed class ReleasedReplicaTests
 
         // A client knows no level. It skips what the attribute of a class says, and names its enums before a request that is no object.
         var isOfClient = old.Entrance is Entrance.Message or Entrance.Command or Entrance.Query;
-        if (isOfClient && forms == "SkippedByTheClass")
+        // It also writes a zero that would be read as an argument, and names a comparer only if its first object had another.
+        if (isOfClient && forms is "SkippedByTheClass" or "OmittedBesideArgument" or "ComparerFromArgument")
         {
             return null;
         }

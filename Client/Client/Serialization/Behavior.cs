@@ -127,6 +127,10 @@ internal class Behavior(Shape shape)
     public virtual bool StoresField(Member member, object owner) =>
         shape.Of(member.Field!.FieldType).Kind == ShapeKind.Leaf || !ReferenceEquals(member.Field.GetValue(owner), member.GetKept(owner));
 
+    /// <summary>Whether a field belongs to an auto-property that the type overrides with another.</summary>
+    public virtual bool IsUnused(FieldInfo field) =>
+        Declarations.OverrideOf(field, shape.Type) is { } getter && Declarations.IsGenerated(getter);
+
     /// <summary>The field behind a hand-written property; null if it is unknown.</summary>
     public virtual FieldInfo? FieldBehind(Member member) => member.Field;
 

@@ -63,13 +63,14 @@ internal static class Declarations
                 ?? called
             : called;
 
-    /// <summary>Whether a field belongs to an auto-property that a class overrides with another, so that nothing uses it.</summary>
-    public static bool IsOverridden(FieldInfo field, Type type) =>
+    /// <summary>The getter with which a class overrides the auto-property of a field; null if there is none.</summary>
+    public static MethodBase? OverrideOf(FieldInfo field, Type type) =>
         IsBacking(field)
         && DeclarationOf(field) is PropertyInfo { GetMethod: { IsVirtual: true } getter }
         && OverrideOf(getter, type) is var last
         && last.DeclaringType != field.DeclaringType
-        && IsGenerated(last);
+            ? last
+            : null;
 
     public static bool IsBacking(FieldInfo field) => field.Name.EndsWith(">k__BackingField", StringComparison.Ordinal);
 

@@ -16,7 +16,7 @@ internal sealed class MemberFinder(Shape shape)
     [
         .. Declarations
             .FieldsOf(shape.Type)
-            .Where(field => !Declarations.IsIgnored(Declarations.DeclarationOf(field)) && !Declarations.IsOverridden(field, shape.Type)),
+            .Where(field => !Declarations.IsIgnored(Declarations.DeclarationOf(field)) && !shape.Behavior.IsUnused(field)),
     ];
 
     public Member[] Find()

@@ -55,6 +55,9 @@ internal sealed class Level10Behavior(Shape shape) : Behavior(shape)
             || Items.IsView((called as MethodInfo)?.ReturnType ?? called.DeclaringType!);
     }
 
+    public override bool IsUnused(FieldInfo field) =>
+        Declarations.OverrideOf(field, Shape.Type) is { } getter && !new MethodEffects(Shape.Type, getter).Reads.Contains(field);
+
     public override bool StoresField(Member member, object owner) => true;
 
     public override FieldInfo? FieldBehind(Member member) => member.Field ?? MethodEffects.FieldReturnedBy(member.Getter);
