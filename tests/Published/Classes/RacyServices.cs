@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Caching.Memory;
+using Microsoft.Extensions.Logging;
 using Moq;
 using Wetware.Linearizability;
 
@@ -57,6 +58,9 @@ public static class RacyServices
         prices.Setup(one => one.Of(It.IsAny<string>())).Returns(2);
         return Linearizable.Of(() => new Till(prices.Object)).Operation((Till till, string item) => till.Sell(item)).Explore();
     }
+
+    public static FuzzSummary BehindLogger() =>
+        Linearizable.Of(() => new Stock()).Operation(stock => stock.Take()).Explore();
 
     public static FuzzSummary DuplicateRow() =>
         Linearizable.Of(() => new Catalog()).Operation((Catalog catalog, string name) => catalog.Add(name)).Explore();
@@ -324,6 +328,27 @@ public sealed class Till(IPrices prices)
         using var held = Fix.Lock(this);
         return _total += price;
     }
+}
+
+public sealed class Stock : IDisposable
+{
+    private readonly ILoggerFactory _logs = LoggerFactory.Create(logging => logging.AddConsole());
+    private int _left = 20;
+
+    public bool Take()
+    {
+        _logs.CreateLogger<Stock>().LogDebug("Taking one");
+        using var held = Fix.Lock(this);
+        if (Volatile.Read(ref _left) == 0)
+        {
+            return false;
+        }
+
+        Interlocked.Decrement(ref _left);
+        return true;
+    }
+
+    public void Dispose() => _logs.Dispose();
 }
 
 public sealed class Catalog

@@ -7,6 +7,7 @@ using System.Threading.Channels;
 using FluentValidation;
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -133,6 +134,14 @@ public static class Services
         {
             var cache = new MemoryCache(new MemoryCacheOptions());
             return new(item => cache.GetOrCreate(item, _ => 2, new() { SlidingExpiration = TimeSpan.FromMinutes(5) }), cache);
+        });
+
+    public static FuzzSummary HybridCaching() =>
+        Carts.Explore(() =>
+        {
+            var services = new ServiceCollection().AddLogging().AddHybridCache().Services.BuildServiceProvider();
+            var cache = services.GetRequiredService<HybridCache>();
+            return new(item => cache.GetOrCreateAsync($"price of {item.Length}", _ => ValueTask.FromResult(2)).AsTask(), services);
         });
 
     public static FuzzSummary Telemetry() =>

@@ -1,10 +1,14 @@
 using System.Reactive.Subjects;
 using System.Threading.RateLimiting;
+using Autofac;
+using CommunityToolkit.Mvvm.Messaging;
 using ConcurrentCollections;
+using DynamicData;
 using FsCheck;
 using FsCheck.Fluent;
 using LazyCache;
 using Microsoft.Extensions.Caching.Memory;
+using Polly;
 using Wetware.Linearizability;
 using Map = NonBlocking.ConcurrentDictionary<int, int>;
 
@@ -30,6 +34,18 @@ public static class Structures
                 "Count"
             )
             .Invariant(both => !Enumerable.Range(1, 4).Any(both.Locks.IsInUse))
+            .Explore();
+
+    public static FuzzSummary Autofac() =>
+        Linearizable
+            .Of(() =>
+            {
+                var builder = new ContainerBuilder();
+                builder.Register(_ => new int[1]).SingleInstance();
+                return builder.Build();
+            })
+            .Operation(container => Interlocked.Increment(ref container.Resolve<int[]>()[0]))
+            .Operation(container => container.BeginLifetimeScope().Dispose())
             .Explore();
 
     public static FuzzSummary BitFaster() =>
@@ -60,6 +76,22 @@ public static class Structures
             .Operation(gate => gate.CurrentReadCount)
             .Explore();
 
+    public static FuzzSummary DynamicData() =>
+        Linearizable
+            .Of(() => new SourceCache<(int Key, int Value), int>(entry => entry.Key))
+            .Operation(Entries, (cache, entry) => cache.AddOrUpdate(entry))
+            .Operation(Keys, (cache, key) => cache.RemoveKey(key))
+            .Operation(Keys, (cache, key) => cache.Lookup(key).HasValue)
+            .Operation(cache => cache.Items)
+            .Explore();
+
+    public static FuzzSummary FakeTimeProvider() =>
+        Linearizable
+            .Of(() => new Microsoft.Extensions.Time.Testing.FakeTimeProvider())
+            .Operation(Keys, (clock, seconds) => clock.Advance(TimeSpan.FromSeconds(seconds)))
+            .Operation(clock => clock.GetUtcNow())
+            .Explore();
+
     public static FuzzSummary LazyCache() =>
         Linearizable
             .Of(() => new CachingService(new LazyCache.Providers.MemoryCacheProvider(new MemoryCache(new MemoryCacheOptions()))))
@@ -77,6 +109,21 @@ public static class Structures
             .Invariant(cache => cache.GetCurrentStatistics()!.CurrentEstimatedSize == cache.Count)
             .Explore();
 
+    public static FuzzSummary Messenger() =>
+        Linearizable
+            .Of(() => (Messenger: new StrongReferenceMessenger(), Recipient: new object()))
+            .Operation(Keys, (both, token) => both.Messenger.Register<object, string, int>(both.Recipient, token, (_, _) => { }))
+            .Operation(Keys, (both, token) => both.Messenger.Unregister<string, int>(both.Recipient, token))
+            .Operation(Keys, (both, token) => both.Messenger.IsRegistered<string, int>(both.Recipient, token))
+            .Explore();
+
+    public static FuzzSummary NewtonsoftJson() =>
+        Linearizable
+            .Of(() => new Newtonsoft.Json.Serialization.DefaultContractResolver())
+            .Operation(resolver => resolver.ResolveContract(typeof(int)).UnderlyingType.Name)
+            .Operation(resolver => resolver.ResolveContract(typeof(string)) == resolver.ResolveContract(typeof(string)))
+            .Explore();
+
     public static FuzzSummary NitoAsyncEx() =>
         Linearizable
             .Of(() => new Nito.AsyncEx.AsyncProducerConsumerQueue<int>())
@@ -87,6 +134,13 @@ public static class Structures
             .Once()
             .Explore();
 
+    public static FuzzSummary NodaTime() =>
+        Linearizable
+            .Of(() => new NodaTime.Testing.FakeClock(default, global::NodaTime.Duration.FromSeconds(1)))
+            .Operation(Keys, (clock, days) => clock.AdvanceDays(days))
+            .Operation(clock => clock.GetCurrentInstant())
+            .Explore();
+
     public static FuzzSummary NonBlocking() =>
         Linearizable
             .Of(() => new Map())
@@ -94,6 +148,29 @@ public static class Structures
             .Operation((Map map, int key) => map.TryRemove(key, out var value) ? value : -1)
             .Operation((Map map, int key) => map.TryGetValue(key, out var value) ? value : -1)
             .Operation((Map map, int key) => map.AddOrUpdate(key, 1, (_, old) => old + 1))
+            .Explore();
+
+    public static FuzzSummary ObjectPool() =>
+        Linearizable
+            .Of(() => Microsoft.Extensions.ObjectPool.ObjectPool.Create<System.Text.StringBuilder>())
+            .Operation(
+                Keys,
+                (pool, digit) =>
+                {
+                    var builder = pool.Get();
+                    var text = builder.Append(digit).ToString();
+                    pool.Return(builder.Clear());
+                    return text;
+                },
+                "Format"
+            )
+            .Explore();
+
+    public static FuzzSummary Polly() =>
+        Linearizable
+            .Of(() => new Polly.Registry.ResiliencePipelineRegistry<int>())
+            .Operation(Keys, (registry, key) => registry.TryAddBuilder(key, (builder, _) => builder.AddRetry(new())))
+            .Operation(Keys, (registry, key) => registry.TryGetPipeline(key, out var pipeline) ? pipeline.Execute(() => key) : 0)
             .Explore();
 
     public static FuzzSummary Prometheus() =>
@@ -132,6 +209,35 @@ public static class Structures
                 },
                 "Subscribe"
             )
+            .Explore();
+
+    public static FuzzSummary RecyclableMemoryStream() =>
+        Linearizable
+            .Of(() => new Microsoft.IO.RecyclableMemoryStreamManager(new() { BlockSize = 2 }))
+            .Operation(
+                (Microsoft.IO.RecyclableMemoryStreamManager manager, int number) =>
+                {
+                    using var stream = manager.GetStream();
+                    stream.Write(BitConverter.GetBytes(number));
+                    return stream.ToArray();
+                },
+                "Copy"
+            )
+            .Invariant(manager => manager.SmallPoolInUseSize == 0)
+            .Explore();
+
+    public static FuzzSummary Serilog() =>
+        Linearizable
+            .Of(() => new Serilog.Core.LoggingLevelSwitch())
+            .Operation(Keys, (levels, level) => levels.MinimumLevel = (Serilog.Events.LogEventLevel)level)
+            .Operation(levels => levels.MinimumLevel)
+            .Explore();
+
+    public static FuzzSummary StringPool() =>
+        Linearizable
+            .Of(() => new CommunityToolkit.HighPerformance.Buffers.StringPool(32))
+            .Operation(Keys, (pool, key) => pool.GetOrAdd($"{key}".AsSpan()))
+            .Operation(Keys, (pool, key) => pool.TryGet($"{key}", out _))
             .Explore();
 
     public static FuzzSummary VisualStudioThreading() =>
