@@ -159,7 +159,7 @@ internal sealed class Coverage(Sandbox sandbox, RaceDetector races, CodeGenerato
 
     public void OnGeneratedCode(SiteId site) => _generators.Add(site);
 
-    public void OnCompilation(ControlledThread thread) => generators.Note(thread.Scheduler.SetUp.IsUnderWay);
+    public void OnCompilation() => generators.Note();
 
     public void OnFSharpCall(SiteId site) => FSharpCall ??= $"{sandbox.Find(site)?.Action} at {PlaceOf(site)}";
 

@@ -152,7 +152,7 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
                 + _overheadSteps
                 + _generators.Steps
                 + ((_captured.Restored + (Sandbox.Statics?.Restored ?? 0)) / 4),
-            Scheduler.SetUp.Steps + _alone.SetUp.Steps + _generators.SetUpSteps
+            Scheduler.SetUp.Steps + _alone.SetUp.Steps + _generators.Steps
         );
 
     /// <summary>Whether a run fails for a missing barrier.</summary>

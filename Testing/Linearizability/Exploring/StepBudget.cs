@@ -42,7 +42,7 @@ internal sealed class StepBudget
 
     /// <summary>The steps that count. Set-up has a budget of its own, so it takes nothing from the search until that one is spent.</summary>
     /// <param name="steps">All steps.</param>
-    /// <param name="ofSetUp">The part of them that has created objects.</param>
+    /// <param name="ofSetUp">The part of them that has created objects or generated code.</param>
     public static long Charge(long steps, long ofSetUp) => Math.Max(steps - ofSetUp, ofSetUp / SetUpFactor);
 
     /// <summary>How many calls may fill an object, given the calls so far and their steps.</summary>

@@ -163,7 +163,7 @@ internal static class Probes
     {
         if (ControlledThread.Current is { AtomicDepth: 0 } thread)
         {
-            thread.Scheduler.Observer?.OnCompilation(thread);
+            thread.Scheduler.Observer?.OnCompilation();
         }
     }
 

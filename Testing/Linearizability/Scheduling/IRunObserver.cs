@@ -43,7 +43,7 @@ internal interface IRunObserver
     void OnGeneratedCode(SiteId site);
 
     /// <summary>The calling thread compiles code, which takes much longer than a step.</summary>
-    void OnCompilation(ControlledThread thread);
+    void OnCompilation();
 
     /// <summary>The site calls the file system or native code.</summary>
     void OnExternalCall(SiteId site);

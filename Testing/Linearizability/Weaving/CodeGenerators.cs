@@ -45,17 +45,13 @@ internal sealed class CodeGenerators(Predicate<Assembly> isPackage, bool hasBudg
     /// <summary>The number of runs since the fields were last reset.</summary>
     public int KeptRuns { get; private set; }
 
-    /// <summary>What all generated code has cost.</summary>
+    /// <summary>What all generated code has cost. It counts as set-up, also if a container of services puts it off until the second call.</summary>
     public long Steps => _generated * GenerationSteps;
 
-    /// <summary>The part of that which was generated while objects were created.</summary>
-    public long SetUpSteps { get; private set; }
-
     /// <summary>The calling thread generates code. Each package on its stack may cache the result.</summary>
-    public void Note(bool isSetUp)
+    public void Note()
     {
         _generated++;
-        SetUpSteps += isSetUp ? GenerationSteps : 0;
         var callers = new StackTrace().GetFrames().Select(static frame => frame.GetMethod()?.Module.Assembly).OfType<Assembly>();
         foreach (var caller in callers.Where(one => _callers.Add(one) && isPackage(one)))
         {

@@ -59,8 +59,7 @@ public static class RacyServices
         return Linearizable.Of(() => new Till(prices.Object)).Operation((Till till, string item) => till.Sell(item)).Explore();
     }
 
-    public static FuzzSummary BehindLogger() =>
-        Linearizable.Of(() => new Stock()).Operation(stock => stock.Take()).Explore();
+    public static FuzzSummary BehindLogger() => Linearizable.Of(() => new Stock()).Operation(stock => stock.Take()).Explore();
 
     public static FuzzSummary DuplicateRow() =>
         Linearizable.Of(() => new Catalog()).Operation((Catalog catalog, string name) => catalog.Add(name)).Explore();

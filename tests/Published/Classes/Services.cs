@@ -24,7 +24,7 @@ public static class Services
     private static readonly Counter<int> s_lookups = new Meter("shop").CreateCounter<int>("lookups");
 
     public static FuzzSummary ConsoleLogging() =>
-        Carts.Explore(() =>
+        Carts.ExploreAtLength(() =>
         {
             var factory = LoggerFactory.Create(logging => logging.AddConsole());
             var log = factory.CreateLogger<Cart>();
@@ -67,7 +67,7 @@ public static class Services
         });
 
     public static FuzzSummary ScopedServices() =>
-        Carts.Explore(() =>
+        Carts.ExploreAtLength(() =>
         {
             var services = new ServiceCollection().AddLogging().AddScoped<Product>().BuildServiceProvider();
             return new(
@@ -137,7 +137,7 @@ public static class Services
         });
 
     public static FuzzSummary HybridCaching() =>
-        Carts.Explore(() =>
+        Carts.ExploreAtLength(() =>
         {
             var services = new ServiceCollection().AddLogging().AddHybridCache().Services.BuildServiceProvider();
             var cache = services.GetRequiredService<HybridCache>();
