@@ -15,7 +15,7 @@ internal static class ConditionDefaults
             ConditionKind.NoLeader => (ConditionSeverity.Error, "wait for an election; if none ends, run 'ww health --cluster'"),
             ConditionKind.LinkRefused => (
                 ConditionSeverity.Warning,
-                "check the certificates, revocations, --namespace and --insecure of both nodes (options Namespace, Insecure); the member's log has the reason"
+                "check the secrets, certificates, revocations, --namespace and --insecure of both nodes (options Namespace, Insecure); the member's log has the reason"
             ),
             ConditionKind.LinkUnreachable => (
                 ConditionSeverity.Warning,
