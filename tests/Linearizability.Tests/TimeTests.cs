@@ -21,6 +21,36 @@ public sealed class TimeTests
     }
 
     [Fact]
+    public void A_timer_that_an_operation_arms_by_a_change_is_no_gap()
+    {
+        var test = Linearizable.Of(static () => new Prober()).Operation(static prober => prober.Start());
+        Assert.DoesNotContain(test.Explore(new() { Programs = 8, Seed = 1 }).Unchecked, gap => gap.Kind == GapKinds.Timer);
+    }
+
+    [Fact]
+    public void A_timer_that_is_null_throws_as_a_real_one_does() =>
+        Passes(static async () =>
+        {
+            Timer? none = null;
+            await InParallelAsync(() => Assert.Throws<NullReferenceException>(() => none!.Change(1, 1)), static () => { });
+        });
+
+    [Fact]
+    public void A_timeout_does_not_excuse_the_release_of_a_semaphore_that_was_not_taken()
+    {
+        var failure = Assert.Throws<LinearizabilityException>(() => Explore(releasesAlways: true));
+        Assert.Contains(nameof(SemaphoreFullException), failure.Message, StringComparison.Ordinal);
+        Explore(releasesAlways: false);
+
+        static void Explore(bool releasesAlways) =>
+            Linearizable
+                .Of(() => new Sender(releasesAlways))
+                .Operation(static sender => sender.TrySendAsync())
+                .Invariant(static sender => sender.IsFree)
+                .Explore(new() { Programs = 12, Seed = 1 });
+    }
+
+    [Fact]
     public void A_timer_that_never_fires_is_listed()
     {
         var options = Small with { TimeJumpMax = TimeSpan.Zero };
@@ -334,5 +364,34 @@ public sealed class TimeTests
             await Task.Delay(delay, cancellationToken);
             return new(HttpStatusCode.OK);
         }
+    }
+
+    private sealed class Prober : IDisposable
+    {
+        private readonly Timer _timer = new(static _ => { });
+        private int _starts;
+
+        public bool Start() => Interlocked.Increment(ref _starts) == 1 && _timer.Change(0, Timeout.Infinite);
+
+        public void Dispose() => _timer.Dispose();
+    }
+
+    private sealed class Sender(bool releasesAlways) : IDisposable
+    {
+        private readonly SemaphoreSlim _gate = new(1, 1);
+
+        public bool IsFree => _gate.CurrentCount == 1;
+
+        public async Task TrySendAsync()
+        {
+            var isTaken = await _gate.WaitAsync(TimeSpan.FromSeconds(5));
+            await Task.Delay(isTaken ? 10 : 0);
+            if (isTaken || releasesAlways)
+            {
+                _gate.Release();
+            }
+        }
+
+        public void Dispose() => _gate.Dispose();
     }
 }

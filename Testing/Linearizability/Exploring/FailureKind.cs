@@ -19,22 +19,20 @@ internal readonly record struct FailureKind(Type Type, string? Place = null, boo
     public static FailureKind Of(Exception thrown, Site? origin, string testClass)
     {
         var isRuntimeError =
-            thrown
-            is NullReferenceException
-                or IndexOutOfRangeException
-                or InvalidCastException
-                or DivideByZeroException
-                or SemaphoreFullException
-                or SynchronizationLockException;
+            thrown is NullReferenceException or IndexOutOfRangeException or InvalidCastException or DivideByZeroException
+            || IsUnpairedRelease(thrown.GetType());
         return new(
             thrown.GetType(),
             origin?.Place,
             thrown is DataRaceException or MissingBarrierException || (isRuntimeError && origin?.Class != testClass)
         )
         {
-            MayFollowExpiry = isRuntimeError && thrown is not (SemaphoreFullException or SynchronizationLockException),
+            MayFollowExpiry = isRuntimeError && !IsUnpairedRelease(thrown.GetType()),
         };
     }
+
+    /// <param name="thrown">The exception that was the wrong result; null if it was a value.</param>
+    public static FailureKind OfWrongResult(Type? thrown) => new(typeof(CheckResult), IsCrash: IsUnpairedRelease(thrown));
 
     public override string ToString() =>
         Type.Name switch
@@ -43,4 +41,8 @@ internal readonly record struct FailureKind(Type Type, string? Place = null, boo
             nameof(CheckResult) => "a wrong result",
             var name => Place is null ? name : $"{name} at {Place}",
         };
+
+    /// <summary>Whether code has released what it did not hold. No passing of time explains that.</summary>
+    private static bool IsUnpairedRelease(Type? thrown) =>
+        thrown == typeof(SemaphoreFullException) || thrown == typeof(SynchronizationLockException);
 }

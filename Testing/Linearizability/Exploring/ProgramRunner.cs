@@ -233,9 +233,10 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
             _ => $"code outside the calls, on {Scheduler.FailedThread},",
         };
         var trace = new TraceWriter<TInput, TOutput>(Sandbox, [.. Scheduler.Trace], history);
-        var kind = thrown?.GetBaseException() is { } cause
-            ? FailureKind.Of(cause, trace.OriginOf(cause), Coverage.TestClass)
-            : new(wrong is null ? typeof(Hang) : typeof(CheckResult));
+        var kind =
+            thrown?.GetBaseException() is { } cause ? FailureKind.Of(cause, trace.OriginOf(cause), Coverage.TestClass)
+            : wrong is null ? new(typeof(Hang))
+            : FailureKind.OfWrongResult(_judge.WrongException);
 
         kind = kind with { IsOfInvariant = run.IsChecking && thrown is not null && thrown == Scheduler.Failure && !kind.IsCrash };
 

@@ -18,6 +18,9 @@ internal interface IJudge<TInput, TOutput>
     /// <summary>The operation whose result has not fitted in the last history that failed; null if the judge names none.</summary>
     string? WrongOperation => null;
 
+    /// <summary>The type of the exception that was the result of <see cref="WrongOperation"/>; null if that returned.</summary>
+    Type? WrongException => null;
+
     /// <summary>Returns the result of a history that fails, and null for one that passes.</summary>
     CheckResult? FindWrong(Operation<TInput, TOutput>[] history);
 

@@ -132,6 +132,11 @@ internal static class Probes
             {
                 thread.Scheduler.Point(thread, new(site));
             }
+            else if (isPoint && thread.AtomicDepth == 0)
+            {
+                // A timer is known by the site that sets it, which must be the same in a run without the race detector.
+                thread.Site = new(site);
+            }
 
             WrapperLocks.Await(thread);
         }

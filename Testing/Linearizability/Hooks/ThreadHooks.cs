@@ -217,7 +217,7 @@ internal static class ThreadHooks
     public static Action InContext(Action work) =>
         ExecutionContext.Capture() is { } context ? () => ExecutionContext.Run(context, _ => work(), null) : work;
 
-    public static object? Attached(object key) => ControlledThread.Current?.Scheduler.Attached.GetValueOrDefault(key);
+    public static object? Attached(object? key) => key is null ? null : ControlledThread.Current?.Scheduler.Attached.GetValueOrDefault(key);
 
     private static ControlledThread? Started(Thread thread) => Attached(thread) as ControlledThread;
 

@@ -67,6 +67,8 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
 
     public string? WrongOperation { get; private set; }
 
+    public Type? WrongException { get; private set; }
+
     /// <summary>Whether each operation has ended without an exception at least once.</summary>
     public bool HasEachReturned => Array.TrueForAll(_tallies, static one => one.HasReturned);
 
@@ -92,6 +94,7 @@ internal sealed class SequentialJudge : IJudge<Invocation, CallResult>
 
         MayBeChance = search.MayBeChance;
         WrongOperation = search.Closest is [.., { Input: { IsOperation: true } last }] ? _tallies[last.Operation].Name : null;
+        WrongException = search.Closest is [.., var closest] ? closest.Output?.Thrown : null;
         const string Headline = "not linearizable: no order of these calls gives these results with one thread";
         return CheckResult.Of(Verdict.NotLinearizable, history, () =>
             new(Headline, $"{Headline}\n{search.Explain()}", [.. Enumerable.Range(0, history.Length)], [])
