@@ -16,6 +16,10 @@ public sealed class CallerTests
     };
 
     [Fact]
+    public void A_single_caller_can_overlap_with_the_work_of_its_object() =>
+        Passes(Linearizable.Of(() => new Prefetcher()).Operation(prefetcher => prefetcher.Next()).SingleCaller());
+
+    [Fact]
     [SuppressMessage("Usage", "xUnit1051", Justification = "The manual shows this code.")]
     public void A_ring_is_correct_for_one_producer_and_one_consumer()
     {
@@ -209,5 +213,18 @@ public sealed class CallerTests
         }
 
         public ValueTask DisposeAsync() => _inside == 0 ? default : new(new TaskCompletionSource().Task);
+    }
+
+    private sealed class Prefetcher
+    {
+        private Task<int> _next = Task.FromResult(0);
+        private int _count;
+
+        public int Next()
+        {
+            var value = _next.GetAwaiter().GetResult();
+            _next = Task.Run(() => Interlocked.Increment(ref _count));
+            return value;
+        }
     }
 }

@@ -114,6 +114,9 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
     /// <summary>Whether the program is one call of a function that starts its own threads.</summary>
     public bool IsScenario { get; init; }
 
+    /// <summary>Whether one thread makes all calls, so that they can overlap only with the object's own threads.</summary>
+    public bool HasOneCaller { get; init; }
+
     /// <summary>Whether the class is its own model, so that whatever it does with one thread is right.</summary>
     public bool IsOwnModel { get; init; }
 
@@ -176,7 +179,7 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
         WasConcurrent |= Scheduler.WasConcurrent;
         var history = run.History.ToArray();
         var counts = CallCounts.Of(history);
-        Summary = Summary.Plus(IsScenario && Scheduler.HasOverlap ? counts with { Overlapping = 1 } : counts);
+        Summary = Summary.Plus((IsScenario || HasOneCaller) && Scheduler.HasOverlap ? counts with { Overlapping = 1 } : counts);
         var jumped = Scheduler.Skipped.Total;
         var caught = FindCaught();
         if (

@@ -70,6 +70,7 @@ internal sealed class SequentialTest
         )
         {
             IsOwnModel = true,
+            HasOneCaller = Array.TrueForAll(_spec.Operations, one => one.Group?.Equals(_spec.Operations[0].Group) == true),
         };
         var rules = new CallerRules(_spec.Operations, options.CallsMax);
         var programs = new ProgramGenerator(_calls, _spec.Operations, options, runner, rules);
