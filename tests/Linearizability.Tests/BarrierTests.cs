@@ -20,6 +20,7 @@ public sealed class BarrierTests
         ["no acquire before a reference"] = (one => one.Install(), one => _ = one.Count > 0 ? one.Node!.Value : 0),
         ["a reference as the flag of another field"] = (one => one.Publish(() => one.Node = new()), one => one.Use(one.Node is not null)),
         ["double check of a flag"] = (one => one.InitializeByFlag(), one => one.InitializeByFlag()),
+        ["cached nullable flag"] = (one => one.Known ??= true, one => one.Known ??= true),
         ["spin on a plain read"] = (one => Volatile.Write(ref one.Flag, true), one => one.Spin()),
         ["field of a struct"] = (one => one.Slots[1].Set(), one => one.Use(one.Slots[1].Item == 2)),
         ["worker that locks after a wait"] = (one => one.Publish(() => one.Done.SetResult()), one => one.Work()),
@@ -39,6 +40,7 @@ public sealed class BarrierTests
         ["lazy reference"] = (one => _ = (one.Node ??= new() { Value = 1 }).Value, one => _ = (one.Node ??= new() { Value = 1 }).Value),
         ["double check of a reference"] = (one => one.InitializeByReference(), one => one.InitializeByReference()),
         ["cached hash code"] = (one => one.Hash(), one => one.Hash()),
+        ["cached byte"] = (one => one.Sign(), one => one.Sign()),
         ["counter with a plain read"] = (one => Interlocked.Increment(ref one.Count), one => one.Use(one.Count == 2)),
         ["compare and swap"] = (one => one.Double(), one => one.Double()),
         ["peek before a lock"] = (
@@ -109,6 +111,8 @@ public sealed class BarrierTests
 
     private sealed class Shared
     {
+        private sbyte _sign;
+
         public static int Mode;
 
         [ThreadStatic]
@@ -226,6 +230,10 @@ public sealed class BarrierTests
             Done.Task.Wait();
             Locked(this, () => { });
         }
+
+        public bool? Known { get; set; }
+
+        public int Sign() => _sign != 0 ? _sign : _sign = -1;
 
         public int Hash() => Data != 0 ? Data : Data = 31;
 

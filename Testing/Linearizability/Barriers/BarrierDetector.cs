@@ -209,7 +209,8 @@ internal sealed class BarrierDetector(Func<SiteId, IAccessSite?> findSite, Accep
 
     private void OnRead(ThreadView view, Location location, int bytes, SiteId site, bool isAtomic)
     {
-        if (bytes is sizeof(int) or sizeof(long) && location.IsZero(bytes))
+        var mayBeCache = bytes is sizeof(int) or sizeof(long) || (bytes is sizeof(byte) or sizeof(short) && SiteOf(site).IsSmallNumber);
+        if (mayBeCache && location.IsZero(bytes))
         {
             view.Zeros.Add(location);
         }

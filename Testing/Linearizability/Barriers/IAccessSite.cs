@@ -14,6 +14,9 @@ internal interface IAccessSite
 
     Ordering Ordering { get; }
 
+    /// <summary>Whether its value is a number of one or two bytes, and so neither a flag nor a struct of flags.</summary>
+    bool IsSmallNumber { get; }
+
     /// <summary>The field that it reads or writes, with the class of the method; null for any other instruction.</summary>
     string? Field { get; }
 }

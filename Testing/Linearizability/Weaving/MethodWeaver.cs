@@ -683,6 +683,7 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
             IsPause = _isPause,
             Ordering = access.Ordering,
             IsFlag = access.Value == MetadataType.Boolean,
+            IsSmallNumber = access.Value is MetadataType.SByte or MetadataType.Byte or MetadataType.Int16 or MetadataType.UInt16,
         };
         return Create(OpCodes.Ldc_I4, register(site, access.Traits).Value);
     }
