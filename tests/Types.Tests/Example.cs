@@ -86,6 +86,65 @@ internal sealed partial record Example(string Case, string Declarations, string 
             Refusal = "Count",
         },
         new(
+            "RecordThatAdds",
+            "public sealed record M(List<int> All) { public List<int> All { get; init; } = Add(All); private static List<int> Add(List<int> all) { all.Add(9); return all; } }",
+            "new M([1])"
+        ),
+        new(
+            "ChargesForIgnoredField",
+            "public sealed class W { public int Cents { get; set; } = 100; public int Charge() => Cents -= 10; } public sealed record M(W Wallet) { [JsonIgnore] public int Left { get; } = Wallet.Charge(); }",
+            "new M(new())"
+        )
+        {
+            Refusal = ".Wallet.Cents",
+        },
+        new(
+            "ConstructorThatReverses",
+            "public sealed class M { public M(int[] all, byte[] raw) { Array.Reverse(all); Array.Reverse(raw); (All, Raw) = (all, raw); } public int[] All { get; } public byte[] Raw { get; } }",
+            "new M([1, 2], [3, 4])"
+        ),
+        new(
+            "ChecksBesideList",
+            "public sealed record M(int Count, List<int> All) { public int Count { get; init; } = Count > 0 ? Count : throw new ArgumentException(nameof(Count)); public int More { get; init; } }",
+            "new M(1, [2]) with { Count = 0 }"
+        ),
+        new(
+            "ChecksAndRemedy",
+            "public sealed class M { [JsonConstructor] private M() { } public M(int count) { ArgumentOutOfRangeException.ThrowIfZero(count); Count = count; } public int Count { get; set; } }",
+            "new M(1) { Count = 0 }"
+        ),
+        new(
+            "QuotedNumbers",
+            "[JsonNumberHandling(JsonNumberHandling.WriteAsString)] public sealed record P(List<int> All); public sealed record M([property: JsonNumberHandling(JsonNumberHandling.WriteAsString)] long A, P B);",
+            "new M(5, new([6]))"
+        ),
+        new(
+            "OverrideBesideBase",
+            "public class B { public virtual int X { get; set; } = 1; } public sealed class M : B { public override int X { get; set; } public M Up() { base.X = 4; return this; } }",
+            "new M { X = 2 }.Up()"
+        )
+        {
+            Refusal = ".X has a second value in B",
+        },
+        new(
+            "OverrideOfUnusedBase",
+            "public class B { public virtual int X { get; set; } = 1; } public sealed class M : B { public override int X { get; set; } }",
+            "new M { X = 2 }"
+        ),
+        new(
+            "GetterThatFilters",
+            "public sealed class M { private readonly List<int> _all = []; public IEnumerable<int> All => _all.Where(one => one > 0); public M Add() { _all.AddRange([3, -1]); return this; } }",
+            "new M().Add()"
+        )
+        {
+            Refusal = "mark _all with [JsonInclude, JsonPropertyName(\"All\")] and All with [JsonIgnore]",
+        },
+        new(
+            "FilterAndRemedy",
+            "public sealed class M { [JsonInclude, JsonPropertyName(\"All\")] private readonly List<int> _all = []; [JsonIgnore] public IEnumerable<int> All => _all.Where(one => one > 0); public M Add() { _all.AddRange([3, -1]); return this; } }",
+            "new M().Add()"
+        ),
+        new(
             "ConstructorThatScales",
             "public sealed class M(int size) { private readonly int _size = 2 * size; public int Size => _size; }",
             "new M(3)"
@@ -332,6 +391,30 @@ internal sealed partial record Example(string Case, string Declarations, string 
         )
         {
             Shown = "3 True",
+        },
+        new(
+            "GainsTextBesideCharge",
+            "public sealed class W { public int Cents { get; set; } = 100; public int Charge() => Cents -= 10; } public sealed record M(W Wallet) { public int Left { get; } = Wallet.Charge(); ‹¦public override string ToString() => $\"{Wallet.Cents} {Left}\";› }",
+            "new M(new())"
+        )
+        {
+            Shown = "90 90",
+        },
+        new(
+            "GainsMemberBesideCharge",
+            "public sealed class W { public int Cents { get; set; } = 100; public int Charge() => Cents -= 10; } public sealed record M(W Wallet) { public int Left { get; } = Wallet.Charge(); ‹¦public int B { get; } = 7; public override string ToString() => $\"{Wallet.Cents} {Left} {B}\";› }",
+            "new M(new())"
+        )
+        {
+            Shown = "90 90 7",
+        },
+        new(
+            "OmittedEnumMoved",
+            "public enum S { ‹¦Draft,› New, Paid } public sealed record M([property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] S A, int N) { [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public S B { get; init; } ‹¦public S C { get; init; }› }",
+            "new M(S.New, 1)"
+        )
+        {
+            Shown = "M { A = New, N = 1, B = New, C = Draft }",
         },
         new("RenamedBesideArgument", "public sealed record M(int A) { public Guid ‹Old¦New› { get; init; } = Guid.NewGuid(); }", "new M(3)")
         {

@@ -32,7 +32,7 @@ internal sealed class WholeContracts
         plain.MakeReadOnly();
         _validated = types.WithAddedModifier(validate);
         Shapes = new(plain, registered, static shape => new(shape));
-        Level10Shapes = new(plain, registered, static shape => new Level10Behavior(shape));
+        Level10Shapes = new(plain, registered, static shape => new Level10Behavior(shape)) { IsLevel10 = true };
         _writing = new(Shapes, _validated, settings.NumberHandling, ContractUse.Write);
         _reading = new(Shapes, _validated, settings.NumberHandling, ContractUse.Read);
         _level10 = new(Level10Shapes, _validated, settings.NumberHandling, ContractUse.Level10);

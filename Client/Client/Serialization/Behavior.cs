@@ -17,6 +17,7 @@ internal class Behavior(Shape shape)
 {
     private readonly ConcurrentDictionary<string, InitialItems> _collections = new(StringComparer.Ordinal);
     private object? _sample;
+    private StrongBox<bool>? _choosesComparers;
 
     /// <summary>Makes an object with its initial values and without a constructor; null if that is not possible.</summary>
     public virtual Func<object>? Initialize => null;
@@ -76,6 +77,9 @@ internal class Behavior(Shape shape)
             _sample is null && Initialize is null && shape.Construction.CanRemake && shape.Construction.ParameterOf(member) is null;
         return isOpen ? found : _collections.GetOrAdd(member.Name, found);
     }
+
+    /// <summary>Whether the constructor gives a set a comparer, or replaces one that it gets. The first object that it accepts decides.</summary>
+    public bool ChoosesComparers(object owner) => (_choosesComparers ?? FindComparers(owner))?.Value ?? true;
 
     /// <summary>Returns the initial value if a second object would start with an equal one; otherwise null.</summary>
     public object? ConstantOf(Member member, Func<object?, object?, bool> areEqual) =>
@@ -161,6 +165,21 @@ internal class Behavior(Shape shape)
 
     private static object? ValueOf(Member member, object? sample) =>
         sample is null ? null : Declarations.Try(() => member.GetStored(sample));
+
+    private StrongBox<bool>? FindComparers(object owner) =>
+        _choosesComparers = Declarations.Try(() =>
+        {
+            var sets = Array.FindAll(shape.Sent, one => Comparers.MayHave(shape.Of(one.StoredType)));
+            var arguments = sets is [] ? [] : shape.Construction.ArgumentsOf(owner);
+            var made = sets is [] ? owner : shape.Construction.Make(arguments);
+            return new StrongBox<bool>(
+                Array.Exists(sets, one =>
+                    shape.Construction.ParameterOf(one) is { } parameter
+                        ? !ReferenceEquals(one.GetStored(made), arguments[parameter.Position])
+                        : Comparers.Of(shape, one.GetStored(made)) is not null
+                )
+            );
+        });
 
     private object? CreateEmpty() => shape.Construction.CreateEmpty is { } create ? Declarations.Try(create) : null;
 

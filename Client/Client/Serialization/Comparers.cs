@@ -28,6 +28,12 @@ internal static class Comparers
         || shape.ComparerProperty is not null
         || Declarations.Is(shape.Type, typeof(ISet<>), typeof(IReadOnlySet<>), typeof(ICollection<>));
 
+    /// <summary>Like <see cref="CanHave"/>, also for the items, and for a set behind an interface whose reader makes a list.</summary>
+    public static bool MayHave(Shape shape) =>
+        CanHave(shape)
+        || Declarations.Is(shape.Type, typeof(IEnumerable<>), typeof(IReadOnlyCollection<>))
+        || (shape.HasItems && CanHave(shape.Item));
+
     /// <summary>Returns the comparer of a collection; null if it has none, or one that acts like the default.</summary>
     public static object? Of(Shape declared, object? items)
     {

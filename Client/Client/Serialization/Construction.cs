@@ -7,11 +7,13 @@ namespace Wetware.Client.Serialization;
 /// <summary>The constructor with which the objects of a type are read, and the members that are its arguments.</summary>
 /// <remarks>
 /// It is the one that System.Text.Json calls, or else one without parameters, or else the longest whose parameters have the names of stored
-/// members. The last two can be private.
+/// members. The last two can be private. It may change an argument, as <c>lines.Add(fee)</c> does. So it never gets the mutable objects of
+/// a value that is written, and a reader either does without it (<see cref="IsSkipped"/>) or is checked (<see cref="IsInDoubt"/>).
 /// </remarks>
 internal sealed class Construction
 {
     private readonly Shape _shape;
+    private readonly bool _copies;
 
     public Construction(Shape shape)
     {
@@ -34,12 +36,19 @@ internal sealed class Construction
                 ?? (constructor is null ? null : () => constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, [], null));
         }
 
-        IsPositional = IsChosen && FindPositional();
-        IsInDoubt =
-            Constructor is not null
-            && !IsPositional
-            && !IsBlankStruct
-            && Array.Exists(Arguments, one => one is not null && shape.Of(one.Type).Kind != ShapeKind.Leaf);
+        var isFSharp = IsChosen && IsFSharpRecord(shape.Type);
+        IsPositional = isFSharp || (IsChosen && FindPositional());
+        var types = Arguments.OfType<Member>().Select(one => shape.Of(one.Type)).ToList();
+        if (shape.IsLevel10)
+        {
+            IsInDoubt = !IsPositional && !IsBlankStruct && types.Exists(static one => one.Kind != ShapeKind.Leaf);
+        }
+        else if (!isFSharp && types.Exists(one => one.CanChange || (!IsPositional && Comparers.MayHave(one))))
+        {
+            _copies = types.TrueForAll(ArgumentCopy.CanCopy);
+            IsSkipped = _copies && (IsBlankStruct || AddsNothing());
+            IsInDoubt = !IsSkipped && !IsBlankStruct;
+        }
     }
 
     /// <summary>Calls the constructor without parameters; null if the type is made in another way.</summary>
@@ -68,11 +77,14 @@ internal sealed class Construction
     /// <summary>Whether the constructor is the primary one of a record, and so has no body.</summary>
     public bool IsPositional { get; }
 
-    /// <summary>Whether the constructor may change the objects in its arguments, as <c>lines.Add(fee)</c> does.</summary>
+    /// <summary>Whether it takes mutable objects, and has nothing to add to a whole message. Where a message needs it, it gets copies.</summary>
+    public bool IsSkipped { get; }
+
+    /// <summary>Whether it must get the mutable objects that were read, so that only a copy of a message shows if it changes them.</summary>
     public bool IsInDoubt { get; }
 
     /// <summary>Whether <see cref="Remake"/> leaves its object as it is.</summary>
-    public bool CanRemake => Constructor is not null && !IsInDoubt && !IsBlankStruct;
+    public bool CanRemake => Constructor is not null && !IsBlankStruct && (!IsInDoubt || (IsPositional && _copies));
 
     /// <summary>Runs the constructor with the fields of an object, and tells whether it assigns just those. Null if that needs reflection.</summary>
     public Predicate<object>? KeepsArguments =>
@@ -82,13 +94,47 @@ internal sealed class Construction
                 : null;
 
     /// <summary>Runs the constructor with the members of an object, and returns the new one.</summary>
-    public object Remake(object owner) => Constructor!.Invoke(BindingFlags.DoNotWrapExceptions, null, ArgumentsOf(owner), null);
+    public object Remake(object owner) => Make(ArgumentsOf(owner));
+
+    public object Make(object?[] arguments) => Constructor!.Invoke(BindingFlags.DoNotWrapExceptions, null, arguments, null);
+
+    /// <summary>The members of an object, with copies of the mutable ones.</summary>
+    public object?[] ArgumentsOf(object owner) =>
+        Copy(Array.ConvertAll(Parameters, one => Arguments[one.Position] is { } member ? member.Get(owner) : Defaults[one.Position]));
+
+    public object?[] Copy(ReadOnlySpan<object?> arguments, int valuesMax = int.MaxValue)
+    {
+        var (all, copy) = (arguments.ToArray(), new ArgumentCopy(valuesMax));
+        for (var i = 0; _copies && i < all.Length; i++)
+        {
+            all[i] = Arguments[i] is { } member ? copy.Of(_shape.Of(member.Type), all[i]) : all[i];
+        }
+
+        return all;
+    }
 
     public ParameterInfo? ParameterOf(Member member) =>
         Array.FindIndex(Arguments, one => ReferenceEquals(one, member)) is >= 0 and var position ? Parameters[position] : null;
 
-    private object?[] ArgumentsOf(object owner) =>
-        Array.ConvertAll(Parameters, one => Arguments[one.Position] is { } member ? member.Get(owner) : Defaults[one.Position]);
+    private static bool IsFSharpRecord(Type type)
+    {
+        const int Record = 2;
+        return RuntimeFeature.IsDynamicCodeSupported
+            && type.CustomAttributes.Any(static one =>
+                one is { AttributeType.Name: "CompilationMappingAttribute", ConstructorArguments: [{ Value: Record }, ..] }
+            );
+    }
+
+    /// <summary>Whether JSON can fill each field. A body may choose any comparer; those of a record's initializers show in a sample.</summary>
+    private bool AddsNothing() =>
+        _shape.ExtensionData is null
+        && !_shape.HasFieldsBeside(_shape.Sent)
+        && Array.TrueForAll(_shape.Sent, one =>
+            one is { IsOneWay: false, Field: not null }
+            && (one.IsAutomatic || one.Role == MemberRole.Backed)
+            && (ParameterOf(one) is not null || !Items.MayBeObserved(_shape.Of(one.StoredType)))
+            && (IsPositional || !Comparers.MayHave(_shape.Of(one.StoredType)))
+        );
 
     private Member? FindChosen(ParameterInfo parameter) =>
         Array.Find(_shape.Members, one =>
@@ -102,11 +148,10 @@ internal sealed class Construction
             && Declarations.IsNamedAfter(one.SourceName, parameter.Name ?? "")
         );
 
-    /// <summary>C# gives such a record a <c>Deconstruct</c>, and F# an attribute. Native AOT keeps neither.</summary>
+    /// <summary>C# gives such a record a <c>Deconstruct</c>, which Native AOT does not keep.</summary>
     [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = Declarations.Unchecked)]
     private bool FindPositional()
     {
-        const int FSharpRecord = 2;
         var type = _shape.Type;
         if (!RuntimeFeature.IsDynamicCodeSupported)
         {
@@ -115,12 +160,9 @@ internal sealed class Construction
         }
 
         return Array.Exists(type.GetMethods(Declarations.Declared), method =>
-                method.Name == "Deconstruct"
-                && Declarations.IsGenerated(method)
-                && method.GetParameters().Select(static one => one.Name).SequenceEqual(Parameters.Select(static one => one.Name))
-            )
-            || type.CustomAttributes.Any(static one =>
-                one is { AttributeType.Name: "CompilationMappingAttribute", ConstructorArguments: [{ Value: FSharpRecord }, ..] }
-            );
+            method.Name == "Deconstruct"
+            && Declarations.IsGenerated(method)
+            && method.GetParameters().Select(static one => one.Name).SequenceEqual(Parameters.Select(static one => one.Name))
+        );
     }
 }

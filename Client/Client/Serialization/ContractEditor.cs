@@ -20,6 +20,28 @@ internal sealed class ContractEditor(JsonTypeInfo type, Shape shape, bool mayBeO
         }
     }
 
+    /// <summary>Lets a contract read the numbers that it writes as strings.</summary>
+    public static void ReadQuotedNumbers(JsonTypeInfo type, Shapes shapes)
+    {
+        if (shapes.IsLevel10 || type.Kind != JsonTypeInfoKind.Object)
+        {
+            return;
+        }
+
+        if (Readable(type.NumberHandling ?? type.Options.NumberHandling) is { } all)
+        {
+            type.NumberHandling = all;
+        }
+
+        foreach (var property in type.Properties)
+        {
+            property.NumberHandling = Readable(property.NumberHandling) ?? property.NumberHandling;
+        }
+
+        static JsonNumberHandling? Readable(JsonNumberHandling? numbers) =>
+            (numbers & JsonNumberHandling.WriteAsString) > 0 ? numbers | JsonNumberHandling.AllowReadingFromString : null;
+    }
+
     /// <summary>Makes a tuple or a pair without its constructor, whose arguments can have no ids.</summary>
     public static void SetFieldsOfTuple(JsonTypeInfo type)
     {

@@ -25,7 +25,22 @@ internal static class DirectReader
         && Array.TrueForAll(shape.Sent, one =>
             one is { IsOneWay: false, Field: not null }
             && (one.IsAutomatic || one.Setter is null)
-            && (shape.Construction.ParameterOf(one) is not null || !(one.IsOmittedIfEmpty || MayBeObserved(shape.Of(one.StoredType))))
+            && (shape.Construction.ParameterOf(one) is not null || !(one.IsOmittedIfEmpty || Items.MayBeObserved(shape.Of(one.StoredType))))
+        );
+
+    /// <summary>
+    /// Whether a message is whole without an argument: its writer leaves it out if it is empty, or a record has a default that its member
+    /// can hold. That of <c>string? Note = null</c> is none if the record declares <c>string Note { get; } = Note ?? ""</c>.
+    /// </summary>
+    public static bool MayLack(Shape shape, Member member) =>
+        shape.Construction.ParameterOf(member) is { } parameter
+        && (
+            member.IsOmittedIfEmpty
+            || (
+                shape.Construction.IsPositional
+                && parameter.HasDefaultValue
+                && (parameter.DefaultValue is not null || member.Property!.IsGetNullable)
+            )
         );
 
     /// <summary>Lets the objects of a contract start with the defaults of some arguments.</summary>
@@ -43,18 +58,20 @@ internal static class DirectReader
     }
 
     /// <summary>
-    /// Makes a contract fail wherever an <see cref="ObjectReader"/> could have another result: if a further member is missing, if the
+    /// Makes a contract fail wherever an <see cref="ObjectReader"/> could have another result: if a member needs its initial value, if the
     /// constructor changes an argument, or if a collection starts with a comparer. The tolerant contract then reads that message.
     /// </summary>
     public static void AddChecks(JsonTypeInfo type, Shape shape)
     {
+        var isSkipped = shape.Construction.IsSkipped;
         var further = Array.FindAll(shape.Sent, one => shape.Construction.ParameterOf(one) is null);
-        foreach (var property in type.Properties.Where(one => Array.Exists(further, member => member.Name == one.Name)))
+        var required = isSkipped ? Array.FindAll(shape.Sent, one => !MayLack(shape, one)) : further;
+        foreach (var property in type.Properties.Where(one => Array.Exists(required, member => member.Name == one.Name)))
         {
             property.IsRequired = true;
         }
 
-        var keepsArguments = shape.Construction.KeepsArguments!;
+        var keepsArguments = isSkipped ? owner => !shape.Behavior.ChoosesComparers(owner) : shape.Construction.KeepsArguments!;
         var sets = Array.FindAll(further, one => Comparers.CanHave(shape.Of(one.StoredType)));
         type.OnDeserialized = Check + type.OnDeserialized;
 
@@ -73,7 +90,4 @@ internal static class DirectReader
             }
         }
     }
-
-    private static bool MayBeObserved(Shape type) =>
-        type.HasItems && !type.Type.IsArray && type.Type.Namespace is not ("System.Collections.Generic" or "System.Collections.Immutable");
 }

@@ -46,6 +46,9 @@ internal sealed class EnumNames
         }
     }
 
+    /// <summary>Whether the zero that a writer has left out is translated too.</summary>
+    public bool TranslatesOmitted => _isStrict;
+
     /// <summary>The application's enums among some shapes that JSON has as numbers: either its flags, or all others.</summary>
     public static IEnumerable<Type> Among(IEnumerable<Shape> shapes, bool areFlags = false) =>
         from shape in shapes

@@ -132,7 +132,7 @@ internal sealed class FieldComparison(bool isState, bool isClosed = false)
         {
             if (!member.HasConverter && (isState || !member.IsOneWay) && CompareMember(shape, member, value, copy) is { } loss)
             {
-                return loss.In(member);
+                return (shape.IsLevel10 ? loss : loss.Advise(shape, member)).In(member);
             }
         }
 

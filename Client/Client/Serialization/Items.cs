@@ -29,6 +29,10 @@ internal static class Items
 
     public static bool IsView(Type type) => Declarations.Is(type, typeof(ReadOnlyCollection<>), typeof(ReadOnlyDictionary<,>));
 
+    /// <summary>Whether a constructor may subscribe to such a collection, or make it as a view of another.</summary>
+    public static bool MayBeObserved(Shape type) =>
+        type.HasItems && !type.Type.IsArray && type.Type.Namespace is not ("System.Collections.Generic" or "System.Collections.Immutable");
+
     /// <summary>Whether it computes its items as it is enumerated, like an iterator.</summary>
     public static bool IsQuery(object items) => items is IEnumerator || items.GetType().Namespace == "System.Linq";
 

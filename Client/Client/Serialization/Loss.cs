@@ -29,14 +29,34 @@ internal sealed record Loss(string Problem, string Remedy)
     {
         var type = Declarations.SpellingOf(actual);
         var name = Array.Find(declared.Derived, one => one.DerivedType == actual).TypeDiscriminator ?? actual.Name.Split('`')[0];
+
+        // A subclass that falls back to its nearest ancestor is listed at the class that says so.
+        var root = declared.IsApplicationObject ? declared.Subclasses.Fallback ?? declared : declared;
+        var plain = declared is { HasItems: true, Type.IsInterface: true } ? declared.ReadEmpty()?.GetType() : null;
         return new(
             $"is a {type}, and would not come back as one",
             declared.IsApplicationObject && !actual.Assembly.IsDynamic
-                ? $"copy it into a known class, or store all its members with AddJsonSubclass<{declared.Spelling}, {type}>(\"{name}\"), "
+                ? $"copy it into a known class, or store all its members with AddJsonSubclass<{root.Spelling}, {type}>(\"{name}\"), "
                     + "and list it in the JsonSerializerContext if there is one"
-                : $"copy it into a {declared.Spelling}, or declare the member with its own type"
+                : $"copy it into a {Declarations.SpellingOf(plain ?? declared.Type)}, or declare the member with its own type"
         );
     }
+
+    /// <summary>Gives the remedy for a member whose field is behind an override or a hand-written getter.</summary>
+    public Loss Advise(Shape owner, Member member) =>
+        member switch
+        {
+            { Role: MemberRole.Transient, Field: { } field } when owner.Behavior.IsUnused(field) => new(
+                $"has a second value in {field.DeclaringType!.Name}, which is not stored",
+                $"remove the override, or let its accessors use base.{member.SourceName}"
+            ),
+            { HasOwnGetter: true, Field: { Name: [not '<', ..] } field } when this == OfValue => this with
+            {
+                Remedy =
+                    $"mark {field.Name} with [JsonInclude, JsonPropertyName(\"{member.Name}\")] and {member.SourceName} with [JsonIgnore], or {Remedy}",
+            },
+            _ => this,
+        };
 
     /// <summary>Starts the path with the name of the type of the whole value.</summary>
     public Loss In(Shape root) => In(root.Name.Split('[')[0]);

@@ -11,7 +11,12 @@ namespace Wetware.Client.Serialization;
 /// </summary>
 internal sealed class MemberFinder(Shape shape)
 {
-    private readonly List<FieldInfo> _transient = [];
+    // Only base.X reaches the field of an overridden auto-property. It is not stored, but a copy must have the same value in it.
+    private readonly List<FieldInfo> _transient =
+    [
+        .. Declarations.StateFieldsOf(shape.Type, Declarations.Declared).Where(field => !shape.IsLevel10 && shape.Behavior.IsUnused(field)),
+    ];
+
     private readonly List<FieldInfo> _unpaired =
     [
         .. Declarations

@@ -13,6 +13,8 @@ internal abstract class Migration(EnumNames enums)
 {
     private readonly List<string> _steps = [];
 
+    protected EnumNames Enums => enums;
+
     protected Utf8JsonWriter Output { get; private set; } = null!;
 
     /// <summary>The place that is being written, such as <c>.Lines[]</c>.</summary>

@@ -22,6 +22,9 @@ internal sealed class ObjectReader
     private readonly bool _isGraph;
     private readonly Member[] _restored;
 
+    // Whether it reads messages, which do without the constructor if they are whole.
+    private readonly bool _skips;
+
     // Whether the setters wait for the end of the JSON.
     private readonly bool _defers;
 
@@ -44,12 +47,13 @@ internal sealed class ObjectReader
         (_type, _shape, _construction, _isState) = (type, shape, shape.Construction, isState);
         _isGraph = type.Options.ReferenceHandler is not null;
         _restored = isState ? shape.Stored : Array.FindAll(shape.Sent, static one => !one.IsOneWay);
+        _skips = !isState && _construction is { IsSkipped: true, IsBlankStruct: false };
         var initialize = type.CreateObject is null ? shape.Behavior.Initialize : null;
         _defers = _construction.Constructor is not null || (_construction.IsBlankClass && initialize is null);
         _isNeeded =
             !_construction.IsBlankStruct
             && (
-                (_construction.IsChosen && (isState ? shape.Behavior.ConstructsStates(_isGraph) : initialize is null))
+                (_construction.IsChosen && (isState ? shape.Behavior.ConstructsStates(_isGraph) : initialize is null && !_skips))
                 || !RuntimeFeature.IsDynamicCodeSupported
                 || shape.HasFieldsBeside(_restored)
                 || Array.Exists(_construction.Arguments, static one => one is not null && one.FindSetter() is null)
@@ -86,9 +90,10 @@ internal sealed class ObjectReader
     {
         // A hand-written setter may change other members, as one that counts its calls does. Those are set again.
         var repeats = _isState && Array.Exists(_restored, static one => one is { IsAutomatic: false, Setter: not null });
-        var create = _type.CreateObject!;
         var isDirect =
-            _construction.Constructor is not null && !(repeats || _isNeeded || _isUseful) && DirectReader.HasOnlyArguments(_shape);
+            _construction.Constructor is not null
+            && !(repeats || _isNeeded || _isUseful || (_skips && _construction.IsChosen))
+            && DirectReader.HasOnlyArguments(_shape);
         if (IsChecked)
         {
             DirectReader.GiveDefaults(_type, _shape, _restored);
@@ -105,6 +110,8 @@ internal sealed class ObjectReader
         }
         else if (_defers || repeats)
         {
+            DirectReader.GiveDefaults(_type, _shape, _restored.Where(IsLeftOut));
+            var create = _type.CreateObject!;
             _slots = [.. _type.Properties.Where(Collects).Select((property, index) => Collect(property, index, repeats))];
             _type.CreateObject = () =>
             {
@@ -128,7 +135,10 @@ internal sealed class ObjectReader
 
     private bool MayDependOnConstructor(Member member) =>
         _shape.Of(member.StoredType) is { Kind: not ShapeKind.Leaf } type
-        && (_construction.ParameterOf(member) is null || Comparers.CanHave(type));
+        && (!_construction.IsSkipped || Comparers.MayHave(type))
+        && (_skips || _construction.ParameterOf(member) is null || Comparers.CanHave(type));
+
+    private bool IsLeftOut(Member member) => _skips && DirectReader.MayLack(_shape, member);
 
     private Slot Collect(JsonPropertyInfo property, int index, bool repeats)
     {
@@ -235,7 +245,7 @@ internal sealed class ObjectReader
     /// <summary>Returns whether the constructor has run to its end.</summary>
     private bool Construct(object owner, ReadOnlySpan<PendingValues.Entry> read)
     {
-        var isNeeded = _isNeeded || FindLacking(owner, read) is not null;
+        var isNeeded = _isNeeded || FindLacking(owner, read, _skips ? one => !IsLeftOut(one) : null) is not null;
         if (_isGraph)
         {
             foreach (var entry in read[1..])
@@ -263,7 +273,9 @@ internal sealed class ObjectReader
 
         try
         {
-            Run(owner, arguments);
+            // A new member of a state may refer to the objects in an argument, so those are replaced only if they must be.
+            var getsCopies = _construction.IsSkipped && (!_isState || (isNeeded && Changes(arguments.ToArray())));
+            Run(owner, getsCopies ? _construction.Copy(arguments) : arguments);
             return true;
         }
         catch (Exception failure) when (failure is not OutOfMemoryException && !(isNeeded && MustSucceed()))
@@ -284,12 +296,37 @@ internal sealed class ObjectReader
         }
     }
 
+    /// <summary>Tries the constructor on copies of its arguments.</summary>
+    private bool Changes(object?[] arguments)
+    {
+        // In a graph, each object may reach the whole state, so a trial without a limit could take quadratic time.
+        const int GraphValuesMax = 1_000;
+        if (Declarations.Try(() => _construction.Copy(arguments, _isGraph ? GraphValuesMax : int.MaxValue)) is not { } copies)
+        {
+            return false;
+        }
+
+        _ = Declarations.Try(() => _construction.Make(copies));
+        for (var i = 0; i < copies.Length; i++)
+        {
+            if (
+                _construction.Arguments[i] is { } member
+                && new FieldComparison(isState: false).Compare(_shape.Of(member.Type), arguments[i], copies[i]) is not null
+            )
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     private bool MustSucceed() => _construction.IsChosen || (!_construction.IsBlankStruct && _shape.Behavior.Initialize is null);
 
     /// <summary>Runs the constructor, and undoes its changes to the extension data and to the lists that it has got.</summary>
     private void Run(object owner, Span<object?> arguments)
     {
-        if (!_construction.IsInDoubt && _shape.ExtensionData is null)
+        if (!_construction.IsInDoubt && !(_isState && _construction.IsSkipped) && _shape.ExtensionData is null)
         {
             Invoker.Invoke(owner, arguments);
             return;

@@ -17,6 +17,7 @@ internal sealed class Shape
     private readonly Lazy<Member[]> _members;
     private bool? _isCreatable;
     private bool? _holdsComparers;
+    private bool? _canChange;
 
     public Shape(Type type, Shapes all)
     {
@@ -62,6 +63,12 @@ internal sealed class Shape
                 one.HasItems
                 && (one.ComparerProperty is not null || one.Type.IsInterface || one.Name.StartsWith("ReadOnly", StringComparison.Ordinal))
             );
+
+    /// <inheritdoc cref="Shapes.IsLevel10"/>
+    public bool IsLevel10 => _all.IsLevel10;
+
+    /// <summary>Whether code that gets one of its values can change that, or any of its parts.</summary>
+    public bool CanChange => _canChange ??= InSnapshots().Exists(ArgumentCopy.IsMutable);
 
     public bool HasItems => Kind is ShapeKind.Collection or ShapeKind.Dictionary;
 
@@ -170,6 +177,9 @@ internal sealed class Shape
     /// <summary>The JSON of a value under its unchanged contract; null if that cannot write it.</summary>
     public string? TextOf(object? value) => Declarations.Try(() => JsonSerializer.Serialize(value, Info!));
 
+    /// <summary>The collection that its unchanged contract makes without items; null if that can make none.</summary>
+    public object? ReadEmpty() => Declarations.Try(() => JsonSerializer.Deserialize(Kind == ShapeKind.Dictionary ? "{}" : "[]", Info!));
+
     /// <summary>The shapes that a message of this type can contain, this one first.</summary>
     public List<Shape> InMessages() => Reach(static shape => shape.MessageParts());
 
@@ -246,8 +256,7 @@ internal sealed class Shape
     {
         if (HasItems)
         {
-            return Info!.CreateObject is not null
-                || Declarations.Try(() => JsonSerializer.Deserialize(Kind == ShapeKind.Dictionary ? "{}" : "[]", Info)) is not null;
+            return Info!.CreateObject is not null || ReadEmpty() is not null;
         }
 
         var bound = Info!.Properties.Count(static one => one.AssociatedParameter is { IsMemberInitializer: false });

@@ -17,6 +17,9 @@ internal sealed class Shapes(JsonSerializerOptions options, JsonRegistrations re
 
     public JsonRegistrations Registered => registered;
 
+    /// <summary>Whether they serve a machine below cluster level 11, which must act as release 0.9 does.</summary>
+    public bool IsLevel10 { get; init; }
+
     public Behavior BehaviorOf(Shape shape) => behaviorOf(shape);
 
     /// <summary>Returns the shape of a type. A nullable value type has the shape of its underlying type.</summary>

@@ -53,12 +53,15 @@ internal sealed class Subclasses
     public JsonDerivedType[] Listed { get; }
 
     /// <summary>Whether the application has said, on this type or on a base, that an unlisted subclass is written as its base.</summary>
-    public bool HasFallback =>
+    public bool HasFallback => Fallback is not null;
+
+    /// <summary>The type on which it has said so.</summary>
+    public Shape? Fallback =>
         Declarations
             .LineageOf(_base.Type)
-            .Any(type =>
-                _base.Of(type).Info?.PolymorphismOptions
-                    is { UnknownDerivedTypeHandling: not JsonUnknownDerivedTypeHandling.FailSerialization }
+            .Select(_base.Of)
+            .FirstOrDefault(static one =>
+                one.Info?.PolymorphismOptions is { UnknownDerivedTypeHandling: not JsonUnknownDerivedTypeHandling.FailSerialization }
             );
 
     /// <summary>The subclasses whose class names are not unique.</summary>

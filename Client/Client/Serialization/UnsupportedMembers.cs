@@ -21,7 +21,10 @@ internal sealed class UnsupportedMembers(bool isState)
     public static Loss Unreadable(Exception failure)
     {
         var place = (SetterOf(failure) ?? ThrowerOf(failure)) is { } name ? $"{name} throws: " : "";
-        return new($"cannot be read from its own JSON ({place}{failure.Message})", $"{Loss.AddConverter} for the type that fails");
+        var skip = place.Contains("..ctor ", StringComparison.Ordinal)
+            ? "give that class a constructor without parameters, which can be private, and mark it with [JsonConstructor], or "
+            : "";
+        return new($"cannot be read from its own JSON ({place}{failure.Message})", $"{skip}{Loss.AddConverter} for the type that fails");
     }
 
     /// <summary>The property whose setter has thrown an exception; null if it has another source.</summary>

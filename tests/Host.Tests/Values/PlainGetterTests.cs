@@ -16,6 +16,7 @@ public sealed class PlainGetterTests
         items.ForEach(view.Add);
 
         Assert.InRange(BytesToWrite(cart), 0, BytesToWrite(new Order("ann", items)) + 100);
+        Assert.InRange(BytesToWrite(new Bill(items)), 0, BytesToWrite(new Order("ann", items)) + 100);
         Assert.True(BytesToWrite(view) > 200 * 24, "a hand-written setter is no longer read back");
         Assert.Equal(items, Copy(cart).Items);
     }
@@ -43,6 +44,11 @@ public sealed class PlainGetterTests
     private sealed record Item(string Name);
 
     private sealed record Order(string Owner, List<Item> Items);
+
+    private sealed class Bill(List<Item> items)
+    {
+        public List<Item> Items { get; } = items;
+    }
 
     private sealed class Cart(string owner)
     {

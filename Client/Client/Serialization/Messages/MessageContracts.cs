@@ -46,6 +46,11 @@ internal sealed class MessageContracts
             AllowOutOfOrderMetadataProperties = true,
             TypeInfoResolver = _types.WithAddedModifier(type => Modify(type, isTolerant)),
         };
+        if (_use == ContractUse.Write && !Shapes.Registered.Converts(typeof(JsonElement)))
+        {
+            options.Converters.Add(new WriteGuards.OptionalElement());
+        }
+
         options.MakeReadOnly();
         return options;
     }
@@ -53,6 +58,7 @@ internal sealed class MessageContracts
     private void Modify(JsonTypeInfo type, bool isTolerant)
     {
         ContractEditor.KeepOrder(type);
+        ContractEditor.ReadQuotedNumbers(type, Shapes);
         if (Nullable.GetUnderlyingType(type.Type) is not null)
         {
             return;
@@ -134,6 +140,11 @@ internal sealed class MessageContracts
             var property = editor.Find(shown)!;
             property.Set ??= static (_, _) => { };
             property.IsRequired = true;
+        }
+
+        if (_use == ContractUse.Write && shape.ExtensionData is { IsOneWay: false } data)
+        {
+            WriteGuards.RequireOwnKeys(type, shape, data);
         }
 
         reader?.Complete();

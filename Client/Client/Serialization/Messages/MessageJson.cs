@@ -233,6 +233,11 @@ internal sealed class MessageJson
                 throw Refuse(refused.Loss.In(Shape));
             }
 
+            if (failure is JsonException { InnerException: LossException inner, Path: ['$', .. var path] })
+            {
+                throw Refuse(inner.Loss.In(path).In(Shape));
+            }
+
             if (UnsupportedMembers.Find(Shape, value, isState: false) is { } loss)
             {
                 // Programs catch the JsonException of a cycle by its type.

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace Wetware.Client.Serialization.Messages;
 
@@ -40,7 +41,32 @@ internal sealed class MessageMigration(EnumNames enums, bool keepsMetadata) : Mi
                 WriteProperty(property.Name, property.Value);
             }
         }
+
+        foreach (var member in Enums.TranslatesOmitted ? shape.Sent : [])
+        {
+            if (
+                OmitsZero(shape, member)
+                && !json.EnumerateObject().Any(one => one.Name.Equals(member.Name, StringComparison.OrdinalIgnoreCase))
+                && Enums.Translate(member.Type, 0) is not 0 and var number
+            )
+            {
+                Output.WriteNumber(member.Name, number);
+            }
+        }
     }
+
+    /// <summary>Whether a member is an enum that JSON lacks if it is zero. One with another initial value is always written.</summary>
+    private static bool OmitsZero(Shape owner, Member member) =>
+        !owner.Type.IsAbstract
+        && member is { Type.IsEnum: true, IsOneWay: false, Property: { } property }
+        && (property.CustomConverter is null || EnumNames.TakesNames(property.CustomConverter))
+        && Declarations.DefaultOf(member.Type) is { } zero
+        && (
+            property.ShouldSerialize is { } should
+                ? !should(Declarations.Blank(owner.Type), zero)
+                : property.Options.DefaultIgnoreCondition == JsonIgnoreCondition.WhenWritingDefault
+        )
+        && zero.Equals(owner.Behavior.InitialOf(member) ?? zero);
 
     private static Shape ExactTypeOf(JsonElement json, Shape declared)
     {

@@ -1,4 +1,6 @@
 using System.Collections;
+using System.Text.Json;
+using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Wetware.Client.Serialization.Messages;
@@ -49,20 +51,29 @@ internal static class WriteGuards
         var construction = shape.Construction;
         Member[] arguments = [.. construction.Arguments.OfType<Member>()];
         var hasFurther = shape.Sent.Length > arguments.Length || shape.HasFieldsBeside(arguments);
-        if (!construction.IsChosen || !construction.CanRemake || (construction.IsPositional && hasFurther))
+        var isSkipped = construction.IsSkipped;
+        if (!construction.IsChosen || construction.IsInDoubt || (construction.IsPositional && hasFurther && !isSkipped))
         {
             return;
         }
 
         // The reader puts back each other argument.
-        var kept = Array.FindAll(arguments, one => one.Field is not null && (!one.IsAutomatic || Comparers.CanHave(shape.Of(one.Type))));
+        var kept = Array.FindAll(arguments, one =>
+            one.Field is not null
+            && (one.IsAutomatic ? Comparers.CanHave(shape.Of(one.Type)) : shape.Of(one.Field.FieldType).Kind == ShapeKind.Leaf)
+        );
         var hasSets = Array.Exists(shape.Sent, one => construction.ParameterOf(one) is null && Comparers.CanHave(shape.Of(one.StoredType)));
+
+        if (isSkipped && !hasSets && kept is [])
+        {
+            return;
+        }
 
         // The initial comparers come from the first object that is remade.
         var isPlain = !hasSets && Array.TrueForAll(arguments, static one => one.IsAutomatic) ? construction.KeepsArguments : null;
         type.OnSerializing += owner =>
         {
-            if (isPlain is not null && (isPlain(owner) || kept.Length == 0))
+            if (isSkipped ? !shape.Behavior.ChoosesComparers(owner) : isPlain is not null && (isPlain(owner) || kept.Length == 0))
             {
                 return;
             }
@@ -77,6 +88,25 @@ internal static class WriteGuards
                 )
                 {
                     throw new LossException(Loss.OfValue);
+                }
+            }
+        };
+    }
+
+    /// <summary>Refuses a key of the extension data that the reader would take for a member.</summary>
+    public static void RequireOwnKeys(JsonTypeInfo type, Shape shape, Member data)
+    {
+        var comparer = type.Options.PropertyNameCaseInsensitive ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
+        var names = type.Properties.Where(static one => !one.IsExtensionData).Select(static one => one.Name).ToHashSet(comparer);
+        type.OnSerializing += owner =>
+        {
+            foreach (var (key, _) in data.Get(owner) is { } entries ? Items.EntriesOf(entries) : [])
+            {
+                if (names.TryGetValue((string)key, out var name))
+                {
+                    throw new LossException(
+                        new Loss($"has a key that would be read as the member \"{name}\" of {shape.Name}", "remove that key").In(data)
+                    );
                 }
             }
         };
@@ -204,5 +234,27 @@ internal static class WriteGuards
         }
 
         return null;
+    }
+
+    /// <summary>Refuses a <c>JsonElement?</c> that holds JSON's null, which would come back without a value.</summary>
+    internal sealed class OptionalElement : JsonConverter<JsonElement?>
+    {
+        public override JsonElement? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            JsonElement.ParseValue(ref reader);
+
+        public override void Write(Utf8JsonWriter writer, JsonElement? value, JsonSerializerOptions options)
+        {
+            if (value is not { ValueKind: not JsonValueKind.Null } element)
+            {
+                // System.Text.Json adds the path to this kind of exception.
+                var loss = new Loss(
+                    "holds JSON's null, and would come back without a value",
+                    "declare it as a JsonElement, or set it to null"
+                );
+                throw new JsonException(loss.Problem, new LossException(loss));
+            }
+
+            element.WriteTo(writer);
+        }
     }
 }

@@ -70,6 +70,7 @@ internal sealed class SnapshotContracts(Shapes shapes, IJsonTypeInfoResolver typ
     private void Modify(JsonTypeInfo type)
     {
         ContractEditor.KeepOrder(type);
+        ContractEditor.ReadQuotedNumbers(type, shapes);
         if (type.Kind == JsonTypeInfoKind.Union && shapes.Of(type.Type) is { IsUnion: true, IsReadable: true } union)
         {
             type.TypeClassifier = union.Cases.ClassifyStored;
