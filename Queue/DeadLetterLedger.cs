@@ -81,6 +81,7 @@ internal sealed class DeadLetterLedger(RecordPager pager)
 
         group.Records.Add(offset, []);
         group.Bytes += record.PayloadBytes + record.Bytes;
+        queue.UndeliverableLetters += group.HasMoved && Undeliverable.IsCauseOf(record) ? 1 : 0;
     }
 
     /// <summary>Removes the dead-letter record of a message, if it has one.</summary>
@@ -99,6 +100,7 @@ internal sealed class DeadLetterLedger(RecordPager pager)
         var group = queue.LetterGroups[source];
         group.Records.Remove(offset);
         group.Bytes -= record.PayloadBytes + record.Bytes;
+        queue.UndeliverableLetters -= group.HasMoved && Undeliverable.IsCauseOf(record) ? 1 : 0;
         if (group.Records.Count == 0)
         {
             _groups--;

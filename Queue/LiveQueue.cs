@@ -68,6 +68,9 @@ internal sealed class LiveQueue(
     /// <summary>The same records, by the names of their source queues.</summary>
     public readonly Dictionary<string, LetterGroup> LetterGroups = [with(StringComparer.Ordinal)];
 
+    /// <summary>The number of those records that are of an <see cref="Undeliverable"/> message of another queue.</summary>
+    public int UndeliverableLetters;
+
     /// <summary>The last failures of the messages that get another attempt. Only the <see cref="DeadLetterLedger"/> changes them.</summary>
     public readonly RecordSet Retries = new(records);
 
@@ -330,8 +333,8 @@ internal sealed class LiveQueue(
     /// <summary>Why the queue cannot take a message, however many others leave it; null if it can.</summary>
     /// <param name="bytes">Bytes of its payload and headers.</param>
     public string? WhyNever(int bytes) =>
-        (ulong)bytes > BytesMax ? "the message is larger than the queue's BytesMax"
-        : Options.AcceptedMax > 0 && Accepted >= Options.AcceptedMax ? "the queue had reached its AcceptedMax"
+        (ulong)bytes > BytesMax ? Undeliverable.TooLarge
+        : Options.AcceptedMax > 0 && Accepted >= Options.AcceptedMax ? Undeliverable.BeyondAccepted
         : null;
 
     /// <summary>Replaces the subscribers. A queue that loses its last one is an ordinary queue again.</summary>

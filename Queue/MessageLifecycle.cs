@@ -551,14 +551,14 @@ internal sealed class MessageLifecycle(QueueState owner)
         return queue.NextOffset - 1;
     }
 
-    /// <summary>Makes a new message a dead letter. It stays in its queue, whose condition then tells of it.</summary>
+    /// <summary>Makes a new message a dead letter.</summary>
     private ulong Refuse(LiveQueue queue, int slot, string reason)
     {
         var offset = queue.NextOffset - 1;
         Become(queue, slot, MessageState.Dead, sortKey: 0);
         queue.UndeliverableBytes += (uint)_messages.Read(slot).Payload.Length;
         owner.Letters.Unlogged = new(owner.Letters.Unlogged.Count + 1, queue.Name, offset);
-        Bury(queue, slot, new(System.Text.Encoding.UTF8.GetBytes(reason)), mayMove: false);
+        Bury(queue, slot, new(System.Text.Encoding.UTF8.GetBytes(reason)));
         return offset;
     }
 
@@ -607,7 +607,7 @@ internal sealed class MessageLifecycle(QueueState owner)
             owner.Letters.Unlogged = new(owner.Letters.Unlogged.Count + 1, queue.Name, _messages.OffsetOf(slot));
         }
 
-        Bury(queue, slot, failure, mayMove: true);
+        Bury(queue, slot, failure);
     }
 
     /// <summary>
@@ -695,7 +695,7 @@ internal sealed class MessageLifecycle(QueueState owner)
     /// Moves a dead message to its queue's dead-letter queue, if there is one with room. From cluster level 2 on, it also records why the
     /// message died.
     /// </summary>
-    private void Bury(LiveQueue queue, int slot, AttemptFailure failure, bool mayMove)
+    private void Bury(LiveQueue queue, int slot, AttemptFailure failure)
     {
         if (owner.Letters.IsFull || failure.IsUnrecorded)
         {
@@ -710,8 +710,7 @@ internal sealed class MessageLifecycle(QueueState owner)
             }
             : null;
         if (
-            mayMove
-            && queue.DeadLetters.Length > 0
+            queue.DeadLetters.Length > 0
             && owner.Queues.Find(queue.DeadLetters) is { TakesDeadLetters: true } other
             && other != queue
             && HasRoom(other, slot)

@@ -367,8 +367,9 @@ internal sealed class QueueMachine : IDisposable
     /// <summary>Whether a queue has messages that its leader must pass on to its subscribers.</summary>
     internal bool HasBacklog(QueueId queue) => _state.Queues.Find(queue) is { IsSource: true } source && source.Ready + source.Delayed > 0;
 
-    /// <summary>Whether a queue holds a dead letter that it could never take as a message.</summary>
-    internal bool HasUndeliverable(QueueId queue) => _state.Queues.Find(queue) is { UndeliverableBytes: > 0 };
+    /// <summary>Whether a queue holds a dead letter that its own queue could never take as a message.</summary>
+    internal bool HasUndeliverable(QueueId queue) =>
+        _state.Queues.Find(queue) is { UndeliverableBytes: > 0 } or { UndeliverableLetters: > 0 };
 
     /// <summary>
     /// Whether copying a message of a queue for its subscribers can count as a move. Either there is one copy, or the consumers of the

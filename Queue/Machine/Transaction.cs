@@ -359,9 +359,9 @@ internal sealed class Transaction(QueueState state)
         var reason = queue switch
         {
             { IsOfClients: false } or { Backlog: not null } => null,
-            _ when hasKey != queue.Options.Dedupe => "the message and the queue differ in whether they have a deduplication key",
+            _ when hasKey != queue.Options.Dedupe => Undeliverable.KeyMismatch,
             _ when hasKey && queue.Knows(KeySet.Fingerprint(key)) => null,
-            { Keys.Count: >= QueueLimits.KeysMax, Options.DedupeMilliseconds: 0 } => "the queue remembers as many keys as it can",
+            { Keys.Count: >= QueueLimits.KeysMax, Options.DedupeMilliseconds: 0 } => Undeliverable.KeysFull,
             _ => queue.WhyNever(length),
         };
         _undeliverable.Enqueue(reason);

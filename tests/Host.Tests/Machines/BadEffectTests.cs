@@ -62,10 +62,16 @@ public sealed class BadEffectTests
             await session.DoAsync($"inflate {bytes}");
         }
 
-        await Eventually.TrueAsync(async () => await queue.StatsAsync(limit) is var stats && (stats.Ready, stats.Dead) == (3 - dead, dead));
+        await Eventually.TrueAsync(async () =>
+            await session.Queues.DescribeAsync(queue.Name, limit) is var info
+            && (info.Stats.Ready, info.DeadLetterCount) == (3 - dead, dead)
+        );
         await Eventually.TrueAsync(() =>
             cluster.Nodes[0].Conditions.Count(static one => one.Kind == ConditionKind.MessageUndeliverable) == (int)dead
         );
+
+        await session.Queues.DeadLettersOf(queue).DropAllAsync(limit);
+        await Eventually.TrueAsync(() => !cluster.Nodes[0].Conditions.Any(static one => one.Kind == ConditionKind.MessageUndeliverable));
     }
 
     [Fact]

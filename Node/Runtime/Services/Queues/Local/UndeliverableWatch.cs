@@ -8,7 +8,7 @@ using Wetware.Queue;
 namespace Wetware.Host.Services.Queues.Local;
 
 /// <summary>
-/// Reports the queues that hold a committed message as a dead letter, because they can never take it. No caller has got an error for it.
+/// Reports the queues that hold a committed message as a dead letter, because its target can never take it. No caller has got an error for it.
 /// Only the leader reports them.
 /// </summary>
 internal sealed class UndeliverableWatch(RaftGroup group)
@@ -31,7 +31,7 @@ internal sealed class UndeliverableWatch(RaftGroup group)
             else if (!_found.ContainsKey(queue))
             {
                 var name = Encoding.UTF8.GetString(machine.NameOf(queue));
-                var message = $"queue '{name}' can never take a committed message, and keeps it as a dead letter";
+                var message = $"queue '{name}' keeps a committed message as a dead letter, because its target can never take it";
                 _found[queue] = new(ConditionKind.MessageUndeliverable, new(group.Id), message) { Replica = group.Topology.Node };
             }
         }
