@@ -13,9 +13,9 @@ namespace Wetware.Cli.Crawling;
 /// </summary>
 internal sealed class CrawlCommand
 {
-    private readonly CrawlOptions _what = new();
+    private readonly CrawlOptions _what;
     private readonly CrawlSources _sources = new();
-    private readonly CrawlOutput _output = new();
+    private readonly CrawlOutput _output;
     private readonly Option<string?> _data = new("--data")
     {
         Description = "Run a node for this crawl, with its data in this folder. After an interruption, the same command resumes.",
@@ -34,9 +34,11 @@ internal sealed class CrawlCommand
     /// <summary>The options that do not change what is crawled.</summary>
     private Option[] _incidental = [];
 
+    private CrawlCommand(LossFlags losses) => (_what, _output) = (new(losses), new(losses));
+
     public static Command Create()
     {
-        var self = new CrawlCommand();
+        var self = new CrawlCommand(new());
         var command = new Command("crawl", "Crawl sites into a file or with every node of the cluster, and manage crawls.")
         {
             Completion.SpecOption,

@@ -62,7 +62,7 @@ internal static class CrawlControls
     private static Command Show()
     {
         var (number, json) = (Number(), SharedOptions.Json());
-        var watch = new Option<bool>("--watch") { Description = "Follow the crawl to its end." };
+        var watch = new Option<bool>("--watch") { Description = "Follow the crawl to its end, and fail if it has lost items." };
         var hosts = new Option<uint>("--hosts")
         {
             Description = "Hosts to show, those with the most waiting URLs first; at most 1000.",
@@ -70,6 +70,8 @@ internal static class CrawlControls
             DefaultValueFactory = _ => CrawlProgressView.HostsShown,
         };
         var command = new Command("show", "Show the progress of a crawl, with a line for each host.") { number, watch, hosts, json };
+        var losses = new LossFlags();
+        Array.ForEach(losses.Options, command.Options.Add);
         var connect = ConnectOptions.AddTo(command);
         command.SetAction(
             async (parsed, cancellationToken) =>
@@ -78,10 +80,10 @@ internal static class CrawlControls
                 if (parsed.GetValue(watch))
                 {
                     var view = new CrawlProgressView(connector, id, count, parsed.GetValue(json));
-                    return await view.SummarizeAsync(await view.FollowAsync(cancellationToken).ConfigureAwait(false), cancellationToken)
-                        .ConfigureAwait(false);
+                    return await WatchAsync(view, connector, losses.ReadLoss(parsed), losses.ReadStatuses(parsed), cancellationToken);
                 }
 
+                losses.RefuseAny(parsed, "--watch");
                 await using var client = await connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
                 var status = await RequestTimeout
                     .WithinAsync(connector.Timeout, stop => client.Session.Crawls.ShowAsync(id, count, stop), cancellationToken)
@@ -97,6 +99,27 @@ internal static class CrawlControls
             }
         );
         return command;
+    }
+
+    private static async Task<int> WatchAsync(
+        CrawlProgressView view,
+        Connector connector,
+        Allowance loss,
+        ushort[] accepted,
+        CancellationToken stop
+    )
+    {
+        var status = await view.FollowAsync(stop);
+        var code = await view.SummarizeAsync(status, stop);
+        if (code != ExitCode.Success || !CrawlVerdict.HasItems(status))
+        {
+            return code;
+        }
+
+        using var verdict = new CrawlVerdict(status, loss, accepted);
+        await using var client = await connector.ConnectAsync(stop);
+        await verdict.ReadAsync(connector, client, ulong.MaxValue, stop);
+        return verdict.Report(status);
     }
 
     private static Command Change(

@@ -13,7 +13,7 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Cli.Crawling;
 
 /// <summary>The options of a crawl on the command line: its start, its limits and its speed.</summary>
-internal sealed class CrawlOptions
+internal sealed class CrawlOptions(LossFlags losses)
 {
     /// <summary>The most URLs of a crawl if the command line sets no limit.</summary>
     public const ulong PagesByDefault = 1_000_000;
@@ -130,12 +130,6 @@ internal sealed class CrawlOptions
         HelpName = "time",
     };
 
-    private readonly ListOption _accepted = new("--accept-status")
-    {
-        Description = "Error statuses that are neither retried nor count as broken links or lost pages, such as 403,429 or 5xx.",
-        HelpName = "codes",
-    };
-
     private readonly Option<bool> _byDomain = new("--by-domain")
     {
         Description = "Give all hosts of a registrable domain one pace and one budget, and one request at a time.",
@@ -180,7 +174,7 @@ internal sealed class CrawlOptions
             _delay,
             _delayFactor,
             _hostWait,
-            _accepted,
+            losses.Statuses,
             _byDomain,
             _partitions,
             _roms,
@@ -227,10 +221,7 @@ internal sealed class CrawlOptions
             HostRequestsMax = parsed.GetValue(_hostRequests) ?? Math.Max(usual.HostRequestsMax, parsed.GetValue(_workers) ?? 0),
             Delay = DelayOf(parsed.GetValue(_delay) ?? "0"),
             HostWait = parsed.GetValue(_hostWait) is { } wait ? WaitOf(wait) : null,
-            AcceptedStatuses =
-            [
-                .. (parsed.GetValue(_accepted) ?? []).SelectMany(StatusesOf).Distinct().Select(static code => (ushort)code),
-            ],
+            AcceptedStatuses = losses.ReadStatuses(parsed),
             Rom = roms.FirstOrDefault(),
             ItemFilters = [.. roms.Skip(1)],
             ItemSchema = parsed.GetValue(_schema) is { } path ? ReadSchema(path) : "",
@@ -274,11 +265,6 @@ internal sealed class CrawlOptions
             throw new WetwareOptionsException(failure.Message);
         }
     }
-
-    private static IEnumerable<int> StatusesOf(string text) =>
-        text is [>= '4' and <= '9', 'x' or 'X', 'x' or 'X'] ? Enumerable.Range((text[0] - '0') * 100, 100)
-        : int.TryParse(text, System.Globalization.CultureInfo.InvariantCulture, out var code) && code is >= 400 and <= 999 ? [code]
-        : throw new WetwareOptionsException($"--accept-status must be an error status such as 429 or a class such as 5xx, not '{text}'");
 
     private static string ReadSchema(string path)
     {

@@ -6,7 +6,7 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Cli.Crawling;
 
 /// <summary>The options that say what <c>ww crawl</c> makes of its crawl: a file of results, a mirror, or a report of broken links.</summary>
-internal sealed class CrawlOutput
+internal sealed class CrawlOutput(LossFlags losses)
 {
     private readonly Option<string?> _format = new("--format")
     {
@@ -14,7 +14,7 @@ internal sealed class CrawlOutput
         HelpName = "jsonl|csv|warc",
     };
     private readonly CsvOption _csv = new();
-    private readonly RowRuleFlags _rules = new();
+    private readonly RowRuleFlags _rules = new(losses);
     private readonly Option<bool> _retry = new("--retry")
     {
         Description = "Fetch only the URLs that the last run of this command has left without a row, and complete its file.",

@@ -15,7 +15,7 @@ internal enum MissingKind
     /// <summary>The URL has a row, but all its fields are empty.</summary>
     Empty,
 
-    /// <summary>The page gives less than expected, and says that its content is gone, or the user has accepted that.</summary>
+    /// <summary>The page gives less than expected, and the user has accepted that.</summary>
     Warning,
 
     /// <summary>The request has failed for a reason that is usually temporary.</summary>

@@ -1,10 +1,9 @@
-using System.Text.RegularExpressions;
 using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Crawling;
 
 /// <summary>A line of the list of URLs that are missing from a crawl's output, or are incomplete in it.</summary>
-internal sealed partial record MissingUrl(string Url, int Status, MissingKind Kind, string Reason, string Referrer)
+internal sealed record MissingUrl(string Url, int Status, MissingKind Kind, string Reason, string Referrer)
 {
     public MissingUrl(PageItem item, MissingKind kind, string reason)
         : this(item.Url, item.Status, kind, reason, item.Referrer)
@@ -18,16 +17,6 @@ internal sealed partial record MissingUrl(string Url, int Status, MissingKind Ki
     public string Title { get; } = "";
 
     public bool IsLost => Kind >= MissingKind.Outage;
-
-    /// <summary>Whether the page gives less than expected, and its title says what status 404 would say.</summary>
-    public bool SaysGone => Kind is MissingKind.Changed or MissingKind.Wall && Notice.IsMatch(Title);
-
-    [GeneratedRegex(
-        @"\b(no longer (available|sold)|discontinued|sold out|not found)\b",
-        RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
-        Timeout.Infinite
-    )]
-    private static partial Regex Notice { get; }
 
     /// <summary>The number of a page's links into its site, whether the crawl follows them or not.</summary>
     public static long LinksOf(PageItem item) => (long)item.Links + item.Skipped.Filtered + item.Skipped.TooDeep + item.Skipped.NoFollow;

@@ -42,11 +42,13 @@ internal sealed class ResultsCommand
     };
     private readonly Option<bool> _items = new("--items")
     {
-        Description = "Print the extracted items instead of a line for each URL. CSV does so for every crawl with fields.",
+        Description =
+            "Print the extracted items instead of a line for each URL, and fail if some are missing. CSV does so for every crawl with fields.",
     };
     private readonly Option<bool> _json = SharedOptions.Json();
     private readonly CsvOption _csv = new();
     private readonly ResultFilter _filter = new();
+    private readonly LossFlags _losses = new();
 
     public static Command Create()
     {
@@ -57,18 +59,19 @@ internal sealed class ResultsCommand
         command.SetAction(
             async (parsed, cancellationToken) =>
             {
-                await (
-                    parsed.GetValue(self._crawl) is { } id
-                        ? self.ExportAsync(id, parsed, connect.Read(parsed), cancellationToken)
-                        : self.ListAsync(parsed, connect.Read(parsed), cancellationToken)
-                );
+                if (parsed.GetValue(self._crawl) is { } id)
+                {
+                    return await self.ExportAsync(id, parsed, connect.Read(parsed), cancellationToken);
+                }
+
+                await self.ListAsync(parsed, connect.Read(parsed), cancellationToken);
                 return ExitCode.Success;
             }
         );
         return command;
     }
 
-    private Option[] ExportOptions => [_format, _csv, _output, _rotate, _follow, _items, .. _filter.Options];
+    private Option[] ExportOptions => [_format, _csv, _output, _rotate, _follow, _items, .. _filter.Options, .. _losses.Options];
 
     private async Task ListAsync(ParseResult parsed, Connector connector, CancellationToken cancellationToken)
     {
@@ -97,10 +100,10 @@ internal sealed class ResultsCommand
         }
     }
 
-    private async Task ExportAsync(ulong id, ParseResult parsed, Connector connector, CancellationToken cancellationToken)
+    private async Task<int> ExportAsync(ulong id, ParseResult parsed, Connector connector, CancellationToken cancellationToken)
     {
         var (format, fileBytes, matches, folder) = (FormatOf(parsed), FileBytesOf(parsed), _filter.Read(parsed), parsed.GetValue(_output));
-        var csv = _csv.Read(parsed, format);
+        var (csv, loss, accepted) = (_csv.Read(parsed, format), _losses.ReadLoss(parsed), _losses.ReadStatuses(parsed));
         await using var client = await connector.ConnectAsync(cancellationToken);
         var status = await RequestTimeout.WithinAsync(
             connector.Timeout,
@@ -110,6 +113,13 @@ internal sealed class ResultsCommand
         var isItems = parsed.GetResult(_items) is { Implicit: false }
             ? parsed.GetValue(_items)
             : format == ResultFormat.Csv && status.Fields.Count > 0;
+        if (!isItems)
+        {
+            _losses.RefuseAny(parsed, "--items");
+        }
+
+        // A line for each URL shows the failed ones. Items do not, so the exit code must.
+        using var verdict = isItems ? new CrawlVerdict(status, loss, accepted) : null;
         var lines = new ResultWriter(format, csv, status.Fields, isItems);
         using IResultSink sink = folder is null
             ? new StreamSink(Header(null))
@@ -125,7 +135,13 @@ internal sealed class ResultsCommand
                 client.Incarnation
             );
         var count = 0L;
-        var follower = new ResultsFollower(connector, id, Math.Max(sink.Next, parsed.GetValue(_from)))
+        var from = Math.Max(sink.Next, parsed.GetValue(_from));
+        if (verdict is not null && from > 0)
+        {
+            await verdict.ReadAsync(connector, client, from, cancellationToken);
+        }
+
+        var follower = new ResultsFollower(connector, id, from)
         {
             Idle = parsed.GetValue(_follow) ? sink.Flush : null,
             Resumption = folder is null ? Resumption.FromOffset : Resumption.SameCommand,
@@ -147,6 +163,7 @@ internal sealed class ResultsCommand
             folder is null ? "" : $"added {count} {(format == ResultFormat.Warc ? "responses" : "results")} to {folder}\n",
             CancellationToken.None
         );
+        return verdict?.Report(follower.Status ?? status) ?? ExitCode.Success;
 
         byte[] Header(string? file) =>
             format == ResultFormat.Warc ? Warc.Info($"crawl-{id}", file, TimeProvider.System.GetUtcNow())
@@ -164,6 +181,7 @@ internal sealed class ResultsCommand
 
         void TakeItem(ulong offset, PageItem item)
         {
+            verdict?.Take(item);
             if (matches(item.Url, item.Status, item.FetchedAt))
             {
                 sink.Write(offset, Encoding.UTF8.GetBytes(lines.Of(offset, item)));

@@ -2,6 +2,7 @@ using Wetware.Cli.Connections;
 using Wetware.Client;
 using Wetware.Core;
 using Wetware.Core.Threading;
+using Wetware.Protocol.Crawls;
 
 namespace Wetware.Cli.Crawling;
 
@@ -27,6 +28,9 @@ internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong fr
     public Action? Idle { get; init; }
 
     public required Resumption Resumption { get; init; }
+
+    /// <summary>The crawl before its latest results were read; null without <see cref="Idle"/>.</summary>
+    public CrawlStatus? Status { get; private set; }
 
     /// <param name="client">A connected client. The caller still owns it.</param>
     /// <param name="source">Selects the stream to read: the crawl's results, or its archived responses.</param>
@@ -80,11 +84,15 @@ internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong fr
                 _guard.Check(client);
                 // Read the crawl's state before its results. If the crawl had already ended, the results that are read next are complete.
                 var crawls = client.Session.Crawls;
-                var isLast =
-                    Idle is null
-                    || (
-                        await RequestTimeout.WithinAsync(connector.Timeout, stop => crawls.StatusAsync(crawl, stop), cancellationToken)
-                    ).HasEnded;
+                if (Idle is not null)
+                {
+                    Status = await RequestTimeout.WithinAsync(
+                        connector.Timeout,
+                        stop => crawls.StatusAsync(crawl, stop),
+                        cancellationToken
+                    );
+                }
+
                 var results = RequestTimeout.WithinAsync(connector.Timeout, stop => source(crawls)(crawl, _next, stop), cancellationToken);
                 await foreach (var (offset, item) in results)
                 {
@@ -94,7 +102,7 @@ internal sealed class ResultsFollower(Connector connector, ulong crawl, ulong fr
                     _retry.Reset();
                 }
 
-                if (isLast)
+                if (Status is not { HasEnded: false })
                 {
                     return true;
                 }

@@ -76,7 +76,7 @@ internal sealed class RowAudit
                     ? []
                     :
                     [
-                        $"warning: {Urls((ulong)_excused.Count)} gave less than expected, which may be the site's intent, such as {Example(_excused)}",
+                        $"warning: {Urls((ulong)_excused.Count)} gave less than expected, which --accept-drop accepts, such as {Example(_excused)}",
                     ]
             );
 
@@ -149,7 +149,6 @@ internal sealed class RowAudit
             .. _walls.Finish(),
         ];
         var held = all.GroupBy(static one => one.Url, StringComparer.Ordinal).Select(same => Merge([.. same])).ToList();
-        held = held.ConvertAll(one => IsWithdrawn(one) && !_rules.IsStrict ? Excuse(one) : one);
         _lost.AddRange(held.Where(static one => one.IsLost));
         _expected = Math.Max(_expected, Lost);
         return held;
@@ -195,7 +194,7 @@ internal sealed class RowAudit
             return same[0];
         }
 
-        if (_rules.Drop is null)
+        if (_rules.Drop is null || _rules.IsStrict)
         {
             return suspects[0];
         }
@@ -207,13 +206,6 @@ internal sealed class RowAudit
             one.Kind != MissingKind.Changed && (one.Kind != MissingKind.Wall || !_rules.AcceptsAnyDrop || replacesRow)
         ) ?? Excuse(suspects[0]);
     }
-
-    /// <summary>Whether a page says that it is gone, and can hide no rows but its own, as a list could.</summary>
-    private bool IsWithdrawn(MissingUrl page) =>
-        page.SaysGone
-        && _fields.Count > 0
-        && _earlier?.Indexes?.Contains(page.Url) != true
-        && (_missing.IsNamed(page.Url) || (_earlier?.Indexes is not null && _missing.Extracts(page.Url)));
 
     private MissingUrl Excuse(MissingUrl suspect)
     {

@@ -6,7 +6,7 @@ using Wetware.Protocol.Crawls;
 namespace Wetware.Cli.Crawling;
 
 /// <summary>The options of <c>ww crawl</c> that say when its output counts as complete.</summary>
-internal sealed class RowRuleFlags
+internal sealed class RowRuleFlags(LossFlags losses)
 {
     private readonly ListOption _require = new("--require")
     {
@@ -18,11 +18,6 @@ internal sealed class RowRuleFlags
         Description = "Fail with fewer rows than this; for an archive or a mirror, pages.",
         HelpName = "count",
     };
-    private readonly Option<string?> _loss = new("--accept-loss")
-    {
-        Description = "Succeed although so many URLs are lost, such as 3 or 2%. [default: 0]",
-        HelpName = "count|share",
-    };
     private readonly Option<string?> _drop = new("--accept-drop")
     {
         Description = "Replace the earlier file although its rows or values fall by this much. [default: 20%]",
@@ -30,10 +25,10 @@ internal sealed class RowRuleFlags
     };
     private readonly Option<bool> _strict = new("--strict")
     {
-        Description = "Also fail if the title of a page says that it is gone, although its status does not.",
+        Description = "Treat warnings as losses: with --accept-drop, pages may go, but none may give less than before.",
     };
 
-    public Option[] Options => [_require, _rows, _loss, _drop, _strict];
+    public Option[] Options => [_require, _rows, losses.Loss, _drop, _strict];
 
     /// <exception cref="WetwareOptionsException">An option is invalid, or has no output to judge.</exception>
     public RowRules Read(ParseResult parsed, bool hasOutput, bool hasRows, CrawlRequest request)
@@ -58,7 +53,7 @@ internal sealed class RowRuleFlags
                 IsStrict = parsed.GetValue(_strict),
                 Required = required,
                 RowsMin = parsed.GetValue(_rows),
-                Loss = parsed.GetValue(_loss) is { } loss ? Allowance.Parse(_loss.Name, loss) : default,
+                Loss = losses.ReadLoss(parsed),
                 Drop = parsed.GetValue(_drop) is { } drop ? Allowance.Parse(_drop.Name, drop) : null,
             };
     }

@@ -16,7 +16,7 @@ internal sealed record RowRules
     /// </summary>
     public Allowance? Drop { get; init; }
 
-    /// <summary>Whether a page is lost if only its title says that it is gone (<c>--strict</c>).</summary>
+    /// <summary>Whether a page that gives less than expected is lost even with <see cref="Drop"/> (<c>--strict</c>).</summary>
     public bool IsStrict { get; init; }
 
     public bool AcceptsAnyDrop => Drop is { IsPercent: true, Amount: 100 };

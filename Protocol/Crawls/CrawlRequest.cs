@@ -132,4 +132,22 @@ public sealed record CrawlRequest(IReadOnlyList<string> Seeds)
 
     /// <summary>The cluster level whose rules the crawl follows; 0 for level 1. A stored crawl keeps its level.</summary>
     internal int Level { get; init; }
+
+    /// <summary>The options that decide which URLs of the crawl are lost. They contain no credentials, because they outlive the crawl.</summary>
+    internal CrawlRequest LossRules() =>
+        new([])
+        {
+            AcceptedStatuses = AcceptedStatuses,
+            DepthMax = DepthMax,
+            PagesMax = PagesMax,
+            HostPagesMax = HostPagesMax,
+            Extract = Extract,
+            Fetch = new()
+            {
+                BodyBytesMax = Fetch.BodyBytesMax,
+                LinksMax = Fetch.LinksMax,
+                Follow = Fetch.Follow,
+                UserAgent = "",
+            },
+        };
 }

@@ -63,4 +63,8 @@ public sealed record CrawlStatus(
 
     /// <summary>The names of the fields that the crawl extracts.</summary>
     public IReadOnlyList<string> Fields { get; init; } = [];
+
+    /// <inheritdoc cref="CrawlRequest.LossRules"/>
+    /// <remarks>Null if the crawl makes no items, or 0.9.0 has started it.</remarks>
+    internal CrawlRequest? LossRules { get; init; }
 }

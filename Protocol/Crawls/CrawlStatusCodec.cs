@@ -46,6 +46,11 @@ internal static class CrawlStatusCodec
             TextList.Write(wire.InitFields(status.Fields.Count), status.Fields);
         }
 
+        if (status.LossRules is { } rules)
+        {
+            CrawlSpecCodec.Write(wire.InitLossRules(), rules);
+        }
+
         var hosts = wire.InitHosts(status.Hosts.Count);
         for (var i = 0; i < status.Hosts.Count; i++)
         {
@@ -88,6 +93,7 @@ internal static class CrawlStatusCodec
             Partitions = wire.Partitions,
             Account = wire.Account,
             Fields = TextList.Read(wire.Fields),
+            LossRules = wire.HasLossRules ? CrawlSpecCodec.Read(wire.LossRules) : null,
         };
     }
 

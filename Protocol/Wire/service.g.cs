@@ -4778,6 +4778,12 @@ internal static class CrawlStatus
         /// <summary>The names of the fields that the crawl extracts.</summary>
         public global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader> Fields => _raw.GetPointer(3).Get<global::Wetware.Capnp.PointerListReader<global::Wetware.Capnp.TextReader>>();
 
+        /// <summary>Whether lossRules is set.</summary>
+        public bool HasLossRules => _raw.HasPointer(4);
+
+        /// <summary>For a crawl that makes items, the options that decide which of its URLs are lost. Only in the answer of `status`.</summary>
+        public global::Wetware.Protocol.Wire.CrawlSpec.Reader LossRules => _raw.GetPointer(4).Get<global::Wetware.Protocol.Wire.CrawlSpec.Reader>();
+
         /// <summary>The content, for logs and debuggers.</summary>
         public override string ToString() => global::Wetware.Capnp.ReaderText.Of(this);
 
@@ -4804,6 +4810,7 @@ internal static class CrawlStatus
             print("partitions", this.Partitions);
             print("account", this.Account);
             if (HasFields) print("fields", this.Fields);
+            if (HasLossRules) print("lossRules", this.LossRules);
         }
 
         static Reader global::Wetware.Capnp.IStructReader<Reader>.Wrap(global::Wetware.Capnp.StructReader raw) => new(raw);
@@ -5013,17 +5020,35 @@ internal static class CrawlStatus
         /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
         public global::Wetware.Capnp.Orphan DisownFields() => _raw.GetPointer(3).Disown();
 
+        /// <summary>Whether lossRules is set.</summary>
+        public bool HasLossRules => _raw.HasPointer(4);
+
+        /// <summary>For a crawl that makes items, the options that decide which of its URLs are lost. Only in the answer of `status`.</summary>
+        public global::Wetware.Protocol.Wire.CrawlSpec.Builder LossRules => _raw.GetPointer(4).Get<global::Wetware.Protocol.Wire.CrawlSpec.Builder>();
+
+        /// <summary>Copies a struct in.</summary>
+        public void SetLossRules(global::Wetware.Protocol.Wire.CrawlSpec.Reader value) => _raw.GetPointer(4).Set(value.Raw);
+
+        /// <summary>Creates a new struct of zeros.</summary>
+        public global::Wetware.Protocol.Wire.CrawlSpec.Builder InitLossRules() => _raw.GetPointer(4).Init<global::Wetware.Protocol.Wire.CrawlSpec.Builder>();
+
+        /// <summary>Attaches an orphan of this message, without a copy.</summary>
+        public void AdoptLossRules(global::Wetware.Capnp.Orphan value) => _raw.GetPointer(4).Adopt(value);
+
+        /// <summary>Detaches the object. Attach it elsewhere or dispose it.</summary>
+        public global::Wetware.Capnp.Orphan DisownLossRules() => _raw.GetPointer(4).Disown();
+
         /// <summary>A reader of the current content.</summary>
         public global::Wetware.Protocol.Wire.CrawlStatus.Reader AsReader() => new(_raw.AsReader());
 
         /// <summary>The content, for logs and debuggers.</summary>
         public override string ToString() => AsReader().ToString();
 
-        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(15, 4);
+        static global::Wetware.Capnp.StructSize global::Wetware.Capnp.IStructBuilder<Builder>.Size => new(15, 5);
 
         static Builder global::Wetware.Capnp.IStructBuilder<Builder>.Wrap(global::Wetware.Capnp.StructBuilder raw) => new(raw);
 
-        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(15, 4)));
+        static Builder global::Wetware.Capnp.IPointerBuilder<Builder>.Get(global::Wetware.Capnp.PointerBuilder pointer) => new(pointer.GetStruct(new(15, 5)));
     }
 
     /// <summary>The enum State.</summary>

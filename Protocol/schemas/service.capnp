@@ -193,6 +193,9 @@ struct CrawlStatus {
   fields @20 :List(Text);
   # The names of the fields that the crawl extracts.
 
+  lossRules @21 :CrawlSpec;
+  # For a crawl that makes items, the options that decide which of its URLs are lost. Only in the answer of `status`.
+
   struct Host {
     name @0 :Text;
     waiting @1 :UInt64;

@@ -76,6 +76,12 @@ internal sealed class CrawlBook(CrawlStore store)
             ? (CrawlStatusCodec.Decode(key.Value), key.Revision)
             : throw new WetwareException(FailureReason.NotFound, $"there is no crawl {id}");
 
+    /// <summary>Returns the options by which a crawl's items are judged, if it has stored any. Find the crawl first.</summary>
+    public async Task<CrawlRequest?> LossRulesAsync(ulong id) =>
+        await store.GetAsync(CrawlNames.LossRules(id), isLinear: false).ConfigureAwait(false) is { } key
+            ? CrawlSpecCodec.Decode(key.Value)
+            : null;
+
     public async Task<CrawlStatus> StatusAsync(ulong id, uint hostsMax, bool isLinear)
     {
         // Read the state before the counts, so that the counts are not older than the state.
@@ -287,7 +293,9 @@ internal sealed class CrawlBook(CrawlStore store)
         await store.DeleteKeysAsync(CrawlNames.Keys(id), cancellationToken).ConfigureAwait(false);
         await store.DeleteQueueAsync(CrawlNames.Archive(id), partitions, cancellationToken).ConfigureAwait(false);
         await store.DeleteQueueAsync(CrawlNames.Results(id), partitions, cancellationToken).ConfigureAwait(false);
-        await store.TransactAsync([CrawlStore.Delete(CrawlNames.Status(id))], cancellationToken).ConfigureAwait(false);
+        await store
+            .TransactAsync([CrawlStore.Delete(CrawlNames.LossRules(id)), CrawlStore.Delete(CrawlNames.Status(id))], cancellationToken)
+            .ConfigureAwait(false);
     }
 
     /// <summary>

@@ -22,6 +22,9 @@ internal static class CrawlNames
 
     public static string Open(ulong id) => string.Create(CultureInfo.InvariantCulture, $"{Opens}{id}");
 
+    /// <summary>The key with the options by which a crawl's items are judged. It stays as long as the results.</summary>
+    public static string LossRules(ulong id) => string.Create(CultureInfo.InvariantCulture, $"ww/crawls/rules/{id}");
+
     /// <summary>The prefix of the keys that a crawl needs until it ends.</summary>
     public static string Keys(ulong id) => string.Create(CultureInfo.InvariantCulture, $"ww/crawl/{id}/");
 

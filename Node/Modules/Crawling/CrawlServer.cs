@@ -83,7 +83,8 @@ internal sealed class CrawlServer(CrawlBook book, CrawlStarter starter, Bytecode
             var status = await book.StatusAsync(call.Params.Id, call.Params.HostsMax, isLinear: true).ConfigureAwait(false);
             RequireOwn(status);
             status = await book.ExplainWaitAsync(status).ConfigureAwait(false);
-            CrawlStatusCodec.Write(call.Results.InitStatus(), status with { Account = 0 });
+            var rules = await book.LossRulesAsync(status.Id).ConfigureAwait(false);
+            CrawlStatusCodec.Write(call.Results.InitStatus(), status with { Account = 0, LossRules = rules });
         });
 
     public ValueTask ListAsync(CallContext<CrawlService.ListParams.Reader, CrawlService.ListResults.Builder> call) =>

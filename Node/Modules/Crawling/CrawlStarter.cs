@@ -53,6 +53,12 @@ internal sealed class CrawlStarter(CrawlBook book)
             }
 
             await _store.CreateAsync(CrawlNames.Results(id), 0, Frontier.Output, cancellationToken).ConfigureAwait(false);
+            if (roms.Count > 0 || request.Extract.Names.Count > 0 || request.Extract.Handler.Length > 0)
+            {
+                var rules = CrawlStore.Put(CrawlNames.LossRules(id), CrawlSpecCodec.Encode(request.LossRules()));
+                await _store.TransactAsync([rules], cancellationToken).ConfigureAwait(false);
+            }
+
             foreach (var (stage, rom) in roms.Index())
             {
                 foreach (var (number, piece) in rom.Chunk(Limits.CrawlValueBytesMax).Index())

@@ -55,8 +55,8 @@ internal sealed class HealthyShop
     public IEnumerable<string> Rows =>
         _products.Where(static one => one.Listing == Listing.OnSale).Select(static one => $"{one.Name},{one.Price}.50");
 
-    /// <summary>The products that are redirected for now. Nothing tells them from those behind a waiting room.</summary>
-    public int Redirected => _products.Count(static one => one.Listing == Listing.Redirect);
+    /// <summary>The products that are gone without status 404. Nothing tells them from those behind a wall or a waiting room.</summary>
+    public int Withdrawn => _products.Count(static one => one.Listing is Listing.Redirect or Listing.Notice);
 
     public void Change()
     {

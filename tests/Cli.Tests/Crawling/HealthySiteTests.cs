@@ -45,7 +45,7 @@ public sealed class HealthySiteTests
                     "--exclude=*/review",
                     "--exclude=/help/returns",
                     "--exclude=/account",
-                    $"--accept-loss={shop.Redirected}",
+                    $"--accept-loss={shop.Withdrawn}",
                     "--out",
                     csv,
                     "--join",

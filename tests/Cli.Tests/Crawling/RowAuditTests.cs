@@ -218,15 +218,25 @@ public sealed class RowAuditTests : IDisposable
     }
 
     [Theory]
-    [InlineData("Sorry", 1, 1)]
-    [InlineData("Sorry", 6, 6)]
-    [InlineData("Access denied", 1, 1)]
-    [InlineData("No longer available", 6, 0)]
-    public void Only_its_title_tells_a_notice_from_a_wall_with_navigation(string title, int count, ulong lost)
+    [InlineData("Sorry", 1)]
+    [InlineData("Sorry", 6)]
+    [InlineData("Access denied", 1)]
+    [InlineData("Not found", 1)]
+    [InlineData("No longer available", 6)]
+    public void A_page_that_has_lost_its_values_is_lost_whatever_its_title_says(string title, int count)
     {
         var shop = Shop(i => (i < count ? Product(i, title, null) with { Title = title } : Product(i)) with { Links = 20 });
-        Assert.Equal(lost, Audit(shop, new(), Earlier(ResultFormat.Csv)).Lost);
-        Assert.Equal((ulong)count, Audit(shop, new() { IsStrict = true }, Earlier(ResultFormat.Csv)).Lost);
+        Assert.Equal((ulong)count, Audit(shop, new(), Earlier(ResultFormat.Csv)).Lost);
+        Assert.True(Audit(shop, new() { Loss = new(count, IsPercent: false) }, Earlier(ResultFormat.Csv)).IsPassed);
+    }
+
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(true, 1)]
+    public void Strict_makes_a_loss_of_a_page_that_an_accepted_drop_only_warns_of(bool isStrict, ulong lost)
+    {
+        var shop = Shop(static i => (i == 0 ? Product(i, "Sorry", null) : Product(i)) with { Links = 20 });
+        Assert.Equal(lost, Audit(shop, new() { Drop = new(20, IsPercent: true), IsStrict = isStrict }, Earlier(ResultFormat.Csv)).Lost);
     }
 
     [Theory]
