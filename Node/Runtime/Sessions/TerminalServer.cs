@@ -73,8 +73,8 @@ internal sealed class TerminalServer(
     }
 
     /// <summary>
-    /// A client in another language sends no release, and is served. The parameters of a build before 0.1.0 have one pointer and nothing
-    /// else, and its sessions have another layout.
+    /// A client in another language sends no release, and is served. Release 0.1.0 and the builds before it send none either. They show by
+    /// the size of their parameters, which have no room for it.
     /// </summary>
     private string? RefuseRelease(Terminal.LoginParams.Reader login)
     {
@@ -84,7 +84,8 @@ internal sealed class TerminalServer(
             return services.Node.Gate.Refuse(release);
         }
 
-        return login.HasRelease || login.Raw.StructSize == new Capnp.StructSize(0, 1) ? services.Node.Gate.RefuseClient(release) : null;
+        var isEarly = login.Raw.StructSize is (0, 1) or (1, 4);
+        return login.HasRelease || isEarly ? services.Node.Gate.RefuseClient(release) : null;
     }
 
     private void AdmitToElection(SessionRights rights, Terminal.LoginResults.Builder results)

@@ -112,6 +112,32 @@ public sealed class LoginTests : IDisposable
         Assert.Contains("the answer belongs to another challenge", failure.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(0, 1, true)]
+    [InlineData(1, 4, true)]
+    [InlineData(1, 5, false)]
+    public async Task A_login_without_a_release_is_refused_only_with_the_schema_of_the_first_builds(
+        ushort words,
+        ushort pointers,
+        bool isRefused
+    )
+    {
+        await using var node = await StartAsync(isInsecure: false);
+        using var security = Dialer.NewSecurity(_alice, "ww", isInsecure: false);
+        var channel = await security.ConnectAsync(Endpoints.ToEndPoint(node.Addresses[0])!, node.Peer, Limit);
+        await using var connection = RpcConnection.Start(channel.Transport);
+        using var terminal = connection.Bootstrap();
+        using var signer = Signer.Client.Serve(new Recorder(_alice, node.Peer, channel.Binding));
+        var request = terminal.NewRequest(Terminal.TypeId, 0);
+        request.Params.InitStruct(new(words, pointers)).GetPointer(0).SetCapability(signer.Capability.AddRef());
+        using var login = request.Send(Limit);
+
+        var failure = await Xunit.Record.ExceptionAsync(async () => await login);
+
+        Assert.Equal(isRefused, failure is not null);
+        Assert.Equal(isRefused, failure?.Message.Contains("this one runs 0.1.0; upgrade the client", StringComparison.Ordinal) == true);
+    }
+
     private static Answer<Terminal.LoginResults.Reader, Terminal.LoginResults.Pipeline> LogIn(
         Terminal.Client terminal,
         Signer.Client signer,
