@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Wetware.Generator.Tests;
 
-/// <summary>Where our codecs differ from capnp 1.5 on purpose. docs/internals/rpc.md gives the reasons.</summary>
+/// <summary>Where our codecs differ from capnp 1.5 on purpose, and why.</summary>
 internal static class KnownDifferences
 {
     private static readonly string[] Patterns =
