@@ -8,9 +8,11 @@ namespace Wetware.Wasm.Legacy;
 /// code.
 /// </summary>
 /// <remarks>
-/// <c>try A catch t B catch_all C end</c> becomes <c>block block block try_table (catch t 0) (catch_all 1) A end br 2 end B br 1 end C end</c>.
+/// <c>try A catch t B catch_all C end</c> becomes
+/// <c>block block block try_table (catch t 0) (catch_all 1) A end br 2 end B br 1 end C end</c>.
 /// For <c>rethrow</c>, the enclosing handler stores the exception in a new local, which <c>local.get</c> and <c>throw_ref</c> throw again.
-/// <c>try A delegate</c> becomes <c>try_table (catch_all_ref L) A end</c>, and the body X of its target <c>block L X br 1 end throw_ref</c>.
+/// <c>try A delegate</c> becomes <c>try_table (catch_all_ref L) A end</c>, and the body X of its target becomes
+/// <c>block L X br 1 end throw_ref</c>.
 /// </remarks>
 internal sealed class FunctionTranslator(ModuleEditor editor, Declarations declared, Queue<Scope> scopes)
 {
