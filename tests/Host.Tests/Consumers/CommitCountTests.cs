@@ -1,6 +1,7 @@
 using Wetware.Client;
 using Wetware.Protocol.Queues;
 using Wetware.Testing;
+using Wetware.Testing.Deterministic.Os;
 
 namespace Wetware.Host.Tests.Consumers;
 
@@ -101,6 +102,8 @@ public sealed class CommitCountTests
     [InlineData(1, true)]
     public async Task Only_an_ack_that_frees_a_limit_goes_at_once_and_any_goes_soon(int messagesMax, bool goesAtOnce)
     {
+        // A simulated stall of a thread would be as long as the times that this test tells apart.
+        Kernel.Current.HasExactTimers = true;
         await using var cluster = await TestCluster.StartAsync(cancellationToken: Stop);
         var options = messagesMax > 0 ? new QueueOptions(MessagesMax: (ulong)messagesMax) : default;
         var queue = await cluster.Session.Queues.OpenAsync("work", options, Stop);
