@@ -66,6 +66,7 @@ public enum GapKinds
     /// <summary>
     /// A task that your code never awaited threw or had not ended, or a request to a simulated web application threw. This fails the test
     /// if a task's exception indicates a bug, such as a null reference, or if background work does not come to rest before an invariant.
+    /// In a test without a model, it also fails for any exception that never occurs if calls and their background work run one at a time.
     /// </summary>
     UnobservedWork = 1 << 9,
 
@@ -100,8 +101,8 @@ public enum GapKinds
     UncomparedResult = 1 << 14,
 
     /// <summary>
-    /// Threads shared a plain field or array element with no lock, volatile access or other barrier between them. The schedules cannot show
-    /// what the compiler or an Arm processor may then reorder. This fails a strict test.
+    /// With no lock, volatile access or other barrier to prevent it, the compiler or the processor may let a read miss another thread's
+    /// write, and a run in which it did has failed. This fails a strict test.
     /// </summary>
     MissingBarrier = 1 << 15,
 

@@ -51,6 +51,53 @@ public sealed class BackgroundWorkTests
         Passes(test, Brief with { Accepts = GapKinds.UncomparedResult });
     }
 
+    [Fact]
+    public void An_exception_that_nobody_awaits_fails_the_test_if_it_needs_a_race()
+    {
+        var report = Fails(TestOf(isLocked: false, failsAtTimes: false), Brief);
+        Assert.StartsWith("a task that nobody awaits threw ObjectDisposedException", report, StringComparison.Ordinal);
+        Passes(TestOf(isLocked: false, failsAtTimes: false), Brief with { Accepts = AdviceOf(report) });
+        Assert.Contains(Passes(TestOf(isLocked: true, failsAtTimes: true)).Unchecked, static gap =>
+            gap.Name.EndsWith("threw InvalidOperationException", StringComparison.Ordinal)
+        );
+
+        static Linearizable<Notifier> TestOf(bool isLocked, bool failsAtTimes) =>
+            Linearizable.Of(() => new Notifier(isLocked, failsAtTimes)).Operation(one => one.Notify()).Operation(one => one.Close());
+    }
+
+    private sealed class Notifier(bool isLocked, bool failsAtTimes)
+    {
+        private readonly object _gate = new();
+        private int _isClosed;
+
+        public void Notify() => _ = SendAsync();
+
+        public bool Close()
+        {
+            lock (_gate)
+            {
+                return Interlocked.Exchange(ref _isClosed, 1) == 0;
+            }
+        }
+
+        private async Task SendAsync()
+        {
+            await Task.Delay(10);
+            if (failsAtTimes && Random.Shared.Next(3) == 0)
+            {
+                throw new InvalidOperationException("the server is down");
+            }
+
+            lock (isLocked ? _gate : new object())
+            {
+                if (Volatile.Read(ref _isClosed) == 0)
+                {
+                    ObjectDisposedException.ThrowIf(Volatile.Read(ref _isClosed) == 1, this);
+                }
+            }
+        }
+    }
+
     private sealed class Outbox(bool isAtomic)
     {
         private readonly Lock _gate = new();

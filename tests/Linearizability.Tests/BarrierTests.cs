@@ -5,7 +5,7 @@ using static Wetware.Linearizability.Tests.Scenarios;
 
 namespace Wetware.Linearizability.Tests;
 
-/// <summary>Plain fields that nothing orders are listed, and the idioms that the memory model of .NET allows are not.</summary>
+/// <summary>A read that may miss a write fails the test if its old value gives a wrong result.</summary>
 public sealed class BarrierTests
 {
     private static readonly ExploreOptions s_options = Strict with { Programs = 5 };
@@ -20,11 +20,15 @@ public sealed class BarrierTests
         ["no acquire before a reference"] = (one => one.Install(), one => _ = one.Count > 0 ? one.Node!.Value : 0),
         ["a reference as the flag of another field"] = (one => one.Publish(() => one.Node = new()), one => one.Use(one.Node is not null)),
         ["double check of a flag"] = (one => one.InitializeByFlag(), one => one.InitializeByFlag()),
-        ["cached nullable flag"] = (one => one.Known ??= true, one => one.Known ??= true),
+        ["cached nullable flag"] = (one => one.Known ??= true, one => Assert.True(one.Known ??= true)),
         ["spin on a plain read"] = (one => Volatile.Write(ref one.Flag, true), one => one.Spin()),
-        ["field of a struct"] = (one => one.Slots[1].Set(), one => one.Use(one.Slots[1].Item == 2)),
-        ["worker that locks after a wait"] = (one => one.Publish(() => one.Done.SetResult()), one => one.Work()),
-        ["static field"] = (_ => Shared.Mode = 1, one => one.Use(Shared.Mode == 2)),
+        ["field of a struct"] = (one => one.SetSlots(), one => Assert.True(one.Slots[1].Item <= one.Slots[0].Item)),
+        ["static field"] = (_ => Shared.Configure(), _ => Assert.True(Shared.Mode == 0 || Shared.Name is not null)),
+        ["flag of a reference that is a reference"] = (one => one.Link(), one => Assert.True(one.Next is null || one.Node is not null)),
+        ["flag of a collection"] = (one => one.Fill(), one => Assert.True(!one.Flag || one.Names.ContainsKey(1))),
+        ["flag that a loop polls"] = (one => one.Flag = true, one => one.Poll()),
+        ["plain release of a spin lock"] = (one => one.AddUnderSpinLock(), one => one.AddUnderSpinLock()),
+        ["no fence between a write and a read"] = (one => one.Enter(0, static () => { }), one => one.Enter(1, static () => { })),
         ["seqlock without a barrier"] = (one => one.WriteVersioned(), one => one.ReadVersioned(static () => { })),
     };
 
@@ -55,6 +59,20 @@ public sealed class BarrierTests
         ["pooled array"] = (_ => Shared.Borrow(), _ => Shared.Borrow()),
         ["neighbouring elements"] = (one => one.Slots[0].Set(), one => one.Slots[1].Set()),
         ["volatile read of a locked counter"] = (one => Locked(one, () => one.Data++), one => _ = Volatile.Read(ref one.Data)),
+        ["fence between a write and a read"] = (
+            one => one.Enter(0, static () => Thread.MemoryBarrier()),
+            one => one.Enter(1, static () => Thread.MemoryBarrier())
+        ),
+        ["same constant"] = (one => one.Close(), one => one.Close()),
+        ["flag that guards nothing"] = (one => one.Flag = true, one => _ = one.Flag),
+        ["volatile flag of a collection"] = (
+            one => one.FillAndRelease(),
+            one => Assert.True(!one.VolatileFlag || one.Names.ContainsKey(1))
+        ),
+        ["fence of the process"] = (
+            one => one.Enter(0, static () => Interlocked.MemoryBarrierProcessWide()),
+            one => one.Enter(1, static () => { })
+        ),
         ["field of the thread"] = (_ => Shared.Own++, _ => Shared.Own++),
     };
 
@@ -81,10 +99,13 @@ public sealed class BarrierTests
     [Fact]
     public void It_fails_with_both_places_and_a_trace()
     {
-        var test = Linearizable.Of(() => new Shared()).Operation(one => one.Flag).Operation(one => one.Flag = true);
+        var test = Linearizable
+            .Of(() => new Shared())
+            .Operation(one => one.Flag ? one.Data : -1)
+            .Operation(one => one.Publish(() => one.Flag = true));
         Assert.Matches(
-            @"(?s)^missing barrier: nothing orders 'write Flag' at BarrierTests\.cs:\d+ and '\w+ Flag' at .*make the field volatile.*interleaving:",
-            Classes.Fails(test, Classes.Brief)
+            @"(?s)^missing barrier: nothing orders 'write Data' at BarrierTests\.cs:\d+ and 'read Data' at .*make that volatile.*not linearizable.*read Data = 0",
+            Classes.Fails(test)
         );
         Assert.Throws<ArgumentException>(() =>
             Classes.Passes(test, new() { Rejects = GapKinds.MissingBarrier, Accepts = GapKinds.MissingBarrier })
@@ -114,6 +135,7 @@ public sealed class BarrierTests
         private sbyte _sign;
 
         public static int Mode;
+        public static string? Name;
 
         [ThreadStatic]
         public static int Own;
@@ -127,6 +149,10 @@ public sealed class BarrierTests
 
         public Node? Node { get; set; }
 
+        public Node? Next { get; set; }
+
+        public Dictionary<int, string> Names { get; } = [];
+
         public ImmutableArray<Node> Nodes { get; set; } = [];
 
         public Slot[] Slots { get; } = new Slot[2];
@@ -136,6 +162,12 @@ public sealed class BarrierTests
         public TaskCompletionSource Done { get; } = new();
 
         public Lazy<bool> Lazy { get; }
+
+        public static void Configure()
+        {
+            Name = "a";
+            Mode = 1;
+        }
 
         public static void Borrow()
         {
@@ -224,11 +256,60 @@ public sealed class BarrierTests
             while (!Flag) { }
         }
 
-        public void Work()
+        public void Poll()
         {
-            Use(Data == 1);
-            Done.Task.Wait();
-            Locked(this, () => { });
+            while (!Flag)
+            {
+                Thread.Sleep(1);
+            }
+        }
+
+        public void SetSlots()
+        {
+            Slots[0].Set();
+            Slots[1].Set();
+        }
+
+        public void Link()
+        {
+            Node = new();
+            Next = new();
+        }
+
+        public void Fill()
+        {
+            Names.Add(1, "a");
+            Flag = true;
+        }
+
+        public void FillAndRelease()
+        {
+            Names.Add(1, "a");
+            VolatileFlag = true;
+        }
+
+        public void AddUnderSpinLock()
+        {
+            while (Interlocked.CompareExchange(ref Count, 1, 0) != 0) { }
+
+            var turn = ++Data;
+            Count = 0;
+            Assert.Equal(0, Interlocked.Exchange(ref Slots[turn - 1].Item, 1));
+        }
+
+        /// <summary>At most one of two threads may find that the other has not raised its flag.</summary>
+        public void Enter(int own, Action barrier)
+        {
+            Volatile.Write(ref Slots[own].Item, 1);
+            barrier();
+            Assert.True(Volatile.Read(ref Slots[1 - own].Item) == 1 || Interlocked.Increment(ref Count) == 1);
+        }
+
+        public void Close()
+        {
+            Data = 1;
+            Interlocked.CompareExchange(ref Count, 1, 0);
+            Assert.Equal(1, Data);
         }
 
         public bool? Known { get; set; }

@@ -19,15 +19,16 @@ public sealed class DefaultTests
     {
         var test = Linearizable
             .Of(() => new Box())
-            .Operation(box => box.IsOpen = true)
-            .Operation(box => box.IsFull = true)
-            .Operation(box => box.Read());
+            .Operation(box => box.Open())
+            .Operation(box => box.Fill())
+            .Operation(box => box.Width)
+            .Operation(box => box.Weight);
         var first = Fails(test, s_few);
         Assert.StartsWith("missing barrier", first, StringComparison.Ordinal);
         var second = Fails(test, s_few with { Accepts = AdviceOf(first) });
         Assert.NotEqual(AdviceOf(first), AdviceOf(second));
 
-        var one = Linearizable.Of(() => new Box()).Operation(box => box.IsOpen = true);
+        var one = Linearizable.Of(() => new Box()).Operation(box => box.Open()).Operation(box => box.Width);
         var report = Fails(one, s_few);
         Passes(one, s_few with { Accepts = AdviceOf(report) | GapKinds.Timer });
         Passes(one, s_few with { Accepts = GapKinds.MissingBarrier.For(report.Split(" at ")[1].Split(' ')[0]) });
@@ -75,10 +76,25 @@ public sealed class DefaultTests
 
     private sealed class Box
     {
-        public bool IsOpen { get; set; }
+        private bool _isOpen;
+        private bool _isFull;
+        private int _width;
+        private int _weight;
 
-        public bool IsFull { get; set; }
+        public int Width => _isOpen ? _width : -1;
 
-        public bool Read() => IsOpen;
+        public int Weight => _isFull ? _weight : -1;
+
+        public void Open()
+        {
+            _width = 1;
+            _isOpen = true;
+        }
+
+        public void Fill()
+        {
+            _weight = 1;
+            _isFull = true;
+        }
     }
 }

@@ -47,14 +47,13 @@ public sealed class ReportTests
     [Fact]
     public void A_slot_must_be_read_before_its_index_hands_it_over()
     {
-        var options = s_thorough with { Rejects = GapKinds.MissingBarrier };
-        Assert.Matches("^missing barrier: .*\n.*before the volatile write that hands it over", Fails(TestOf(readsFirst: false), options));
-        Passes(TestOf(readsFirst: true), options with { Programs = 60 });
+        Assert.StartsWith("not linearizable", Fails(TestOf(readsFirst: false), s_thorough), StringComparison.Ordinal);
+        Passes(TestOf(readsFirst: true), s_thorough with { Programs = 60 });
 
         static Linearizable<Slot> TestOf(bool readsFirst) =>
             Linearizable
                 .Of(() => new Slot(readsFirst))
-                .Operation(slot => slot.TryPut())
+                .Operation((Slot slot, int item) => slot.TryPut(item))
                 .SingleCaller()
                 .Operation(slot => slot.Take())
                 .SingleCaller();
@@ -179,14 +178,14 @@ public sealed class ReportTests
         private readonly int[] _items = [0];
         private volatile bool _isFull;
 
-        public bool TryPut()
+        public bool TryPut(int item)
         {
             if (_isFull)
             {
                 return false;
             }
 
-            _items[0] = 1;
+            _items[0] = item;
             _isFull = true;
             return true;
         }

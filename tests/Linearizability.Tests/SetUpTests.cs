@@ -59,7 +59,6 @@ public sealed class SetUpTests
     {
         private readonly List<int> _ports = [];
         private readonly string _name;
-        private int _retries;
 
         public Server(string shared, bool startsEarly)
             : base(0)
@@ -72,20 +71,25 @@ public sealed class SetUpTests
 
             _ = Work(20);
             _name = "a";
+            Retries = 1;
+            IsReady = true;
             _ports.Add(1);
-            _retries = 1;
             if (!startsEarly)
             {
                 thread.Start();
             }
         }
 
+        public int Retries { get; set; }
+
+        public bool IsReady { get; set; }
+
         private int Serve(string shared) =>
             shared switch
             {
                 "field" => _name.Length,
                 "list" => _ports.IndexOf(1),
-                _ => ++_retries,
+                _ => IsReady ? 1 / Retries : 0,
             };
     }
 }

@@ -111,6 +111,15 @@ public sealed class TimeAssumptionTests
             Linearizable.Of(() => new Shop(isAtomic)).Operation(shop => shop.Visit()).Operation(shop => shop.Sell());
     }
 
+    [Fact]
+    public void An_expiry_does_not_excuse_the_exception_of_a_call_that_races_with_it()
+    {
+        Assert.Contains(nameof(ObjectDisposedException), Classes.Fails(TestOf(isLocked: false)), StringComparison.Ordinal);
+        Assert.Contains(Classes.Passes(TestOf(isLocked: true)).Unchecked, static gap => gap.Kind == GapKinds.TimeAssumption);
+
+        static Linearizable<Lease> TestOf(bool isLocked) => Linearizable.Of(() => new Lease(isLocked)).Operation(lease => lease.TryUse());
+    }
+
     private static void IsListed(Func<Task> scenario)
     {
         Assert.Contains(Passes(scenario, s_options).Unchecked, static gap => gap.Kind == GapKinds.TimeAssumption);
@@ -168,6 +177,36 @@ public sealed class TimeAssumptionTests
                 _open = 0;
             }
         }
+    }
+
+    private sealed class Lease : IDisposable
+    {
+        private readonly object _gate = new();
+        private readonly bool _isLocked;
+        private readonly Timer _expiry;
+        private volatile bool _hasExpired;
+
+        public Lease(bool isLocked)
+        {
+            _isLocked = isLocked;
+            _expiry = new(_ => Locked(_gate, () => _hasExpired = true), null, 60_000, Timeout.Infinite);
+        }
+
+        public bool TryUse()
+        {
+            lock (_isLocked ? _gate : new object())
+            {
+                if (_hasExpired)
+                {
+                    return false;
+                }
+
+                ObjectDisposedException.ThrowIf(_hasExpired, this);
+                return true;
+            }
+        }
+
+        public void Dispose() => _expiry.Dispose();
     }
 
     private sealed class Session

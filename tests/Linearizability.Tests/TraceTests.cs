@@ -78,5 +78,35 @@ public sealed class TraceTests
         Assert.DoesNotMatch(@"CS\$|DisplayClass|_moveNextCalled|IValueTaskSource", report);
     }
 
+    [Fact]
+    public void Each_lock_has_its_own_line()
+    {
+        var line = Line() + 4;
+        var report = Fails(static () =>
+        {
+            var (outer, inner) = (new Lock(), new Lock());
+            lock (outer)
+            {
+                lock (inner)
+                {
+                    throw new InvalidOperationException();
+                }
+            }
+        });
+        Assert.Matches($@"(?s)TraceTests\.cs:{line}: Lock\.EnterScope.*TraceTests\.cs:{line + 2}: Lock\.EnterScope", report);
+    }
+
+    [Fact]
+    public void A_timer_has_its_public_name()
+    {
+        var report = Fails(static async () =>
+        {
+            var timer = new System.Timers.Timer();
+            await InParallelAsync(() => timer.Dispose(), () => timer.Start());
+        });
+        Assert.Contains("System.Timers.Timer", report, StringComparison.Ordinal);
+        Assert.DoesNotContain("ComponentTimer", report, StringComparison.Ordinal);
+    }
+
     private static int Line([CallerLineNumber] int line = 0) => line;
 }

@@ -1,42 +1,42 @@
 using System.Runtime.InteropServices;
+using Wetware.Linearizability.Races;
 using Wetware.Linearizability.Scheduling;
 
 namespace Wetware.Linearizability.Barriers;
 
 /// <summary>
-/// Finds plain accesses of the user's code that follow another thread's write with no barrier between them. The scheduler's memory is
-/// sequentially consistent, so such code gives right results here, but the compiler and an Arm processor may reorder it.
+/// Finds the reads of the user's code that may miss another thread's write in the memory model of .NET (dotnet/runtime,
+/// docs/design/specs/Memory-model.md). In a replay, it gives one of them the old value. A barrier is missing only if that replay fails.
 /// </summary>
 /// <remarks>
 /// <para>
 /// One thread runs <c>_data = 1; _ready = true</c>, and another <c>if (_ready) Use(_data)</c>. Some schedule stops the reader before it
-/// reads <c>_ready</c>, and runs the writer. No release follows the write and no acquire precedes the read, so the pair is reported.
+/// reads <c>_ready</c>, and runs the writer. Nothing orders the accesses of <c>_data</c>, so a replay lets the reader see 0, and that fails.
+/// An old <c>_ready</c> or an old cached hash code gives a right result, so such idioms need no rule of their own.
 /// </para>
 /// <para>
-/// It errs on the side of silence. Any acquire is taken to pair with any earlier release, whatever their fields, because other schedules
-/// have no such accident. The following are correct in the memory model of .NET (dotnet/runtime, docs/design/specs/Memory-model.md), and
-/// are not reported: a plain reference, whose store publishes its object; the fields of an object that were written before the reader had
-/// it; a plain read of a number that is written atomically, unless the reader spins on it or relies on it for other data; a volatile read of
-/// a number that is written under a lock, whose other data is judged on its own; a read that the call checks again under a lock or after a barrier; and a cached number that each thread computes alike.
+/// Invariant: a stale read is one that the model allows. In doubt, a write is visible. Any acquire pairs with any earlier release, whatever
+/// their fields, because other schedules have no such accident. A reference publishes the earlier writes of whatever it leads to. All see a
+/// write once another thread has read it, a call has begun, or time has passed.
+/// </para>
+/// <para>
+/// A collection cannot be given its old content. So its use is reported without a replay, if only an unordered flag has announced its change.
 /// </para>
 /// </remarks>
 internal sealed class BarrierDetector(Func<SiteId, IAccessSite?> findSite, AcceptedGaps accepted) : IMemoryObserver
 {
-    /// <summary>Stands for the size of a value that is or contains a reference.</summary>
-    public const int OfReference = 0;
+    private const string Mend =
+        "if a flag or an index guards it, make that volatile, or use Volatile or Interlocked on both sides; "
+        + "if a read must not pass an earlier write or plain read, put Interlocked.MemoryBarrier() between them; or use one lock on both sides";
 
     /// <summary>The entries of a vector clock. Further threads share entries, which can only hide a finding.</summary>
     private const int Slots = 64;
 
-    /// <summary>So many plain reads of one location, with no call of a library between them, are a loop that may read it only once.</summary>
-    private const int SpinReadsMin = 32;
-
-    /// <summary>The most reads of one call that wait for their check. Further ones are ignored.</summary>
-    private const int SpeculationsMax = 16;
-
     private readonly Dictionary<SiteId, IAccessSite> _sites = [];
     private readonly Dictionary<ControlledThread, ThreadView> _views = [];
     private readonly Dictionary<Location, Write> _writes = [];
+    private readonly List<(SiteId Write, SiteId Read)> _candidates = [];
+    private readonly HashSet<(SiteId Write, SiteId Read)> _reported = [];
 
     /// <summary>The first finding for each field.</summary>
     private readonly Dictionary<string, Gap> _gaps = [];
@@ -50,10 +50,26 @@ internal sealed class BarrierDetector(Func<SiteId, IAccessSite?> findSite, Accep
     private (ControlledThread? Thread, ThreadView? View) _latest;
     private int _time;
 
+    /// <summary>All threads see the writes up to this time.</summary>
+    private int _horizon;
+
+    /// <summary>The time of the latest step without a known target, which may have stored a reference anywhere.</summary>
+    private int _unknownStepTime;
+    private int? _chosen;
+
+    /// <summary>The stale read of this run. The compiler may keep its value in a register, so it lasts until the reader's next barrier.</summary>
+    private (ThreadView Reader, Location Location, Write Missed)? _stale;
+
+    /// <summary>The true value of the location that holds a stale one for the current instruction.</summary>
+    private (Location Location, Layout Layout, Bits Value)? _hidden;
+
     public IEnumerable<Gap> Gaps => _gaps.Values;
 
-    /// <summary>The first finding of the current run that the test does not accept.</summary>
-    public Gap? Found { get; private set; }
+    /// <summary>The reads of the current run that could have been stale, each with the write that it would have missed.</summary>
+    public IReadOnlyList<(SiteId Write, SiteId Read)> Candidates => _candidates;
+
+    /// <summary>The flag of the first collection that the current run has used without a barrier; null for none.</summary>
+    public (SiteId Write, SiteId Read)? FlagOfCollection { get; private set; }
 
     /// <summary>The detector of the calling thread; null if this run has none, while the thread is not watched, and in an aborted run.</summary>
     public static BarrierDetector? Current =>
@@ -63,87 +79,112 @@ internal sealed class BarrierDetector(Func<SiteId, IAccessSite?> findSite, Accep
 
     private ThreadView View => ViewOf(ControlledThread.Current!);
 
-    public void BeginRun()
+    /// <param name="stale">The position among the <see cref="Candidates"/> of the read that gets the old value; null for none.</param>
+    public void BeginRun(int? stale)
     {
         _views.Clear();
         _writes.Clear();
+        _candidates.Clear();
         _ofMemory = default;
         _ofLibraries = default;
         _latest = default;
-        _time = 0;
-        Found = null;
+        _time = _horizon = _unknownStepTime = 0;
+        _chosen = stale;
+        _stale = null;
+        FlagOfCollection = null;
     }
 
-    /// <summary>Call it only if no thread was cut off in the middle of a call.</summary>
-    public void EndRun()
+    /// <summary>Whether a missing barrier is known between these accesses.</summary>
+    public bool IsKnown((SiteId Write, SiteId Read) pair) => _reported.Contains(pair);
+
+    /// <summary>Lists the missing barrier. Returns it, or null if the test accepts it.</summary>
+    public Gap? Report((SiteId Write, SiteId Read) pair)
     {
-        foreach (var view in _views.Values)
+        var (write, read) = (SiteOf(pair.Write), SiteOf(pair.Read));
+        var gap = new Gap(
+            GapKinds.MissingBarrier,
+            $"nothing orders '{write.Action}' at {write.Place} and '{read.Action}' at {read.Place} on another thread"
+        )
         {
-            Commit(view);
-        }
+            Subject = write.Field ?? read.Field ?? write.Place,
+            Mend = Mend,
+        };
+        _reported.Add(pair);
+        _gaps.TryAdd(gap.Subject, gap);
+        return accepted.Covers(gap) ? null : gap;
     }
 
     /// <summary>The calling thread takes the address of a field or an element of the object.</summary>
     public void Hold(object holder)
     {
         var view = View;
-        view.Reach(holder, _time);
+        view.Reach(holder);
         view.Hold(holder);
     }
 
     /// <summary>The next step of the calling thread accesses the location.</summary>
-    public void Aim(Location location, int bytes)
+    public void Aim(Location location, Layout layout)
     {
         var view = View;
-        view.Reach(location.Holder, _time);
-        view.Next = (location, bytes);
+        view.Reach(location.Holder);
+        view.Next = (location, layout);
     }
 
-    public void Aim(ref byte address, int bytes) => View.Next = View.Find(ref address) is { } location ? (location, bytes) : null;
+    public void Aim(ref byte address, Layout layout) => View.Next = View.Find(ref address) is { } location ? (location, layout) : null;
+
+    /// <summary>The next step of the calling thread calls the base library with this operand.</summary>
+    public void AimCall(object operand, string member)
+    {
+        if (operand is System.Collections.IEnumerable && operand.GetType().Namespace == "System.Collections.Generic")
+        {
+            View.Collection ??= (operand, member);
+        }
+    }
+
+    public void OnRead()
+    {
+        if (_hidden is var (location, layout, value))
+        {
+            location.Store(layout, value);
+            _hidden = null;
+        }
+    }
 
     public void OnCall(ControlledThread thread)
     {
-        var view = ViewOf(thread);
-        Commit(view);
-        view.BeginCall(_time);
+        EndStaleRead(ViewOf(thread));
+        Flush();
     }
 
-    public void OnSynchronized(ControlledThread thread)
-    {
-        // A worker makes no calls of the test, so its reads count once it has waited for anything but a lock.
-        var view = ViewOf(thread);
-        if (view.Speculations.Count > 0 && OrderingOf(thread.Site) != Ordering.Lock)
-        {
-            Commit(view);
-        }
+    public void Flush() => _horizon = _time;
 
-        Order(view, Ordering.Library);
-    }
+    public void OnSynchronized(ControlledThread thread) => Order(ViewOf(thread), Ordering.Library);
 
     public void OnStep(ControlledThread thread, SiteId site)
     {
         var view = ViewOf(thread);
-        var ordering = OrderingOf(site);
+        var ordering = (site.Traits & SiteTraits.Orders) == 0 ? Ordering.None : SiteOf(site).Ordering;
         var writes = site.IsWrite || ordering is Ordering.Release or Ordering.Atomic;
-        if (view.Next is null || ordering != Ordering.None)
-        {
-            view.EndReads(_time);
-        }
-
-        Order(view, ordering);
-        if (view.Next is not var (location, bytes))
-        {
-            return;
-        }
-
+        var (next, collection) = (view.Next, view.Collection);
         view.Next = null;
-        if (writes)
+        view.Collection = null;
+        if (next is not var (location, layout))
         {
-            OnWrite(thread, location, bytes, site, isAtomic: ordering != Ordering.None);
+            OnCallOrUnknown(view, site, collection, writes);
+
+            // The exit of a lock is an interlocked operation in practice, so no later read passes it.
+            Order(view, ordering == Ordering.Release ? Ordering.Fence : ordering);
+        }
+        else if (writes)
+        {
+            Order(view, ordering);
+            OnWrite(view, location, layout, site, ordering);
         }
         else
         {
-            OnRead(view, location, bytes, site, isAtomic: ordering != Ordering.None);
+            // An acquire orders only the accesses after it, so a volatile read can itself be stale.
+            BeforeRead(view, location, layout, site);
+            Order(view, ordering);
         }
     }
 
@@ -154,143 +195,157 @@ internal sealed class BarrierDetector(Func<SiteId, IAccessSite?> findSite, Accep
             return;
         }
 
+        EndStaleRead(view);
         if (ordering is not Ordering.Release)
         {
             view.Acquire(_ofMemory);
-            view.Unacquired = null;
         }
 
         if (ordering is Ordering.Library)
         {
             view.Acquire(_ofLibraries);
             view.Release(ref _ofLibraries);
-            return;
         }
-
-        if (ordering is Ordering.Release or Ordering.Atomic or Ordering.Fence)
+        else if (ordering is Ordering.ProcessFence)
         {
-            view.Release(ref _ofMemory);
-            view.IsFenced = ordering is not Ordering.Release;
+            _stale = null;
+            Flush();
         }
-
-        if (view.Speculations.Count > 0 && ordering is Ordering.Lock or Ordering.Atomic or Ordering.Fence)
-        {
-            DropChecked(view, ordering);
-        }
-    }
-
-    private static void DropChecked(ThreadView view, Ordering ordering) =>
-        view.Speculations.RemoveAll(one => ordering is Ordering.Fence || view.Follows(one.Write));
-
-    private void OnWrite(ControlledThread thread, Location location, int bytes, SiteId site, bool isAtomic)
-    {
-        var view = ViewOf(thread);
-        ref var last = ref CollectionsMarshal.GetValueRefOrAddDefault(_writes, location, out var exists);
-        var write = new Write(view, ++_time, site)
-        {
-            IsRelease = isAtomic || view.IsFenced,
-            FillsCache = thread.Locks.Count == 0 && view.Zeros.Count > 0 && view.Zeros.Remove(location),
-            IsUnderLock = thread.Locks.Count > 0,
-            CallBegan = view.CallBegan,
-        };
-        if (exists && bytes != OfReference && !last.IsRelease && IsUnordered(view, last, location) && !IsOfCache(last, site))
-        {
-            Report(last, site);
-        }
-
-        last = write;
-        view.LastWrite = write.Time;
-        view.IsFenced &= isAtomic;
-        if (isAtomic)
+        else if (ordering is Ordering.Release or Ordering.Atomic or Ordering.Fence)
         {
             view.Release(ref _ofMemory);
         }
     }
 
-    private void OnRead(ThreadView view, Location location, int bytes, SiteId site, bool isAtomic)
+    private void OnCallOrUnknown(ThreadView view, SiteId site, (object Target, string Member)? collection, bool writes)
     {
-        var mayBeCache = bytes is sizeof(int) or sizeof(long) || (bytes is sizeof(byte) or sizeof(short) && SiteOf(site).IsSmallNumber);
-        if (mayBeCache && location.IsZero(bytes))
+        if (collection is var (target, member) && (site.Traits & (SiteTraits.InLibrary | SiteTraits.InPackage)) == 0)
         {
-            view.Zeros.Add(location);
+            OnCollection(view, target, MemberNames.UseOf(member), site);
         }
-
-        var hasSpun = !isAtomic && view.CountRead(location) >= SpinReadsMin;
-        if (!_writes.TryGetValue(location, out var write) || view.Follows(write))
+        else
         {
-            return;
-        }
-
-        if (hasSpun && IsUnordered(view, write, location) && write.Time > view.ReadsBegan)
-        {
-            Report(write, site);
-        }
-        else if (write.IsRelease || (isAtomic && write.IsUnderLock))
-        {
-            if (!isAtomic && bytes != OfReference)
+            _unknownStepTime = _time;
+            if (writes)
             {
-                view.Unacquired = (write, site);
+                // It may overwrite what another thread has written, and the thread must see its own write.
+                view.Horizon = _time;
+                EndStaleRead(view);
             }
         }
-        else if (
-            view.Unacquired is var (flag, read)
-            && flag.Writer == write.Writer
-            && write.Time > flag.CallBegan
-            && write.Time < flag.Time
+
+        // A loop may poll an interlocked counter with plain reads if it also calls SpinWait, as .NET's own code does.
+        if (_stale is { Missed.IsAtomic: true })
+        {
+            EndStaleRead(view);
+        }
+
+        view.Receive(_time);
+    }
+
+    private void OnCollection(ThreadView view, object target, Use use, SiteId site)
+    {
+        var location = Location.OfCollection(target);
+        view.Reach(target);
+        if (
+            use != Use.None
+            && view.Flag is var (flag, read)
+            && _writes.TryGetValue(location, out var change)
+            && change.Writer == flag.Writer
+            && change.Time < flag.Time
+            && MayMiss(view, change, location)
         )
         {
-            Speculate(view, flag, read);
+            FlagOfCollection ??= (flag.Site, read);
         }
-        else if (bytes != OfReference && IsUnordered(view, write, location) && !IsOfCache(write, site))
-        {
-            Speculate(view, write, site);
-        }
-    }
 
-    private static bool IsUnordered(ThreadView view, Write write, Location location) =>
-        !view.Follows(write) && !view.HasReachedAfter(write, location);
-
-    private static void Speculate(ThreadView view, Write write, SiteId read)
-    {
-        if (view.Speculations.Count < SpeculationsMax)
+        if (use == Use.Write)
         {
-            view.Speculations.Add((write, read));
+            _writes[location] = new(view, view.LastWrite = ++_time, site);
         }
     }
 
-    private Ordering OrderingOf(SiteId site) => (site.Traits & SiteTraits.Orders) == 0 ? Ordering.None : SiteOf(site).Ordering;
-
-    private bool IsOfCache(Write write, SiteId other) => write.FillsCache && SiteOf(write.Site).Method == SiteOf(other).Method;
-
-    private void Commit(ThreadView view)
+    private void OnWrite(ThreadView view, Location location, Layout layout, SiteId site, Ordering ordering)
     {
-        foreach (var (write, read) in view.Speculations)
+        if (_stale?.Location == location)
         {
-            Report(write, read);
+            EndStaleRead(view);
         }
 
-        view.Speculations.Clear();
+        if (ordering == Ordering.Atomic && layout.MayHaveReferences)
+        {
+            view.ReadReference(location.Holder, _time);
+        }
+
+        _writes[location] = new(view, view.LastWrite = ++_time, site)
+        {
+            Layout = layout,
+            Old = layout.FitsBits ? location.Load(layout) : default,
+            IsAtomic = ordering != Ordering.None,
+        };
+        if (ordering != Ordering.None)
+        {
+            view.Release(ref _ofMemory);
+        }
     }
 
-    private void Report(Write write, SiteId access)
+    private void BeforeRead(ThreadView view, Location location, Layout layout, SiteId site)
     {
-        var (first, second) = (SiteOf(write.Site), SiteOf(access));
-        var field = Array.Find([first, second], static site => site.Field is not null)?.Field ?? first.Place;
-        if (!_gaps.ContainsKey(field) || Found is null)
+        _writes.TryGetValue(location, out var write);
+        if (write.Writer is not null && write.Writer != view)
         {
-            var gap = new Gap(
-                GapKinds.MissingBarrier,
-                $"nothing orders '{first.Action}' at {first.Place} and '{second.Action}' at {second.Place} on another thread"
-            )
+            if (!write.WasRead && write.Layout == layout && layout.FitsBits && MayMiss(view, write, location))
             {
-                Subject = field,
-                Mend = MissingBarrierException.Mend,
-            };
-            _gaps.TryAdd(field, gap);
-            if (!accepted.Covers(gap))
-            {
-                Found ??= gap;
+                AddCandidate(view, location, write, site);
             }
+
+            view.Flag = (write, site);
+            CollectionsMarshal.GetValueRefOrNullRef(_writes, location) = write with { WasRead = true };
+        }
+
+        if (_stale is var (reader, stale, missed) && reader == view && stale == location && missed.Layout == layout)
+        {
+            _hidden = (location, layout, location.Load(layout));
+            location.Store(layout, missed.Old);
+        }
+
+        if (layout.MayHaveReferences)
+        {
+            view.ReadReference(location.Holder, Math.Max(write.Time, _unknownStepTime));
+        }
+    }
+
+    private void AddCandidate(ThreadView view, Location location, Write write, SiteId site)
+    {
+        var current = location.Load(write.Layout);
+        var old = write.Old;
+        if (write.Layout.IsDivisible && !location.IsStatic)
+        {
+            // Only the first half is new, so that an int? has a value, but not the right one.
+            var firstHalf = (UInt128.One << (write.Layout.Bytes * 4)) - 1;
+            old = new(null, (current.Number & firstHalf) | (old.Number & ~firstHalf));
+        }
+
+        if (old == current)
+        {
+            return;
+        }
+
+        if (_candidates.Count == _chosen)
+        {
+            _stale = (view, location, write with { Old = old });
+        }
+
+        _candidates.Add((write.Site, site));
+    }
+
+    private bool MayMiss(ThreadView view, in Write write, Location location) => write.Time > _horizon && !view.Sees(write, location);
+
+    private void EndStaleRead(ThreadView view)
+    {
+        if (_stale?.Reader == view)
+        {
+            _stale = null;
         }
     }
 

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Wetware.Linearizability.Scheduling;
 
 namespace Wetware.Linearizability.Barriers;
@@ -12,54 +11,43 @@ internal sealed class ThreadView(int slot)
 
     private readonly object?[] _holders = new object?[HoldersMax];
 
-    /// <summary>For each object that the current call has used, the time at which it first had a reference to it.</summary>
-    private readonly Dictionary<object, int> _reached = [with(ReferenceEqualityComparer.Instance)];
-    private readonly Dictionary<Location, int> _reads = [];
+    /// <summary>For each object in use, the time up to which the reference to it has published its writes.</summary>
+    private readonly Dictionary<object, int> _published = [with(ReferenceEqualityComparer.Instance)];
     private VectorClock _clock;
     private int _latestHolder;
 
-    /// <summary>The target of the thread's next step, and the size of its value. See <see cref="BarrierDetector.OfReference"/>.</summary>
-    public (Location Location, int Bytes)? Next { get; set; }
+    /// <summary>The time of the latest store whose reference the thread may have read.</summary>
+    private int _referenceTime;
+
+    /// <summary>The target of the thread's next step.</summary>
+    public (Location Location, Layout Layout)? Next { get; set; }
+
+    /// <summary>The collection that the thread's next step calls.</summary>
+    public (object Target, string Member)? Collection { get; set; }
+
+    /// <summary>The latest read that has seen another thread's write.</summary>
+    public (Write Write, SiteId Read)? Flag { get; set; }
 
     public int LastWrite { get; set; }
 
-    public int CallBegan { get; private set; }
+    /// <summary>The thread sees all writes up to this time.</summary>
+    public int Horizon { get; set; }
 
-    /// <summary>Whether it has written nothing since a full barrier.</summary>
-    public bool IsFenced { get; set; }
+    private int Slot => slot;
 
-    /// <summary>The numbers that the current call has read as zero.</summary>
-    public HashSet<Location> Zeros { get; } = [];
+    public void Reach(object holder) => _published.TryAdd(holder, _referenceTime);
 
-    /// <summary>The unordered reads of the current call. A lock or a barrier may follow, after which the call checks what it has read.</summary>
-    public List<(Write Write, SiteId Read)> Speculations { get; } = [];
+    /// <summary>The thread gets a reference from code that is not watched.</summary>
+    public void Receive(int time) => _referenceTime = time;
 
-    /// <summary>The latest plain read of a number that another thread has released. It orders nothing, although the writer meant it to.</summary>
-    public (Write Write, SiteId Read)? Unacquired { get; set; }
-
-    /// <summary>The time at which the thread last called a library or passed a barrier.</summary>
-    public int ReadsBegan { get; private set; }
-
-    public void BeginCall(int time)
+    /// <summary>The thread reads a reference in the holder, which was stored at that time. It may lead to any other object.</summary>
+    public void ReadReference(object holder, int time)
     {
-        _reached.Clear();
-        Zeros.Clear();
-        CallBegan = time;
-        IsFenced = false;
-        Unacquired = null;
-        EndReads(time);
+        var own = _published.GetValueOrDefault(holder, int.MaxValue);
+        _published.Clear();
+        _published[holder] = own;
+        _referenceTime = Math.Max(_referenceTime, time);
     }
-
-    /// <summary>Returns how often the location was read since <see cref="ReadsBegan"/>.</summary>
-    public int CountRead(Location location) => ++CollectionsMarshal.GetValueRefOrAddDefault(_reads, location, out _);
-
-    public void EndReads(int time)
-    {
-        _reads.Clear();
-        ReadsBegan = time;
-    }
-
-    public void Reach(object holder, int time) => _reached.TryAdd(holder, time);
 
     public void Hold(object holder)
     {
@@ -84,11 +72,12 @@ internal sealed class ThreadView(int slot)
         return null;
     }
 
-    /// <summary>Whether barriers order the write before the thread's next step.</summary>
-    public bool Follows(Write write) => write.Writer == this || write.Time <= _clock[write.Writer.Slot];
-
-    /// <summary>Whether the write came before the thread had a reference to its object.</summary>
-    public bool HasReachedAfter(Write write, Location location) => write.Time <= _reached.GetValueOrDefault(location.Holder, int.MaxValue);
+    /// <summary>Whether barriers, or the reference to its object, order the write before the thread's next step.</summary>
+    public bool Sees(in Write write, Location location) =>
+        write.Writer == this
+        || write.Time <= Horizon
+        || write.Time <= _clock[write.Writer.Slot]
+        || (!location.IsStatic && write.Time <= _published.GetValueOrDefault(location.Holder, int.MaxValue));
 
     public void Acquire(VectorClock released) => _clock = _clock.Join(released);
 
@@ -101,6 +90,4 @@ internal sealed class ThreadView(int slot)
 
         released = released.Join(_clock);
     }
-
-    private int Slot => slot;
 }

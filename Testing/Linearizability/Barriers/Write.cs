@@ -8,14 +8,14 @@ namespace Wetware.Linearizability.Barriers;
 /// <param name="Site">Its place.</param>
 internal readonly record struct Write(ThreadView Writer, int Time, SiteId Site)
 {
-    /// <summary>Whether it is volatile or interlocked, or directly follows a barrier. Earlier writes cannot pass such a write.</summary>
-    public bool IsRelease { get; init; }
+    public Layout Layout { get; init; }
 
-    /// <summary>Whether a call without a lock has read zero there and then written a number, as the cache of a hash code is filled.</summary>
-    public bool FillsCache { get; init; }
+    /// <summary>What the location held before it.</summary>
+    public Bits Old { get; init; }
 
-    /// <summary>The time at which the writer's call began.</summary>
-    public int CallBegan { get; init; }
+    /// <summary>Whether it is volatile or interlocked.</summary>
+    public bool IsAtomic { get; init; }
 
-    public bool IsUnderLock { get; init; }
+    /// <summary>Whether another thread has read it. It is then visible to all.</summary>
+    public bool WasRead { get; init; }
 }

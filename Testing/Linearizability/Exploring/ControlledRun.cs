@@ -41,11 +41,17 @@ internal sealed class ControlledRun<TInput, TOutput>(
     /// <inheritdoc cref="DiscardedTasks.FindBug"/>
     public (Exception Failure, Gap Gap)? Unawaited { get; set; }
 
+    /// <inheritdoc cref="DiscardedTasks.Failures"/>
+    public (Exception Failure, Gap Gap)[] FailedTasks { get; set; } = [];
+
     /// <summary>The idle times up to the last return.</summary>
     public List<Wait> Waits { get; } = [];
 
     /// <summary>The time that passes between the creation of the object and the first call.</summary>
     public TimeSpan FirstWait { get; init; }
+
+    /// <summary>Whether background work comes to rest after each call.</summary>
+    public bool SettlesEachCall { get; set; }
 
     public bool IsCreated { get; private set; }
 
@@ -138,6 +144,11 @@ internal sealed class ControlledRun<TInput, TOutput>(
 
     private void DisposeOfSystem()
     {
+        if (_system is IDisposable or IAsyncDisposable)
+        {
+            scheduler.Observer?.OnDisposing();
+        }
+
         Disposal = Disposal.Unfinished;
         try
         {
@@ -170,6 +181,8 @@ internal sealed class ControlledRun<TInput, TOutput>(
                 scheduler.Point(thread, default);
             }
 
+            // Other calls may have returned while this one was preempted before its start, and it must see their writes.
+            scheduler.Memory?.Flush();
             var (input, at) = (Atomically(() => _inward.Copy(call.Input)), History.Count);
             History.Add(new(client, call.Input, default, Tick(), long.MaxValue, CallOutcome.Unknown));
             scheduler.Note(thread, StepKind.Invoke, at);
@@ -177,6 +190,10 @@ internal sealed class ControlledRun<TInput, TOutput>(
             var copy = Atomically(() => outcome == CallOutcome.Known ? (TOutput?)_outward.Copy(output) : default);
             History[at] = History[at] with { Output = copy, Returned = Tick(), Outcome = outcome };
             scheduler.Note(thread, StepKind.Return, at);
+            if (SettlesEachCall)
+            {
+                scheduler.Settle(thread);
+            }
         }
     }
 

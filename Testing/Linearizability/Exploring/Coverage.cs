@@ -48,6 +48,9 @@ internal sealed class Coverage(Sandbox sandbox, RaceDetector races, CodeGenerato
     /// <summary>The first call of F#'s library that would hand work to the real thread pool, with its place; null for none.</summary>
     public string? FSharpCall { get; private set; }
 
+    /// <summary>The <see cref="DiscardedTasks.Failures"/> of the last run that has ended.</summary>
+    public (Exception Failure, Gap Gap)[] FailedTasks { get; private set; } = [];
+
     public FailedAssertions Assertions { get; private set; } = new();
 
     public IReadOnlyList<Gap> Gaps =>
@@ -89,6 +92,7 @@ internal sealed class Coverage(Sandbox sandbox, RaceDetector races, CodeGenerato
     public (Exception Failure, Gap Gap)? EndRun(AcceptedGaps accepted)
     {
         var bug = _discarded?.FindBug(accepted);
+        FailedTasks = _discarded?.Failures ?? [];
         _others.UnionWith(_discarded?.Gaps ?? []);
         _discarded = null;
         _timersOfRun.Clear();
@@ -156,6 +160,8 @@ internal sealed class Coverage(Sandbox sandbox, RaceDetector races, CodeGenerato
             (_discarded ??= new()).Add(task, place);
         }
     }
+
+    public void OnDisposing() => (_discarded ??= new()).OnDisposing();
 
     public void OnGeneratedCode(SiteId site) => _generators.Add(site);
 

@@ -68,9 +68,9 @@ internal sealed class Exploration<TInput, TOutput>(ProgramRunner<TInput, TOutput
             }
         }
 
-        if (options.Strict && FindMissingBarrier() is { } unordered)
+        if (runner.RejectDeferred() is { } run && Try(run.Program, new ReplayStrategy(run.Switches), run.Seed) is { } deferred)
         {
-            throw Report(unordered, shrinker);
+            throw Report(deferred, shrinker);
         }
 
         return Conclude();
@@ -135,18 +135,6 @@ internal sealed class Exploration<TInput, TOutput>(ProgramRunner<TInput, TOutput
         runner.Scheduler.AllowsIdleTime &= failure.Kind.Type != typeof(Hang) || _shrunk is not null;
         runner.Coverage.Add(failure.WrongOperation is { } name ? Gap.OfTimedResult(name) : TimeAssumptions.GapOf(failure.Kind));
         return null;
-    }
-
-    /// <summary>A lost update also lacks a barrier, but its wrong result says more. So a barrier is reported only after the search.</summary>
-    private Failure<TInput>? FindMissingBarrier()
-    {
-        if (runner.FirstWithoutBarrier is not var (program, switches, seed))
-        {
-            return null;
-        }
-
-        runner.RejectsBarriers = true;
-        return Try(program, new ReplayStrategy(switches), seed);
     }
 
     /// <summary>Two codes of four digits are equal in some run. Only a race makes them equal whatever is drawn.</summary>
@@ -230,9 +218,11 @@ internal sealed class Exploration<TInput, TOutput>(ProgramRunner<TInput, TOutput
         // Format the exception here: printing a stack trace may load assemblies, which the sandbox with the rewritten code cannot
         // do once it is unloaded.
         _ = finding.Exception?.ToString();
+        var calls = first.Program.Count == 1 ? "1 call" : $"{first.Program.Count} calls";
+        var switches = first.Switches.Length == 1 ? "1 switch" : $"{first.Switches.Length} switches";
         var text = runner.IsScenario
-            ? $"schedule {runs}, shrunk from {first.Switches.Length} switches to {least.Switches.Length}"
-            : $"schedule {runs}, shrunk from {first.Program.Count} calls and {first.Switches.Length} switches to {least.Program.Count} and {least.Switches.Length}:\n{least.Program}";
+            ? $"schedule {runs}, shrunk from {switches} to {least.Switches.Length}"
+            : $"schedule {runs}, shrunk from {calls} and {switches} to {least.Program.Count} and {least.Switches.Length}:\n{least.Program}";
         return new(
             DescribeTimeGap(least) + finding.Report(text, IsSilent ? null : runner.Summary.Seed, options.ReportFolder),
             finding.Exception

@@ -10,6 +10,14 @@ namespace Wetware.Linearizability.Exploring;
 /// <param name="IsCrash">Whether it is a bug whatever the test expects: a data race, or a runtime error in the code under test.</param>
 internal readonly record struct FailureKind(Type Type, string? Place = null, bool IsCrash = false)
 {
+    public static FailureKind MissingBarrier => new(typeof(BarrierDetector), IsCrash: true);
+
+    /// <summary>
+    /// The exception that was a wrong result. An expiry that makes <c>Get</c> return null does not excuse the
+    /// <see cref="ObjectDisposedException"/> of a <c>Get</c> that has raced with it.
+    /// </summary>
+    public Type? WrongException { get; init; }
+
     /// <summary>Whether it is a runtime error that a call has received. A value that has expired can cause that in correct code.</summary>
     public bool MayFollowExpiry { get; init; }
 
@@ -21,18 +29,15 @@ internal readonly record struct FailureKind(Type Type, string? Place = null, boo
         var isRuntimeError =
             thrown is NullReferenceException or IndexOutOfRangeException or InvalidCastException or DivideByZeroException
             || IsUnpairedRelease(thrown.GetType());
-        return new(
-            thrown.GetType(),
-            origin?.Place,
-            thrown is DataRaceException or MissingBarrierException || (isRuntimeError && origin?.Class != testClass)
-        )
+        return new(thrown.GetType(), origin?.Place, thrown is DataRaceException || (isRuntimeError && origin?.Class != testClass))
         {
             MayFollowExpiry = isRuntimeError && !IsUnpairedRelease(thrown.GetType()),
         };
     }
 
     /// <param name="thrown">The exception that was the wrong result; null if it was a value.</param>
-    public static FailureKind OfWrongResult(Type? thrown) => new(typeof(CheckResult), IsCrash: IsUnpairedRelease(thrown));
+    public static FailureKind OfWrongResult(Type? thrown) =>
+        new(typeof(CheckResult), IsCrash: IsUnpairedRelease(thrown)) { WrongException = thrown };
 
     public override string ToString() =>
         Type.Name switch

@@ -20,6 +20,9 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
     private const int BarrierRunsMin = 400;
     private const int BarrierPeriod = 6;
 
+    /// <summary>The most replays of one run, each with another stale read.</summary>
+    private const int StaleReplaysMax = 3;
+
     private static readonly DateTime s_start = new(2025, 1, 1, 0, 0, 0, DateTimeKind.Utc);
     private static readonly DateTime s_otherStart = new(2026, 11, 17, 13, 27, 39, 561, 783, DateTimeKind.Utc);
 
@@ -47,6 +50,7 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
     private readonly CapturedObjects _captured;
     private readonly RaceDetector _races;
     private readonly BarrierDetector _barriers;
+    private readonly LostExceptions<TInput> _lost;
     private readonly CodeGenerators _generators;
     private readonly Boundaries<TInput> _boundaries = new();
     private readonly Twins _twins = new();
@@ -54,8 +58,15 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
 
     /// <summary>The ways in which disposing of the object has failed with one thread.</summary>
     private readonly HashSet<Disposal> _disposalsAlone = [];
+    private Operation<TInput, TOutput>[] _lastHistory = [];
     private long _overheadSteps;
     private bool _hasHung;
+
+    /// <summary>Whether a run fails for a missing barrier.</summary>
+    private bool _rejectsBarriers;
+
+    /// <summary>The first run that has passed with a missing barrier which the test does not accept; null for none.</summary>
+    private Replay<TInput>? _firstWithoutBarrier;
 
     /// <param name="judge">Creates the judge, which may use <see cref="RunAlone"/>.</param>
     /// <param name="subject">The code under test.</param>
@@ -77,7 +88,8 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
         _generators = new(Sandbox.IsPackage, hasBudget: options.ExplicitPrograms is null);
         _races = new(Sandbox.Contains, access => options.Accepts.Covers(GapOf(access)), site => options.Strict && Sandbox.IsUsers(site));
         _barriers = new(Sandbox.Find, options.Accepts);
-        RejectsBarriers = options.Rejects.HasFlag(GapKinds.MissingBarrier);
+        _lost = new(options.Accepts);
+        _rejectsBarriers = options.Rejects.HasFlag(GapKinds.MissingBarrier);
         Coverage = new(Sandbox, _races, _generators, subject.Entry.Method);
         Scheduler = new(options.UncontrolledTimeout)
         {
@@ -158,28 +170,124 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
             Scheduler.SetUp.Steps + _alone.SetUp.Steps + _generators.Steps
         );
 
-    /// <summary>Whether a run fails for a missing barrier.</summary>
-    public bool RejectsBarriers { get; set; }
-
-    /// <summary>The first run that has passed with a missing barrier which the test does not accept; null for none.</summary>
-    public (ConcurrentProgram<PlannedCall<TInput>> Program, Switch[] Switches, ulong Seed)? FirstWithoutBarrier { get; private set; }
-
     /// <summary>Returns null if the run passes.</summary>
     public Failure<TInput>? Execute(ConcurrentProgram<PlannedCall<TInput>> program, IStrategy strategy, ulong seed)
     {
+        Scheduler.Memory = _rejectsBarriers || Summary.Runs < BarrierRunsMin || seed % BarrierPeriod == 0 ? _barriers : null;
+        return Judge(program, strategy, seed, stale: null)
+            ?? (
+                _barriers.Candidates.Count > 0 || _barriers.FlagOfCollection is not null
+                    ? FindMissingBarrier(new(program, [.. Scheduler.Switches], seed))
+                    : null
+            );
+    }
+
+    /// <summary>
+    /// Ends the search. Returns a run that has passed, but fails from now on; null for none. A lost update also lacks a barrier, but its wrong
+    /// result says more. So a barrier is reported only after the search.
+    /// </summary>
+    public Replay<TInput>? RejectDeferred()
+    {
+        if (_lost.Reject() is { } lost)
+        {
+            return lost;
+        }
+
+        _rejectsBarriers |= _options.Strict;
+        return _options.Strict ? _firstWithoutBarrier : null;
+    }
+
+    public Boundary<TInput> FindBoundary(TInput[] calls)
+    {
+        var run = StartAlone(calls, variant: 0, preempts: false);
+        var taken = new HashSet<(SiteId, int)>();
+        Coverage.Listener = site =>
+        {
+            if (run.History is [.., { Returned: long.MaxValue }])
+            {
+                taken.Add((site, run.History.Count - 1));
+            }
+        };
+        _ = Drive(_alone, run);
+        Coverage.Listener = null;
+        return _boundaries.Choose(calls, taken);
+    }
+
+    public void Dispose()
+    {
+        AppDomain.CurrentDomain.FirstChanceException -= OnThrown;
+        Scheduler.Dispose();
+        _alone.Dispose();
+        Sandbox.Dispose();
+    }
+
+    private static ConcurrentProgram<PlannedCall<TInput>> Serial(IEnumerable<TInput> calls) =>
+        new([.. calls.Select(static (call, id) => new PlannedCall<TInput>(call, id, 0))], [], []);
+
+    /// <summary>Replays the run that has just passed with stale reads. A run that has skipped time is left out, because it may fail for that.</summary>
+    private Failure<TInput>? FindMissingBarrier(Replay<TInput> passed)
+    {
+        if (_barriers.FlagOfCollection is { } flag && _barriers.Report(flag) is { } ofCollection)
+        {
+            var trace = new TraceWriter<TInput, TOutput>(Sandbox, [.. Scheduler.Trace], _lastHistory);
+            return Defer(ofCollection, () =>
+                new Finding("the reader then uses a collection whose last change it may not see").With(trace.Write())
+            );
+        }
+
+        var candidates = Scheduler.Skipped.Total + Scheduler.Host.Paused == TimeSpan.Zero ? _barriers.Candidates.ToArray() : [];
+        for (var tried = 0; tried < Math.Min(candidates.Length, StaleReplaysMax); tried++)
+        {
+            var at = (int)(((passed.Seed / BarrierPeriod) + (ulong)tried) % (ulong)candidates.Length);
+            if (
+                (_rejectsBarriers || !_barriers.IsKnown(candidates[at]))
+                && Judge(passed.Program, new ReplayStrategy(passed.Switches), passed.Seed, stale: at) is { MayBeChance: false } failure
+                && Scheduler.Skipped.Total == TimeSpan.Zero
+                && _barriers.Candidates.ElementAtOrDefault(at) == candidates[at]
+                && _barriers.Report(candidates[at]) is { } gap
+            )
+            {
+                return Defer(gap, () => failure.Describe().After("the read may give the old value, and then: "));
+            }
+        }
+
+        return null;
+
+        Failure<TInput>? Defer(Gap gap, Func<Finding> describe)
+        {
+            _firstWithoutBarrier ??= passed;
+            return _rejectsBarriers
+                ? new(passed.Program, passed.Switches, passed.Seed, FailureKind.MissingBarrier, () =>
+                    describe().After($"{gap}\n{gap.Mend}\n{gap.Acceptance}\n")
+                )
+                : null;
+        }
+    }
+
+    /// <summary>Runs the program once. <c>stale</c> is as for <see cref="BarrierDetector.BeginRun"/>.</summary>
+    private Failure<TInput>? Judge(ConcurrentProgram<PlannedCall<TInput>> program, IStrategy strategy, ulong seed, int? stale)
+    {
         Scheduler.Reset(strategy, new(s_start, seed));
         _races.Reset();
-        _barriers.BeginRun();
-        Scheduler.Memory = RejectsBarriers || Summary.Runs < BarrierRunsMin || seed % BarrierPeriod == 0 ? _barriers : null;
+        _barriers.BeginRun(stale);
         var isCrossing = strategy is ReplayStrategy { HasCrossing: true };
         var run = Start(Scheduler, program, isCrossing ? SkippedTime.BeforeCrossing : TimeSpan.Zero);
         var hang = Drive(Scheduler, run);
+        if (stale is not null && run.IsRestless)
+        {
+            return null;
+        }
+
         RequireRest(run);
         ReadsClock |= Scheduler.Host.HasClockBeenRead;
         WasConcurrent |= Scheduler.WasConcurrent;
-        var history = run.History.ToArray();
-        var counts = CallCounts.Of(history);
-        Summary = Summary.Plus((IsScenario || HasOneCaller) && Scheduler.HasOverlap ? counts with { Overlapping = 1 } : counts);
+        var history = _lastHistory = [.. run.History];
+        if (stale is null)
+        {
+            var counts = CallCounts.Of(history);
+            Summary = Summary.Plus((IsScenario || HasOneCaller) && Scheduler.HasOverlap ? counts with { Overlapping = 1 } : counts);
+        }
+
         var jumped = Scheduler.Skipped.Total;
         var caught = FindCaught();
         if (
@@ -194,7 +302,9 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
             return null;
         }
 
-        var lost = run.Unawaited?.Failure;
+        var rejected = Array.FindIndex(run.FailedTasks, one => one.Gap == _lost.Rejected);
+        var unawaited = rejected < 0 ? run.Unawaited : run.FailedTasks[rejected];
+        var lost = unawaited?.Failure;
         var thrown = caught ?? Scheduler.Failure ?? lost;
         hang = hang is not null && thrown is null && _judge.ExplainsHang(history) ? null : hang;
         var isOfDisposal =
@@ -214,19 +324,12 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
 
         if (thrown is null && wrong is null && hang is null)
         {
-            _barriers.EndRun();
-            if (_barriers.Found is not { } barrier)
+            foreach (var (_, gap) in IsOwnModel && stale is null && jumped == TimeSpan.Zero ? run.FailedTasks : [])
             {
-                return null;
+                _lost.Investigate(gap, new(program, [.. Scheduler.Switches], seed), trial => FindLostSerially(history, trial));
             }
 
-            if (!RejectsBarriers)
-            {
-                FirstWithoutBarrier ??= (program, [.. Scheduler.Switches], seed);
-                return null;
-            }
-
-            thrown = new MissingBarrierException(barrier);
+            return null;
         }
 
         var thrower = run switch
@@ -264,45 +367,19 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
         Finding Describe() =>
             thrown switch
             {
-                DataRaceException race => new(
-                    $"{trace.Describe(race)}\nif you know that this is safe: {GapOf(race.Accesses[0]).Acceptance}"
-                ),
-                BrokenInvariantException or MissingBarrierException => new(thrown.Message),
+                DataRaceException race => new($"{trace.Describe(race)}\n{GapOf(race.Accesses[0]).Acceptance}"),
+                BrokenInvariantException => new(thrown.Message),
                 not null when thrown == caught => new(
                     $"an assertion failed, and {thrown.GetType().Name} did not reach the test: {trace.Describe(thrown)}\n{Gap.OfCaught(thrown).Acceptance}",
                     Exception: run.Outside(thrown)
                 ),
                 not null when thrown == lost => new(
-                    $"a task that nobody awaits threw {thrown.GetType().Name}: {trace.Describe(thrown)}\n{run.Unawaited?.Gap.Acceptance}",
+                    $"a task that nobody awaits threw {thrown.GetType().Name}: {trace.Describe(thrown)}\n{unawaited?.Gap.Acceptance}",
                     Exception: run.Outside(thrown)
                 ),
                 not null => new($"{thrower} threw {thrown.GetType().Name}: {trace.Describe(thrown)}", Exception: run.Outside(thrown)),
                 _ => wrong is null ? new(trace.Describe(hang!)) : new(null, wrong),
             };
-    }
-
-    public Boundary<TInput> FindBoundary(TInput[] calls)
-    {
-        var run = StartAlone(calls, variant: 0, preempts: false);
-        var taken = new HashSet<(SiteId, int)>();
-        Coverage.Listener = site =>
-        {
-            if (run.History is [.., { Returned: long.MaxValue }])
-            {
-                taken.Add((site, run.History.Count - 1));
-            }
-        };
-        _ = Drive(_alone, run);
-        Coverage.Listener = null;
-        return _boundaries.Choose(calls, taken);
-    }
-
-    public void Dispose()
-    {
-        AppDomain.CurrentDomain.FirstChanceException -= OnThrown;
-        Scheduler.Dispose();
-        _alone.Dispose();
-        Sandbox.Dispose();
     }
 
     private Gap GapOf(Access access) => access.GapAt(Sandbox.Find(access.Site)?.Place ?? "unknown");
@@ -336,6 +413,17 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
         return [.. run.History.TakeWhile(static one => one.IsKnown).Select(static one => one.Output!)];
     }
 
+    /// <summary>The exceptions of discarded tasks if the calls run one at a time, with rest between them; null if a call blocks.</summary>
+    private IEnumerable<Gap>? FindLostSerially(Operation<TInput, TOutput>[] history, int trial)
+    {
+        var calls = history.OrderBy(one => trial % 2 == 0 ? one.Returned : one.Invoked).Select(static one => one.Input);
+        _alone.Reset(new ReplayStrategy([]), new(s_start, (ulong)trial));
+        var run = Start(_alone, Serial(calls));
+        run.SettlesEachCall = true;
+        _ = Drive(_alone, run);
+        return _alone.IsFinished ? run.FailedTasks.Select(static one => one.Gap) : null;
+    }
+
     /// <summary>Whether the disposal has also failed like this with one thread, as that of a lock does which the calls have left taken.</summary>
     private bool FailsAlone(Disposal disposal, Operation<TInput, TOutput>[] history)
     {
@@ -358,7 +446,7 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
             _ => new(s_start.AddMilliseconds(variant * 7), (ulong)variant) { TicksPerRead = variant },
         };
         _alone.Reset(strategy, host);
-        return Start(_alone, new([.. calls.Select(static (call, id) => new PlannedCall<TInput>(call, id, 0))], [], []));
+        return Start(_alone, Serial(calls));
     }
 
     private ControlledRun<TInput, TOutput> Start(
@@ -464,6 +552,7 @@ internal sealed class ProgramRunner<TInput, TOutput> : IFeedback<TInput>, IDispo
         finally
         {
             run.Unawaited = Coverage.EndRun(_options.Accepts);
+            run.FailedTasks = Coverage.FailedTasks;
             isControlled &= scheduler.Abort(keepsStacks: hang is not null);
         }
 

@@ -20,11 +20,16 @@ internal sealed record Finding(string? Text, CheckResult? Result = null, Excepti
     /// <summary>The calls and their results; null for a scenario, which has none.</summary>
     private string? Table { get; init; }
 
+    private string? Preface { get; init; }
+
     public Finding With<TCall, TInput, TOutput>(
         ConcurrentProgram<TCall> program,
         Operation<TInput, TOutput>[] history,
         IReadOnlyList<Wait> waits
     ) => this with { Table = CallTable.Of(program, history, waits) };
+
+    /// <summary>The same finding, whose report begins with other words.</summary>
+    public Finding After(string preface) => this with { Preface = preface + Preface };
 
     public Finding With(Interleaving steps) => this with { Interleaving = steps, Result = Result?.With(steps) };
 
@@ -35,7 +40,7 @@ internal sealed record Finding(string? Text, CheckResult? Result = null, Excepti
     {
         var explanation = Text is null ? Result!.Explanation.Split('\n', 2) : [Text];
         string?[] parts = [explanation[0], Table, .. explanation.Skip(1)];
-        var report = new StringBuilder().AppendJoin('\n', parts.OfType<string>()).Append('\n').Append(program).Append('\n');
+        var report = new StringBuilder(Preface).AppendJoin('\n', parts.OfType<string>()).Append('\n').Append(program).Append('\n');
         report.Append(Advice);
         report.Append(Interleaving is null ? "" : $"{Interleaving}\n");
         if ((Result is not null || Interleaving is not null) && folder is not null)

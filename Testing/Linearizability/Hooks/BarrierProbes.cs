@@ -1,4 +1,4 @@
-using System.Runtime.CompilerServices;
+using System.Reflection;
 using Wetware.Linearizability.Barriers;
 using Wetware.Linearizability.Scheduling;
 
@@ -9,16 +9,19 @@ namespace Wetware.Linearizability.Hooks;
 /// </summary>
 internal static class BarrierProbes
 {
-    public static int SizeOf<T>()
-        where T : allows ref struct =>
-        RuntimeHelpers.IsReferenceOrContainsReferences<T>() ? BarrierDetector.OfReference : Unsafe.SizeOf<T>();
+    public static int LayoutOf<T>()
+        where T : allows ref struct => Layouts<T>.Code;
 
-    public static void Member(object holder, ref byte address, int bytes) =>
-        BarrierDetector.Current?.Aim(Location.Of(holder, ref address), bytes);
+    public static void Member(object holder, ref byte address, int layout) =>
+        BarrierDetector.Current?.Aim(Location.Of(holder, ref address), new(layout));
 
-    public static void Static(string name, int bytes) => BarrierDetector.Current?.Aim(new Location(name, 0), bytes);
+    public static void Static(RuntimeFieldHandle field, int layout) =>
+        BarrierDetector.Current?.Aim(Location.OfStatic(FieldInfo.GetFieldFromHandle(field)), new(layout));
 
-    public static void Indirect(ref byte address, int bytes) => BarrierDetector.Current?.Aim(ref address, bytes);
+    public static void Indirect(ref byte address, int layout) => BarrierDetector.Current?.Aim(ref address, new(layout));
+
+    /// <summary>Follows each load whose target a probe has named.</summary>
+    public static void Loaded() => ControlledThread.Current?.Scheduler.Memory?.OnRead();
 
     public static void Holder(object? holder)
     {
@@ -38,5 +41,11 @@ internal static class BarrierProbes
         {
             Resume();
         }
+    }
+
+    private static class Layouts<T>
+        where T : allows ref struct
+    {
+        public static readonly int Code = Layout.Of<T>().Code;
     }
 }

@@ -72,7 +72,7 @@ internal class ComponentTimer : Component, ISupportInitialize
             else if (value && !IsEnabled)
             {
                 IsEnabled = true;
-                ObjectDisposedException.ThrowIf(_isDisposed, this);
+                ObjectDisposedException.ThrowIf(_isDisposed, GetType() == typeof(ComponentTimer) ? typeof(System.Timers.Timer) : GetType());
                 _timer ??= ClockHooks.Callbacks.CreateTimer(Tick, _start = new(), Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
                 Arm();
             }

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Wetware.Linearizability.Barriers;
 using Wetware.Linearizability.Races;
 using Wetware.Linearizability.Scheduling;
 
@@ -89,6 +90,7 @@ internal static class Probes
                 BarrierProbes.Resume();
             }
 
+            BarrierDetector.Current?.AimCall(operand, member);
             WrapperLocks.Expect(thread, operand);
             RaceDetector.Of(thread)?.Prepare(thread, operand, member);
         }

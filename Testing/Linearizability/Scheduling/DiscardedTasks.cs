@@ -10,6 +10,19 @@ internal sealed class DiscardedTasks
 
     private readonly List<(Task Task, string Place)> _tasks = [];
     private int _added;
+    private (Exception Failure, Gap Gap)[]? _beforeDisposal;
+
+    /// <summary>The exceptions before <see cref="OnDisposing"/>, without those that only end a wait.</summary>
+    public (Exception Failure, Gap Gap)[] Failures =>
+        _beforeDisposal
+        ??
+        [
+            .. from one in _tasks
+            let failure = FailureOf(one.Task)
+            where
+                failure is not (null or OperationCanceledException or TimeoutException) && !FailedAssertions.IsAssertion(failure.GetType())
+            select (failure, GapOf(one.Task, one.Place) with { Subject = one.Place }),
+        ];
 
     /// <summary>
     /// A gap (a note of unchecked behaviour) for each task that has failed or not ended. A failed assertion is left out, because it is
@@ -50,6 +63,9 @@ internal sealed class DiscardedTasks
             ],
             thrown.IsAssignableTo
         );
+
+    /// <summary>The test is over, and disposes of its object. That may cut off any work.</summary>
+    public void OnDisposing() => _beforeDisposal = Failures;
 
     public void Add(Task task, string place)
     {

@@ -6,6 +6,12 @@ internal interface IMemoryObserver
     /// <summary>The thread runs the instruction at the site next, with no switch before it.</summary>
     void OnStep(ControlledThread thread, SiteId site);
 
+    /// <summary>The running thread has loaded the value of its last step.</summary>
+    void OnRead();
+
+    /// <summary>All threads see all writes so far.</summary>
+    void Flush();
+
     /// <summary>The thread starts or ends, is about to start other threads, or has waited for something.</summary>
     void OnSynchronized(ControlledThread thread);
 

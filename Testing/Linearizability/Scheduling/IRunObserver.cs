@@ -39,6 +39,9 @@ internal interface IRunObserver
     /// <summary>The code at the site has discarded a task without awaiting it.</summary>
     void OnDiscarded(Task task, SiteId site);
 
+    /// <summary>All calls have ended, and the test disposes of its object.</summary>
+    void OnDisposing();
+
     /// <summary>The code at the site generates code at run time. Generated code is not rewritten, so threads cannot switch in it.</summary>
     void OnGeneratedCode(SiteId site);
 

@@ -20,6 +20,9 @@ internal enum Ordering
     /// <summary>A barrier without an access.</summary>
     Fence,
 
+    /// <summary>A barrier on all threads at once.</summary>
+    ProcessFence,
+
     /// <summary>A call that synchronizes out of sight, as those of tasks, semaphores and concurrent collections do.</summary>
     Library,
 }

@@ -448,7 +448,7 @@ internal sealed class Scheduler : IDisposable
         Collect(thread);
         var (stepsEnd, timeEnd) = (Steps + SettleStepsMax, Host.Elapsed + s_settleTimeMax);
         Block(thread, null, () => Steps > stepsEnd || Host.Elapsed > timeEnd || AreOthersAtRest(thread));
-        Memory?.OnSynchronized(thread);
+        Memory?.Flush();
     }
 
     /// <summary>
@@ -465,7 +465,7 @@ internal sealed class Scheduler : IDisposable
         _hasEndlessTimers |= !AreOthersAtRest(thread);
         _isTimeStopped = true;
         var isAtRest = AwaitOthers(thread, stepsMax, () => AreOthersWaiting(thread));
-        Memory?.OnSynchronized(thread);
+        Memory?.Flush();
         return isAtRest;
     }
 
@@ -818,6 +818,7 @@ internal sealed class Scheduler : IDisposable
 
     private void AdvanceClock()
     {
+        Memory?.Flush();
         if (Timers[0].Due - Host.Elapsed is { Ticks: > 0 } jump)
         {
             _slack -= jump <= _slack ? jump : TimeSpan.Zero;

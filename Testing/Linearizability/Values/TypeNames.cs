@@ -15,6 +15,9 @@ internal static class TypeNames
             known = parent;
         }
 
-        return (known == typeof(object) || known == typeof(ValueType) ? type : known).Name.Split('`')[0];
+        return Of((known == typeof(object) || known == typeof(ValueType) ? type : known).Name);
     }
+
+    /// <summary>The name without a generic arity. The stand-in for <see cref="System.Timers.Timer"/> gets the name of the original.</summary>
+    public static string Of(string name) => name == "ComponentTimer" ? nameof(Timer) : name.Split('`')[0];
 }

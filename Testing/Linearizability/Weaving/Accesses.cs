@@ -2,6 +2,7 @@ using Mono.Cecil;
 using Mono.Cecil.Cil;
 using Wetware.Linearizability.Races;
 using Wetware.Linearizability.Scheduling;
+using Wetware.Linearizability.Values;
 
 namespace Wetware.Linearizability.Weaving;
 
@@ -132,8 +133,8 @@ internal static class Accesses
 
     public static string ActionOf(MethodReference callee) =>
         callee.DeclaringType.Name == "Scope" ? "Lock.Exit"
-        : callee.Name == ".ctor" ? $"new {Site.Plain(callee.DeclaringType.Name)}"
-        : $"{Site.Plain(callee.DeclaringType.Name)}.{callee.Name.Replace("get_", "", StringComparison.Ordinal)}";
+        : callee.Name == ".ctor" ? $"new {TypeNames.Of(Site.Plain(callee.DeclaringType.Name))}"
+        : $"{TypeNames.Of(Site.Plain(callee.DeclaringType.Name))}.{callee.Name.Replace("get_", "", StringComparison.Ordinal)}";
 
     /// <summary>
     /// The parameters of a call that take a factory delegate, as in the constructor of <c>Lazy</c>, whose result is stored by code that is

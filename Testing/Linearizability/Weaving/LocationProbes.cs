@@ -19,17 +19,17 @@ internal sealed class LocationProbes(MethodDefinition method, HookTable hooks)
     /// <summary>For a load or a store. Empty if its target cannot be told.</summary>
     public Instruction[] OfAccess(Instruction access, Instruction? previous, bool isWrite)
     {
-        if (TypeOf(access) is not { } type || SizeOf(type) is not { } size)
+        if (TypeOf(access) is not { } type || LayoutOf(type) is not { } layout)
         {
             return [];
         }
 
         var probe = access.OpCode.Code switch
         {
-            Code.Ldsfld or Code.Stsfld => OfStatic((FieldReference)access.Operand, size),
-            Code.Ldfld or Code.Stfld => OfField((FieldReference)access.Operand, size, hasAddress: isWrite || GivesAddress(previous)),
-            >= Code.Ldelem_I1 and <= Code.Stelem_Any => OfElement(type, size),
-            _ => OfAddress(size),
+            Code.Ldsfld or Code.Stsfld => OfStatic((FieldReference)access.Operand, layout),
+            Code.Ldfld or Code.Stfld => OfField((FieldReference)access.Operand, layout, hasAddress: isWrite || GivesAddress(previous)),
+            >= Code.Ldelem_I1 and <= Code.Stelem_Any => OfElement(type, layout),
+            _ => OfAddress(layout),
         };
         if (!isWrite || probe is [] || access.OpCode == OpCodes.Stsfld)
         {
@@ -43,8 +43,8 @@ internal sealed class LocationProbes(MethodDefinition method, HookTable hooks)
     /// <summary>For an atomic operation, whose first argument is on top of the stack.</summary>
     public Instruction[] OfAtomic(MethodReference callee) =>
         Accesses.Resolve(callee.Parameters[0].ParameterType, callee.DeclaringType, callee) is ByReferenceType target
-        && SizeOf(target.ElementType) is { } size
-            ? OfAddress(size)
+        && LayoutOf(target.ElementType) is { } layout
+            ? OfAddress(layout)
             : [];
 
     /// <summary>For an instruction that takes an address within an object; empty for any other.</summary>
@@ -73,22 +73,22 @@ internal sealed class LocationProbes(MethodDefinition method, HookTable hooks)
             _ => false,
         };
 
-    private Instruction[] OfAddress(Instruction size) => [Create(OpCodes.Dup), size, hooks.Call(BarrierProbes.Indirect)];
+    private Instruction[] OfAddress(Instruction layout) => [Create(OpCodes.Dup), layout, hooks.Call(BarrierProbes.Indirect)];
 
-    private Instruction[] OfStatic(FieldReference field, Instruction size) =>
+    private Instruction[] OfStatic(FieldReference field, Instruction layout) =>
         field is FieldDefinition own && !own.CustomAttributes.Any(static one => one.AttributeType.Name == nameof(ThreadStaticAttribute))
-            ? [Create(OpCodes.Ldstr, own.FullName), size, hooks.Call(BarrierProbes.Static)]
+            ? [Create(OpCodes.Ldtoken, own), layout, hooks.Call(BarrierProbes.Static)]
             : [];
 
-    private Instruction[] OfField(FieldReference field, Instruction size, bool hasAddress) =>
+    private Instruction[] OfField(FieldReference field, Instruction layout, bool hasAddress) =>
         Accesses.IsStruct(field.DeclaringType) switch
         {
-            false => [Create(OpCodes.Dup), Create(OpCodes.Dup), Create(OpCodes.Ldflda, field), size, hooks.Call(BarrierProbes.Member)],
-            true when hasAddress => [Create(OpCodes.Dup), Create(OpCodes.Ldflda, field), size, hooks.Call(BarrierProbes.Indirect)],
+            false => [Create(OpCodes.Dup), Create(OpCodes.Dup), Create(OpCodes.Ldflda, field), layout, hooks.Call(BarrierProbes.Member)],
+            true when hasAddress => [Create(OpCodes.Dup), Create(OpCodes.Ldflda, field), layout, hooks.Call(BarrierProbes.Indirect)],
             _ => [],
         };
 
-    private Instruction[] OfElement(TypeReference type, Instruction size) =>
+    private Instruction[] OfElement(TypeReference type, Instruction layout) =>
         [
             .. SaveIndex(),
             Create(OpCodes.Dup),
@@ -96,24 +96,24 @@ internal sealed class LocationProbes(MethodDefinition method, HookTable hooks)
             Create(OpCodes.Ldloc, Index),
             Create(OpCodes.Readonly),
             Create(OpCodes.Ldelema, type),
-            size,
+            layout,
             hooks.Call(BarrierProbes.Member),
             Create(OpCodes.Ldloc, Index),
         ];
 
     private Instruction[] SaveIndex() => [Create(OpCodes.Conv_I), Create(OpCodes.Stloc, Index)];
 
-    /// <summary>The instruction that loads the size of a value; null for a pointer or an unknown type.</summary>
-    private Instruction? SizeOf(TypeReference type) =>
+    /// <summary>The instruction that loads the <see cref="Layout"/> of a value; null for a pointer or an unknown type.</summary>
+    private Instruction? LayoutOf(TypeReference type) =>
         type.MetadataType switch
         {
             MetadataType.Pointer or MetadataType.FunctionPointer or MetadataType.ByReference or MetadataType.TypedByReference => null,
             _ when type.IsPrimitive => Create(OpCodes.Sizeof, type),
             _ when type.IsGenericParameter || Accesses.IsStruct(type) == true => hooks.Call(
-                typeof(BarrierProbes).GetMethod(nameof(BarrierProbes.SizeOf))!,
+                typeof(BarrierProbes).GetMethod(nameof(BarrierProbes.LayoutOf))!,
                 type
             ),
-            _ => Accesses.IsStruct(type) is null ? null : Create(OpCodes.Ldc_I4, BarrierDetector.OfReference),
+            _ => Accesses.IsStruct(type) is null ? null : Create(OpCodes.Ldc_I4, Layout.OfReference),
         };
 
     /// <summary>The type of the value that an instruction loads or stores; null for one that clears or copies a block.</summary>

@@ -43,6 +43,7 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
     {
         var body = method.Body;
         var lines = method.DebugInformation.SequencePoints.Where(static point => !point.IsHidden).ToLookup(static point => point.Offset);
+        var locks = marksStatements ? LockLines.Of(method, lines) : [];
         method.DebugInformation.Scope = null;
         method.CustomDebugInformations.Clear();
         method.DebugInformation.CustomDebugInformations.Clear();
@@ -81,7 +82,7 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         for (int first = 0, last; first < copies.Length; first = last + 1)
         {
             last = Array.FindIndex(copies, first, static one => one.OpCode.OpCodeType != OpCodeType.Prefix);
-            _line = lines[originals[first].Offset].FirstOrDefault() ?? _line;
+            _line = locks.GetValueOrDefault(originals[first]) ?? lines[originals[first].Offset].FirstOrDefault() ?? _line;
             passed.Add(originals[first]);
             var start = _code.Count;
             EmitAsyncEdge(originals[first], copies[last]);
@@ -260,9 +261,11 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         }
         else if (!IsOwnStruct(instruction) && Accesses.OfMemory(instruction, previous) is { } access)
         {
-            _code.AddRange(_locations?.OfAccess(instruction, previous, access.IsWrite) ?? []);
+            var aim = _locations?.OfAccess(instruction, previous, access.IsWrite) ?? [];
+            _code.AddRange(aim);
             Probe(Probes.Point, access with { Ordering = Orderings.OfMemory(group, access.IsWrite) });
             _code.AddRange(access.IsWrite ? [.. Show(access), .. Tearing(group, access) ?? group] : [.. group, .. Show(access)]);
+            _code.AddRange(aim is [] || access.IsWrite ? [] : [hooks.Call(BarrierProbes.Loaded)]);
         }
         else
         {
@@ -363,12 +366,13 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
             isWatched |= memory is not null;
         }
 
-        if (
-            _locations is { } locations
-            && callee is { HasParameters: true, DeclaringType.FullName: "System.Threading.Volatile" or "System.Threading.Interlocked" }
-        )
+        var isAimed =
+            _locations is not null
+            && group[0].OpCode != OpCodes.Tail
+            && callee is { HasParameters: true, DeclaringType.FullName: "System.Threading.Volatile" or "System.Threading.Interlocked" };
+        if (isAimed)
         {
-            Beneath(callee, 1, () => _code.AddRange(locations.OfAtomic(callee)));
+            Beneath(callee, 1, () => _code.AddRange(_locations!.OfAtomic(callee)));
         }
 
         if (isWatched)
@@ -407,6 +411,7 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
         _code.AddRange(capturesContext ? [hooks.Call(ContextHooks.BeginCapture)] : []);
         _code.AddRange(Replacement(group[^1].OpCode.Code, callee, constraint) ?? ThroughStream(callee) ?? group);
         _code.AddRange(capturesContext ? [hooks.Call(ContextHooks.EndCapture)] : []);
+        _code.AddRange(isAimed && callee.Name == "Read" ? [hooks.Call(BarrierProbes.Loaded)] : []);
         if (callee is { Name: "Enter" or "TryEnter", DeclaringType.Name: nameof(SpinLock) } && group[0].OpCode != OpCodes.Tail)
         {
             // Its owner may release it while the call spins, which is after the barrier before the call.
@@ -683,7 +688,6 @@ internal sealed class MethodWeaver(MethodDefinition method, HookTable hooks, Fun
             IsPause = _isPause,
             Ordering = access.Ordering,
             IsFlag = access.Value == MetadataType.Boolean,
-            IsSmallNumber = access.Value is MetadataType.SByte or MetadataType.Byte or MetadataType.Int16 or MetadataType.UInt16,
         };
         return Create(OpCodes.Ldc_I4, register(site, access.Traits).Value);
     }

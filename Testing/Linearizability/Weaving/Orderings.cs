@@ -23,7 +23,8 @@ internal static class Orderings
     public static Ordering OfCall(MethodReference callee) =>
         (HookTable.NamespaceOf(callee.DeclaringType), callee.DeclaringType.Name, callee.Name) switch
         {
-            ("System.Threading", _, "MemoryBarrier" or "MemoryBarrierProcessWide" or "ReadBarrier" or "WriteBarrier") => Ordering.Fence,
+            ("System.Threading", _, "MemoryBarrierProcessWide") => Ordering.ProcessFence,
+            ("System.Threading", _, "MemoryBarrier" or "ReadBarrier" or "WriteBarrier") => Ordering.Fence,
             (_, "Volatile" or "Thread", "Read" or "VolatileRead") => Ordering.Acquire,
             (_, "Volatile" or "Thread", "Write" or "VolatileWrite") => Ordering.Release,
             (_, "Interlocked" or "ImmutableInterlocked", _) => Ordering.Atomic,

@@ -40,8 +40,6 @@ internal sealed record Site(string Action, string Method, string? File, int Line
     /// <summary>Whether the value that is read or written here is a boolean.</summary>
     public bool IsFlag { get; init; }
 
-    public bool IsSmallNumber { get; init; }
-
     /// <summary>
     /// Whether the access is compiler-generated, such as the link between two closures or the list behind a collection expression.
     /// </summary>
